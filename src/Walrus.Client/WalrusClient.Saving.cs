@@ -16,6 +16,15 @@ public sealed partial class WalrusClient
     internal async Task<PositionsDocument> SavePositionsAsync(int share, CancellationToken cancellationToken) =>
         ParseDocument(await SaveAsync(share, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.PositionsDocument);
 
+    /// <summary>The state of a topic with the ends of all its partitions.</summary>
+    /// <exception cref="RequestTimeoutException">An end is not known at the moment; safe to ask again.</exception>
+    internal async Task<TopicState> KnownStateAsync(string topic, CancellationToken cancellationToken)
+    {
+        TopicState state = await StateAsync(topic, cancellationToken).ConfigureAwait(false);
+        return state.Partitions.All(static partition => partition.EndOffset is not null) ? state
+            : throw new RequestTimeoutException($"The end of topic {topic} is not known at the moment.", isOutcomeUnknown: false);
+    }
+
     /// <summary>Makes a topic that goes on from another one, or puts consumers where they were.</summary>
     /// <exception cref="WalrusException">See the type's remarks. When the connection breaks it may be done or not.</exception>
     internal Task RestoreAsync(RestorePatch patch, CancellationToken cancellationToken)

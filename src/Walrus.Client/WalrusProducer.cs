@@ -67,8 +67,12 @@ public sealed class WalrusProducer : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(entry);
         BatchRecord record = entry.ToRecord(_options.TimeProvider.GetUtcNow());
         PutTarget chosen = target == default && entry.Key is { } key ? PutTarget.ByKey(key.Span) : target;
-        return Put(topic, new ProducerItem(record, chosen, Deadline) { Bytes = (int)Math.Min(RecordBatchWriter.RecordBytesMax(record), int.MaxValue) }, cancellationToken);
+        return PutRecordAsync(topic, record, chosen, cancellationToken);
     }
+
+    /// <summary>Stores a record as it is, with a time that need not be a date.</summary>
+    internal Task<ProducedEntry> PutRecordAsync(string topic, in BatchRecord record, PutTarget target, CancellationToken cancellationToken) =>
+        Put(topic, new ProducerItem(record, target, Deadline) { Bytes = (int)Math.Min(RecordBatchWriter.RecordBytesMax(record), int.MaxValue) }, cancellationToken);
 
     private long Deadline => _options.TimeProvider.GetTimestamp() + _deliveryTicks;
 

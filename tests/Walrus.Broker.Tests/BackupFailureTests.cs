@@ -1,3 +1,6 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Walrus.Client;
 using Walrus.Testing;
 
@@ -69,7 +72,42 @@ public sealed class BackupFailureTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Restore_OverATopicWithEntries_ChangesNothing() => (await FailAsync("restore", Target)).ShouldStartWith("topic 'orders' is there and has entries: ");
+    public async Task Restore_OverATopicWithEntries_ChangesNothing()
+    {
+        await using WalrusClient client = new(new WalrusClientOptions { Address = _broker.Address });
+        await client.RegisterAsync("empty");
+        await BackupAsync(Target);
+        long empty = (await client.DescribeAsync("empty")).Id;
+
+        (await FailAsync("restore", Target)).ShouldStartWith("topic 'orders' is there and has entries: ");
+        (await client.DescribeAsync("empty")).Id.ShouldBe(empty);
+    }
+
+    [Fact]
+    public async Task Backup_WhenANodeGivesNothingWhereEntriesAre_AsksAgainAndIsWhole()
+    {
+        string target = _folder.File("second");
+        await using MisleadingProxy proxy = new(_broker.Address, "READ orders 0 1 0 ", "READ orders 0 1 999 ");
+
+        string report = await WalrusCli.RunAsync("backup", target, "--json", "--addr", proxy.Address);
+
+        proxy.HasMisled.ShouldBeTrue();
+        JsonElement.Parse(report).GetProperty("copied_entries").GetInt64().ShouldBe(100);
+    }
+
+    [Fact]
+    public async Task Backup_BesideOneFromAClockThatWasAhead_IsTheOneThatStays()
+    {
+        string made = Directory.EnumerateFiles(Path.Combine(Target, "backups")).ShouldHaveSingleItem();
+        JsonNode manifest = JsonNode.Parse((await File.ReadAllLinesAsync(made)).SkipLast(1).Aggregate(string.Concat))!;
+        manifest["time"] = "2999-01-01T00:00:00+00:00";
+        string json = manifest.ToJsonString();
+        await File.WriteAllTextAsync(Path.Combine(Target, "backups", "2999-01-01T00-00-00.000Z.json"), $"{json}\n{Crc32C.Compute(Encoding.UTF8.GetBytes(json)):x8}");
+
+        string report = await WalrusCli.RunAsync("backup", Target, "--keep", "1", "--json", "--addr", _broker.Address);
+
+        JsonElement.Parse(await WalrusCli.RunAsync("backup", "list", Target, "--json")).GetProperty("time").GetString().ShouldBe(JsonElement.Parse(report).GetProperty("time").GetString());
+    }
 
     [Fact]
     public async Task Files_OfABackup_AreForTheirOwnerOnly()

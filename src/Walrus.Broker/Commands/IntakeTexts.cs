@@ -1,3 +1,4 @@
+using System.Globalization;
 using Walrus.Broker.Kafka.Configs;
 using Walrus.Cluster;
 using Walrus.Kafka;
@@ -8,13 +9,15 @@ namespace Walrus.Broker.Commands;
 /// <summary>What topics want of batches that clients have made, and what is wrong with those that are refused: the same by both protocols.</summary>
 internal static class IntakeTexts
 {
-    /// <summary>How far a record's time may be ahead of this clock: Kafka's <c>message.timestamp.after.max.ms</c>.</summary>
-    private static readonly TimeSpan AheadMax = TimeSpan.FromHours(1);
+    /// <summary>The setting that says how far a record's time may be ahead of this clock.</summary>
+    private const string AheadMax = "message.timestamp.after.max.ms";
+
+    private const long AheadMillisecondsDefault = 3_600_000;
 
     /// <summary>What a topic wants of its entries.</summary>
     public static IntakeRules RulesOf(TopicConfiguration topic, DateTimeOffset now) => new()
     {
-        Newest = EntryTimestamp.From(now + AheadMax),
+        Newest = new EntryTimestamp(long.CreateSaturating((Int128)now.ToUnixTimeMilliseconds() + AheadMilliseconds(topic))),
         NeedsKeys = topic.Kept.KeepsEverything,
         AppendTime = topic.Kept.Find(TopicConfig.TimestampType) == TopicConfigs.AppendTime ? EntryTimestamp.From(now) : null,
     };
@@ -26,9 +29,12 @@ internal static class IntakeTexts
         IntakeFault.Checksum => "the batch does not match its checksum",
         IntakeFault.TooLarge => "the batch has more in it than a batch may have",
         IntakeFault.Marks => "the batch has marks that only brokers set, or a producer without epoch or number",
-        IntakeFault.Time => $"a record's time is more than {AheadMax.TotalHours} hour ahead of this broker's clock",
+        IntakeFault.Time => $"a record's time is further ahead of this broker's clock than the topic allows ({AheadMax}, 1 hour unless set)",
         IntakeFault.Key => "a record has no key, and the topic keeps the newest of each key",
         IntakeFault.Compression => "the batch is compressed in a way that cannot be read",
         _ => "the records do not parse, or are not as many as the batch says",
     };
+
+    private static long AheadMilliseconds(TopicConfiguration topic) =>
+        long.TryParse(topic.Kept.Find(AheadMax), CultureInfo.InvariantCulture, out long milliseconds) ? milliseconds : AheadMillisecondsDefault;
 }

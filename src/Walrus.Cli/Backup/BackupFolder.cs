@@ -84,22 +84,28 @@ internal sealed class BackupFolder : IDisposable
         return manifests;
     }
 
-    /// <summary>Makes a backup appear: from now on it counts.</summary>
+    /// <summary>Makes a backup appear. The names of its files are durable before its own is, and on return it survives a power cut.</summary>
     /// <exception cref="BackupException">The disk does not take it.</exception>
     public async Task SaveAsync(BackupManifest manifest)
     {
+        foreach (var folder in manifest.Files.Select(file => FolderOf(file.Topic.Saved.Uuid)).Distinct(StringComparer.Ordinal).Append(Topics).Append(Path))
+        {
+            DirectoryFlush.Run(folder);
+        }
+
         var json = JsonSerializer.SerializeToUtf8Bytes(manifest, BackupJson.Default.BackupManifest);
         await using var file = Create(PathOf(manifest));
         await file.WriteAsync(json, CancellationToken.None);
         await file.WriteAsync(System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\n{Crc32C.Compute(json):x8}")), CancellationToken.None);
         file.Commit();
+        DirectoryFlush.Run(Manifests);
     }
 
-    /// <summary>Keeps the newest <paramref name="count"/> backups, and the files that they need.</summary>
-    public void Prune(int count)
+    /// <summary>Keeps <paramref name="count"/> backups and the files that they need: <paramref name="made"/>, whatever the clock said when the others were made, and the newest of those.</summary>
+    public void Prune(BackupManifest made, int count)
     {
         var unreadable = false;
-        var manifests = Load(_ => unreadable = true);
+        BackupManifest[] manifests = [.. Load(_ => unreadable = true).Where(other => other.Time != made.Time), made];
         foreach (var old in manifests.SkipLast(count))
         {
             File.Delete(PathOf(old));
@@ -107,9 +113,10 @@ internal sealed class BackupFolder : IDisposable
 
         if (unreadable)
         {
-            return; // Nobody knows which files it needs.
+            return; // A backup that cannot be read may need any of the files.
         }
 
+        DirectoryFlush.Run(Manifests); // Or a power cut could bring a backup back without its files.
         var needed = manifests.TakeLast(count).SelectMany(manifest => manifest.Files).Select(file => PathOf(file.Topic, file.Partition, file.Run)).ToHashSet(StringComparer.Ordinal);
         foreach (var topic in Directory.EnumerateDirectories(Topics))
         {

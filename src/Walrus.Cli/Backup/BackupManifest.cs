@@ -46,7 +46,12 @@ internal sealed record BackupTopic(SavedTopicDocument Saved, IReadOnlyList<Backu
 /// <param name="Start">Its first offset.</param>
 /// <param name="End">The offset behind its last entry.</param>
 /// <param name="Runs">The files with its entries, in their order; each begins where the one before ends.</param>
-internal sealed record BackupPartition(int Partition, long Start, long End, IReadOnlyList<BackupRun> Runs);
+internal sealed record BackupPartition(int Partition, long Start, long End, IReadOnlyList<BackupRun> Runs)
+{
+    /// <summary>The first offset from <see cref="Start"/> to <see cref="End"/> that no file covers; null when the partition is whole.</summary>
+    [JsonIgnore]
+    public long? FirstMissing => Runs.Aggregate(Start, (next, run) => run.First <= next ? Math.Max(next, run.End) : next) is var covered && covered < End ? covered : null;
+}
 
 /// <summary>A file with entries: a portable segment.</summary>
 /// <param name="Segment">The segment's number.</param>

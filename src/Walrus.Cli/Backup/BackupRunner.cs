@@ -76,7 +76,7 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
     {
         try
         {
-            var state = await patient.AskAsync(client => StateAsync(client, topic.Name, cancellationToken), cancellationToken);
+            var state = await patient.AskAsync(client => client.KnownStateAsync(topic.Name, cancellationToken), cancellationToken);
             var description = await patient.AskAsync(client => client.DescribeAsync(topic.Name, cancellationToken), cancellationToken);
             if (state.Id.Value != topic.Id || description.Id != topic.Id)
             {
@@ -90,14 +90,6 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
         {
             return null;
         }
-    }
-
-    /// <summary>An end that nobody can tell at the moment is asked for again.</summary>
-    private static async Task<TopicState> StateAsync(WalrusClient client, string topic, CancellationToken cancellationToken)
-    {
-        var state = await client.StateAsync(topic, cancellationToken);
-        return state.Partitions.All(partition => partition.EndOffset is not null) ? state
-            : throw new RequestTimeoutException($"Nobody can tell at the moment where topic {topic} ends.", isOutcomeUnknown: false);
     }
 
     private async Task<BackupTopic?> CopyAsync(Extent topic, CancellationToken cancellationToken)
@@ -118,34 +110,51 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
     private async Task<BackupPartition> CopyAsync(SavedTopicDocument topic, PartitionExtent partition, CancellationToken cancellationToken)
     {
         var runs = new List<BackupRun>(partition.Plan.Kept);
-        var start = partition.Start;
+        var (start, end) = (partition.Start, partition.End);
         foreach (var missing in partition.Plan.Missing)
         {
             var at = Math.Max(missing.First, start);
-            while (at < missing.Segment.End)
+            while (at < Math.Min(missing.Segment.End, end))
             {
                 var place = new Place(topic, partition.Number, missing.Segment, partition.BaseOf(missing.Segment), at);
-                var run = await CopyAsync(place, cancellationToken);
-                if (run is null)
+                var step = await patient.AskAsync(client => StepAsync(client, place, cancellationToken), cancellationToken);
+                if (step.Run is { } run)
                 {
-                    // Retention has been here. What it left of the older segments is found out in their turn.
-                    var newest = (await patient.AskAsync(client => StateAsync(client, topic.Name, cancellationToken), cancellationToken)).Partitions[partition.Number].StartOffset;
-                    if (newest <= at)
-                    {
-                        break; // Nothing was taken: the segment ends here.
-                    }
-
-                    at = start = newest;
-                    continue;
+                    runs.Add(run);
+                    at = run.End;
                 }
-
-                runs.Add(run);
-                at = run.End;
+                else if (step.Start > at)
+                {
+                    at = start = step.Start;
+                }
+                else
+                {
+                    end = at;
+                }
             }
         }
 
         BackupRun[] ordered = [.. runs.Where(run => run.End > start).OrderBy(run => run.First).ThenBy(run => run.Segment)];
-        return new BackupPartition(partition.Number, start, Math.Max(partition.End, ordered is [.., var last] ? last.End : start), ordered);
+        var whole = new BackupPartition(partition.Number, start, Math.Max(end, ordered is [.., var last] ? last.End : start), ordered);
+        return whole.FirstMissing is not { } gap ? whole
+            : throw new BackupException($"partition {partition.Number} of topic '{topic.Name}' changed at offset {gap} while it was copied: run the backup again; earlier backups are as they were");
+    }
+
+    /// <summary>
+    /// Copies the next file. A place without an entry needs a reason in the metadata: retention has passed it, or a failover has cut the segment there (<c>acks</c> <c>leader</c> and <c>none</c>).
+    /// Without one the node that answered is behind, and is asked again.
+    /// </summary>
+    private async Task<Step> StepAsync(WalrusClient client, Place place, CancellationToken cancellationToken)
+    {
+        if (await CopyAsync(place, cancellationToken) is { } run)
+        {
+            return new Step(run, Start: 0);
+        }
+
+        var start = (await client.KnownStateAsync(place.Topic.Name, cancellationToken)).Partitions[place.Partition].StartOffset;
+        var segments = (await client.DescribeAsync(place.Topic.Name, cancellationToken)).Partitions[place.Partition].Segments;
+        return start > place.First || segments.Any(next => next.Segment > place.Segment.Number && next.Base <= place.First) ? new Step(Run: null, start)
+            : throw new RequestTimeoutException($"Partition {place.Partition} of topic {place.Topic.Name} gives no entry at offset {place.First}, though it has one.", isOutcomeUnknown: false);
     }
 
     /// <summary>Copies entries from a place on to a file; null when there is none at that place (any more).</summary>
@@ -201,6 +210,9 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
 
     /// <summary>Where to copy from.</summary>
     private sealed record Place(SavedTopicDocument Topic, int Partition, WantedSegment Segment, long Base, long First);
+
+    /// <summary>A file that was copied; or none, and where the partition begins now.</summary>
+    private sealed record Step(BackupRun? Run, long Start);
 
     /// <summary>A topic before it is copied.</summary>
     private sealed record Extent(SavedTopicDocument Saved, IReadOnlyList<PartitionExtent> Partitions)

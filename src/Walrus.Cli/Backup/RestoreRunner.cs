@@ -19,7 +19,10 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
     /// <summary>Positions in one request, and ranges of entries that are done with.</summary>
     private const int PositionsAtOnce = 200;
 
-    /// <summary>Does it.</summary>
+    /// <summary>The only Kafka setting of a topic while it is restored: an entry may carry any time, also one from a clock that was ahead.</summary>
+    private const string AnyTime = "message.timestamp.after.max.ms=9223372036854775807\n";
+
+    /// <summary>Restores the topics, then the positions of their consumers, then what belongs to the whole cluster.</summary>
     /// <exception cref="BackupException">A file is damaged, or a topic is in the way.</exception>
     /// <exception cref="WalrusException">The cluster does not answer, or refuses.</exception>
     public async Task<IReadOnlyList<BackupTopic>> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
@@ -30,7 +33,7 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
             throw new BackupException($"the backup has no topic '{missing}': `backup list` shows what it has") { IsUsage = true };
         }
 
-        var present = new Dictionary<string, TopicState?>(StringComparer.Ordinal);
+        var present = new Dictionary<string, Present>(StringComparer.Ordinal);
         foreach (var topic in topics)
         {
             present[topic.Saved.Name] = await FindRoomAsync(topic, NameOf(topic, request), request.Resumes, cancellationToken);
@@ -53,55 +56,58 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
 
     private static string NameOf(BackupTopic topic, RestoreRequest request) => request.Name ?? topic.Saved.Name;
 
-    /// <summary>What there is of a topic that is to be gone on with; null when it has to be made. One that never had an entry, as the first one of a new broker, makes room.</summary>
-    private async Task<TopicState?> FindRoomAsync(BackupTopic topic, string name, bool resumes, CancellationToken cancellationToken)
+    /// <summary>What the cluster has under the name. Changes nothing, so that a topic that is in the way stops the restore before it has begun.</summary>
+    private async Task<Present> FindRoomAsync(BackupTopic topic, string name, bool resumes, CancellationToken cancellationToken)
     {
         TopicState state;
         try
         {
-            state = await patient.AskAsync(client => client.StateAsync(name, cancellationToken), cancellationToken);
+            state = await patient.AskAsync(client => client.KnownStateAsync(name, cancellationToken), cancellationToken);
         }
         catch (UnknownTopicException)
         {
-            return null;
+            return default;
         }
 
-        if (resumes && state.Partitions.Count == topic.Partitions.Count && state.Partitions.Zip(topic.Partitions, (there, saved) => there.StartOffset == saved.Start && there.EndOffset <= saved.End).All(fits => fits))
+        if (resumes && state.Partitions.Count == topic.Partitions.Count && state.Partitions.Zip(topic.Partitions, Continues).All(fits => fits))
         {
-            return state;
+            return new Present(state, IsUnused: false);
         }
 
-        if (state.Partitions.Any(partition => partition.EndOffset != 0))
-        {
-            throw new BackupException(
-                $"topic '{name}' is there and has entries: restore this one beside it with --as NAME, delete it with `topics delete {name}`, or go on with an interrupted restore with --resume; nothing was changed");
-        }
+        return state.Partitions.All(partition => partition.EndOffset == 0) ? new Present(Begun: null, IsUnused: true) : throw new BackupException(
+            $"topic '{name}' is there and has entries: restore this one beside it with --as NAME, delete it with `topics delete {name}`, or go on with an interrupted restore with --resume; nothing was changed");
 
-        await patient.Client.DeleteAsync(name, cancellationToken);
-        return null;
+        // Retention may have moved the start of a partition that was restored whole.
+        static bool Continues(PartitionState there, BackupPartition saved) =>
+            there.StartOffset == saved.Start ? there.EndOffset <= saved.End : there.StartOffset > saved.Start && there.EndOffset == saved.End;
     }
 
-    private async Task RestoreAsync(BackupTopic topic, string name, TopicState? present, CancellationToken cancellationToken)
+    /// <summary>
+    /// The topic gets its own settings only after its entries: retention would delete some that <c>cleanup.policy=compact</c> has kept, and Kafka's settings may refuse older entries or give them new times.
+    /// </summary>
+    private async Task RestoreAsync(BackupTopic topic, string name, Present present, CancellationToken cancellationToken)
     {
-        if (present is null)
+        if (present.IsUnused)
         {
+            await patient.Client.DeleteAsync(name, cancellationToken);
+        }
+
+        if (present.Begun is null)
+        {
+            var keepingAll = topic.Saved.Settings with { RetentionAge = 0, RetentionBytes = 0 };
             await patient.Client.RestoreAsync(
-                new RestorePatch { Topic = new RestoredTopicDocument(name, [.. topic.Partitions.Select(partition => partition.Start)], topic.Saved.Settings, "") }, cancellationToken);
+                new RestorePatch { Topic = new RestoredTopicDocument(name, [.. topic.Partitions.Select(partition => partition.Start)], keepingAll, AnyTime) }, cancellationToken);
         }
 
         var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(topic.Partitions, options, async (partition, token) =>
         {
-            var from = present?.Partitions[partition.Partition].EndOffset ?? partition.Start;
+            var from = present.Begun?.Partitions[partition.Partition].EndOffset ?? partition.Start;
             progress.Add(from - partition.Start, 0);
             await RestoreAsync(topic, partition, new Target(name, from), token);
         });
 
-        // Settings of Kafka's clients may refuse entries that were there before them, or give them new times.
-        if (topic.Saved.Kept.Length > 0)
-        {
-            await patient.Client.RestoreAsync(new RestorePatch { Topic = new RestoredTopicDocument(name, [], topic.Saved.Settings, topic.Saved.Kept) }, cancellationToken);
-        }
+        await SendAsync(new RestorePatch { Topic = new RestoredTopicDocument(name, [], topic.Saved.Settings, topic.Saved.Kept) }, cancellationToken);
     }
 
     private async Task RestoreAsync(BackupTopic topic, BackupPartition partition, Target target, CancellationToken cancellationToken)
@@ -124,8 +130,7 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
                     }
 
                     cancellationToken.ThrowIfCancellationRequested();
-                    var entry = new EntryData { Value = record.Value, Key = record.Key, Headers = record.Headers ?? [], Time = DateTimeOffset.FromUnixTimeMilliseconds(record.Timestamp.UnixMilliseconds) };
-                    window.Enqueue((producer.PutAsync(target.Topic, entry, PutTarget.Partition(partition.Partition), CancellationToken.None), record.Offset.Value, bytes + Limits.ReplyBytesMin));
+                    window.Enqueue((producer.PutRecordAsync(target.Topic, record, PutTarget.Partition(partition.Partition), CancellationToken.None), record.Offset.Value, bytes + Limits.ReplyBytesMin));
                     waiting += bytes + Limits.ReplyBytesMin;
                     next = record.Offset.Value + 1;
                 }
@@ -157,7 +162,7 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
         var positions = request.Backup.Positions;
         foreach (var cursors in positions.Cursors.Where(item => byId.ContainsKey(item.Id)).Chunk(PositionsAtOnce))
         {
-            await SendAsync(new PositionsDocument(
+            await PutAsync(new PositionsDocument(
                 [.. cursors.Select(item => item with { Topic = NameOf(byId[item.Id], request), Position = Bounded(byId[item.Id], item.Partition, item.Position, $"cursor {item.Cursor}") })], [], []));
         }
 
@@ -166,36 +171,36 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
             var end = byId[group.Id].Partitions[group.Partition].End;
             var position = Bounded(byId[group.Id], group.Partition, group.Position, $"group {group.Group}");
             long[] done = [.. group.Done.Chunk(2).Where(range => range[0] < end).SelectMany(range => new[] { range[0], Math.Min(range[1], end) })];
-            await SendAsync(new PositionsDocument([], [group with { Topic = NameOf(byId[group.Id], request), Position = position, Done = done }], []));
+            await PutAsync(new PositionsDocument([], [group with { Topic = NameOf(byId[group.Id], request), Position = position, Done = done }], []));
         }
 
         foreach (var group in positions.KafkaGroups.Where(item => byId.ContainsKey(item.Id)).GroupBy(item => item.Group, StringComparer.Ordinal))
         {
-            foreach (var commits in group.Chunk(PositionsAtOnce))
+            try
             {
-                await SendAsync(new PositionsDocument([], [],
-                    [.. commits.Select(item => item with { Topic = NameOf(byId[item.Id], request), Position = Bounded(byId[item.Id], item.Partition, item.Position, $"Kafka group {item.Group}") })]));
+                foreach (var commits in group.Chunk(PositionsAtOnce))
+                {
+                    await PutAsync(new PositionsDocument([], [],
+                        [.. commits.Select(item => item with { Topic = NameOf(byId[item.Id], request), Position = Bounded(byId[item.Id], item.Partition, item.Position, $"Kafka group {item.Group}") })]));
+                }
+            }
+            catch (ServerErrorException refused) when (!refused.IsTransient)
+            {
+                note(refused.Message); // The group has members, as it usually has when a topic is restored beside today's.
             }
         }
 
-        async Task SendAsync(PositionsDocument some)
-        {
-            try
-            {
-                await patient.AskAsync(
-                    async client =>
-                    {
-                        await client.RestoreAsync(new RestorePatch { Positions = some }, cancellationToken);
-                        return true;
-                    },
-                    cancellationToken);
-            }
-            catch (ServerErrorException refused)
-            {
-                note(refused.Message);
-            }
-        }
+        Task PutAsync(PositionsDocument some) => SendAsync(new RestorePatch { Positions = some }, cancellationToken);
     }
+
+    /// <summary>Sends a patch that is safe to repeat.</summary>
+    private Task<bool> SendAsync(RestorePatch patch, CancellationToken cancellationToken) => patient.AskAsync(
+        async client =>
+        {
+            await client.RestoreAsync(patch, cancellationToken);
+            return true;
+        },
+        cancellationToken);
 
     private long Bounded(BackupTopic topic, int partition, long position, string whose)
     {
@@ -231,6 +236,11 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
             await patient.Client.ChangeAccessAsync(new AccessPatch { Users = users, Grants = grants, Mode = access.Mode == there.Mode ? null : access.Mode }, cancellationToken);
         }
     }
+
+    /// <summary>What the cluster has under a topic's name; the default is nothing.</summary>
+    /// <param name="Begun">What an interrupted restore has left.</param>
+    /// <param name="IsUnused">A topic that never had an entry, such as the first one of a new broker: it makes room.</param>
+    private readonly record struct Present(TopicState? Begun, bool IsUnused);
 
     /// <summary>Where entries of a partition go.</summary>
     private sealed record Target(string Topic, long From);

@@ -60,7 +60,7 @@ internal static class BackupCommand
         try
         {
             made = await new BackupRunner(Patient(session, request.RetryFor, progress), folder, progress).RunAsync(now, cancellationToken);
-            folder.Prune(request.Keep);
+            folder.Prune(made, request.Keep);
         }
         finally
         {

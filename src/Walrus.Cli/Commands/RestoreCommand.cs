@@ -51,6 +51,7 @@ internal static class RestoreCommand
         var backup = Find(folder, request.At, progress.Note);
         var options = session.ProducerOptions(request.RetryFor);
         options.StopAtFailure = true;
+        options.MaxFrameBytes = Limits.DroppedFrameBytesMax; // The broker judges: its refusal names the size and --max-frame-bytes.
         var notes = new List<string>();
         IReadOnlyList<BackupTopic> restored;
         try

@@ -56,7 +56,7 @@ internal sealed class GroupRelay(TimeProvider time) : IPeerRequestHandler
     {
         if (Volatile.Read(ref _dispatcher) is not { } dispatcher)
         {
-            return "this node does not serve Kafka's clients yet";
+            return Protocol.ErrorTexts.Unavailable("this node does not serve Kafka's clients yet");
         }
 
         // The first question for a coordinator makes the topic of groups.
@@ -69,13 +69,13 @@ internal sealed class GroupRelay(TimeProvider time) : IPeerRequestHandler
             error = OffsetCommitAnswer.Read(ref from).Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.Error).FirstOrDefault(static error => error != KafkaError.None);
             if (error is not (KafkaError.NotCoordinator or KafkaError.CoordinatorLoading or KafkaError.CoordinatorNotAvailable))
             {
-                break;
+                return error == KafkaError.None ? null : $"the positions of group {group} were not taken: {error}";
             }
 
             await Task.Delay(Limits.PlacementPause, time, CancellationToken.None);
         }
 
-        return error == KafkaError.None ? null : $"the positions of group {group} were not taken: {error}";
+        return Protocol.ErrorTexts.Unavailable($"group {group} has no coordinator: {error}");
     }
 
     /// <summary>The fields of the answer to a request that this node itself makes.</summary>
