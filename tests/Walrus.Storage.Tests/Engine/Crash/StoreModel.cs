@@ -70,11 +70,11 @@ internal sealed class StoreModel
             value.Verify(name, engine.FindValue(new ValueName(name))?.ToArray() ?? [], isPowerCut, survived, lost);
         }
 
-        engine.Values.Keys.ShouldAllBe(name => Values.ContainsKey(name.Value));
+        engine.Values.Keys.Where(name => !Values.ContainsKey(name.Value)).ShouldBeEmpty();
 
         // One journal, cut at one place: nothing survives that was asked for after something lost had been acknowledged.
         long firstLost = lost.Min(each => each.Acknowledged) ?? long.MaxValue;
-        survived.ShouldNotContain(each => each.Issued > firstLost, "a later call survived an earlier acknowledged one");
+        survived.Where(each => each.Issued > firstLost).ShouldBeEmpty("a later call survived an earlier acknowledged one");
     }
 
     /// <summary>The topic is gone; one of the same name that is made later is another one.</summary>
