@@ -53,7 +53,7 @@ run: build ## Runs one broker with its data in ./data; ARGS go to walrus, anothe
 
 bench: ## Runs the benchmarks (Release); ARGS go to them
 	@$(COMPILE) '$(ROOT)/bench/Walrus.Benchmarks'
-	@'$(ROOT)/eng/precompile' '$(ROOT)/src/Walrus.Node/bin/$(CONFIGURATION)/net10.0'
+	@'$(ROOT)/eng/precompile' '$(ROOT)/src/Walrus.Node/bin/$(CONFIGURATION)/net10.0' '$(ROOT)/src/Walrus.Cli/bin/$(CONFIGURATION)/net10.0'
 	@cd '$(ROOT)' && $(DOTNET) run --project bench/Walrus.Benchmarks -c $(CONFIGURATION) --no-build -- $(ARGS)
 
 bench-cluster: ## Starts three nodes on free ports, runs walrus-cli bench against them (ARGS: produce --connections 64 ...), prints the report

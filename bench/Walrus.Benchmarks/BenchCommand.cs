@@ -10,12 +10,12 @@ using Walrus.Benchmarks.Workloads;
 namespace Walrus.Benchmarks;
 
 /// <summary>
-/// <c>make bench ARGS="[append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH]"</c>: measures the engine beside the floors
+/// <c>make bench ARGS="[append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]"</c>: measures the engine beside the floors
 /// of this machine, in one run and one directory, and prints a table. Each line names the durability that its figure was got with.
 /// </summary>
 internal static class BenchCommand
 {
-    private const string Usage = "PART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady\nusage: bench [append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH]";
+    private const string Usage = "PART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older\nusage: bench [append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -154,6 +154,9 @@ internal static class BenchCommand
                     break;
                 case "--rdkafka" when hasValue:
                     options = options with { PerformanceTool = args[++i] };
+                    break;
+                case "--older" when hasValue:
+                    options = options with { OlderProgram = Path.GetFullPath(args[++i]) };
                     break;
                 case "--dir" when hasValue:
                     options = options with { Directory = args[++i] };

@@ -24,5 +24,8 @@ internal sealed record BenchOptions(string What, TimeSpan Time, int EntryBytes, 
     /// <summary>Where librdkafka's rdkafka_performance is; null looks on PATH.</summary>
     public string? PerformanceTool { get; init; }
 
+    /// <summary>The <c>walrus</c> of an earlier build, which this one is held against.</summary>
+    public string? OlderProgram { get; init; }
+
     public bool Wants(string part) => What == part || What == "all";
 }

@@ -14,6 +14,8 @@ internal static class BrokerBench
         ["broker-idle"] = IdleNode.MeasureAsync,
         ["broker-scale"] = Scaling.MeasureAsync,
         ["broker-steady"] = SteadyState.MeasureAsync,
+        ["broker-grants"] = GrantsCost.MeasureAsync,
+        ["broker-older"] = BesideOlder.MeasureAsync,
     };
 
     public static IReadOnlyList<string> Parts { get; } = [All, .. Measures.Keys];

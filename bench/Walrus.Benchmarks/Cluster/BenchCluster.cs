@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Walrus.Client;
 using Walrus.Testing.Processes;
@@ -20,6 +21,13 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     /// <summary>A running node.</summary>
     public NodeProcess this[int node] => _nodes[node];
+
+    /// <summary>What all nodes have used since their start; all must run.</summary>
+    public TimeSpan ProcessorTime => _nodes.Values.Aggregate(TimeSpan.Zero, static (sum, node) =>
+    {
+        using Process process = Process.GetProcessById(node.Id);
+        return sum + process.TotalProcessorTime;
+    });
 
     /// <summary>Starts the nodes; all vote when this returns.</summary>
     public static async Task<BenchCluster> StartAsync(string directory, int count, Func<NodeSettings, NodeSettings>? configure = null)

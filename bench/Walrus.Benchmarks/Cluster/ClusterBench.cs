@@ -45,6 +45,7 @@ internal static class ClusterBench
         if (Wants(Outages))
         {
             await LeaderOutages.MeasureAsync(options, table);
+            await LeaderOutages.MeasureInBurstAsync(options, table);
         }
 
         if (Wants(Ready))

@@ -16,6 +16,8 @@ internal static class LeaderOutages
     private const string Topic = "outages";
     private const int TimesDefault = 10;
     private const int EntriesBetween = 200;
+    private const int BurstEntries = 8_192;
+    private const int BurstEntryBytes = 1_024;
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(5);
 
     public static async Task MeasureAsync(BenchOptions options, BenchTable table)
@@ -48,6 +50,41 @@ internal static class LeaderOutages
         });
     }
 
+    /// <summary>The nodes flush nothing for their own sake, and the leader is killed while a producer writes to its topic as fast as it can.</summary>
+    public static async Task MeasureInBurstAsync(BenchOptions options, BenchTable table)
+    {
+        await using BenchCluster cluster = await BenchCluster.StartAsync(Path.Combine(options.Directory, "burst"), 3, static settings => settings with { Fsync = "none" });
+        await using WalrusClient client = new(new WalrusClientOptions { Address = string.Join(',', cluster.Nodes.Select(cluster.Address)) });
+        List<TimeSpan> gaps = [];
+        for (int time = 0; time < (options.Kills ?? TimesDefault); time++)
+        {
+            await client.RegisterAsync(Topic);
+            await StrongAsync(cluster, cluster.Nodes[0]);
+            using CancellationTokenSource over = new();
+            Task burst = BurstAsync(cluster, over.Token);
+            await Task.Delay(options.Time / 2);
+            int leader = await cluster.LeaderAsync(Topic, cluster.Nodes[0]);
+            gaps.Add(await OutageAsync(cluster, [.. cluster.Nodes.Where(node => node != leader)], () => cluster[leader].Kill()));
+            await over.CancelAsync();
+            await burst;
+            await cluster.KillAsync(leader);
+            await cluster.StartAsync(leader);
+            await client.DeleteAsync(Topic);
+        }
+
+        Report(options, table, "killed in a burst", gaps);
+    }
+
+    private static async Task BurstAsync(BenchCluster cluster, CancellationToken over)
+    {
+        await using WalrusProducer producer = new(new WalrusProducerOptions { Servers = [.. cluster.Nodes.Select(node => ServerAddress.Parse(cluster.Address(node)))] });
+        byte[] entry = [.. Enumerable.Repeat((byte)'x', BurstEntryBytes)];
+        while (!over.IsCancellationRequested)
+        {
+            await Task.WhenAll(Enumerable.Range(0, BurstEntries).Select(_ => producer.PutAsync(Topic, entry, default, CancellationToken.None)));
+        }
+    }
+
     private static async Task RunAsync(BenchCluster cluster, BenchTable table, BenchOptions options, string what, Action<int> take, Func<int, Task> giveBack)
     {
         int times = options.Kills ?? TimesDefault;
@@ -71,6 +108,11 @@ internal static class LeaderOutages
             await giveBack(leader);
         }
 
+        Report(options, table, what, gaps);
+    }
+
+    private static void Report(BenchOptions options, BenchTable table, string what, List<TimeSpan> gaps)
+    {
         gaps.Sort();
         TimeSpan median = gaps[gaps.Count / 2];
         table.Result(new Measurement(

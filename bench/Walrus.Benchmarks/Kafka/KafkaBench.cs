@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Walrus.Benchmarks.Broker;
 using Walrus.Benchmarks.Cluster;
@@ -72,20 +71,14 @@ internal static class KafkaBench
         await using WalrusClient client = cluster[1].Connect();
         await client.RegisterAsync(topic);
         ToolFigures mock = await tool.ProduceToMockAsync(load.Nodes, load.Bytes, load.Acks, options.Time);
-        TimeSpan before = ProcessorTime(cluster);
+        TimeSpan before = cluster.ProcessorTime;
         ToolFigures produced = await tool.ProduceAsync(brokers, topic, load.Bytes, load.Acks, options.Time);
-        TimeSpan between = ProcessorTime(cluster);
+        TimeSpan between = cluster.ProcessorTime;
         ToolFigures consumed = await tool.ConsumeAsync(brokers, topic, options.Time);
-        TimeSpan after = ProcessorTime(cluster);
+        TimeSpan after = cluster.ProcessorTime;
         await client.DeleteAsync(topic);
         return new Run(mock, produced, (between - before).TotalMicroseconds / produced.Messages, consumed, (after - between).TotalMicroseconds / consumed.Messages);
     }
-
-    private static TimeSpan ProcessorTime(BenchCluster cluster) => cluster.Nodes.Aggregate(TimeSpan.Zero, (sum, node) =>
-    {
-        using Process process = Process.GetProcessById(cluster[node].Id);
-        return sum + process.TotalProcessorTime;
-    });
 
     private static void Line(GoalTable table, string what, string measured, string floor, double ratio, Goal? goal)
     {

@@ -21,8 +21,9 @@ internal sealed partial class PerformanceTool(string program)
     public Task<ToolFigures> ProduceToMockAsync(int nodes, int bytes, string acks, TimeSpan time) =>
         RunAsync(["-P", "-t", "mock", "-b", "x:1", "-X", string.Create(CultureInfo.InvariantCulture, $"test.mock.num.brokers={nodes}"), .. Load(bytes, acks)], time);
 
-    /// <summary>Produces to brokers.</summary>
-    public Task<ToolFigures> ProduceAsync(string brokers, string topic, int bytes, string acks, TimeSpan time) => RunAsync(["-P", "-t", topic, "-b", brokers, .. Load(bytes, acks)], time);
+    /// <summary>Produces to brokers, with further settings of librdkafka as <c>name=value</c>.</summary>
+    public Task<ToolFigures> ProduceAsync(string brokers, string topic, int bytes, string acks, TimeSpan time, params IEnumerable<string> settings) =>
+        RunAsync(["-P", "-t", topic, "-b", brokers, .. Load(bytes, acks), .. settings.SelectMany(static setting => new[] { "-X", setting })], time);
 
     /// <summary>Consumes partition 0 from its beginning to its end, for that time at most.</summary>
     public Task<ToolFigures> ConsumeAsync(string brokers, string topic, TimeSpan time) => RunAsync(["-C", "-t", topic, "-b", brokers, "-p", "0", "-o", "beginning", "-e"], time);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Text;
 using Walrus.Cli.Bench.Latency;
 
 namespace Walrus.Benchmarks.Broker.Load;
@@ -22,6 +23,10 @@ internal sealed unsafe class LoadConnection : IDisposable
         _socket = new Socket(line.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         _socket.Connect(line.Address);
         _requests = new RequestFrames(line, number);
+        if (line.First.Length > 0)
+        {
+            Begin(line.First);
+        }
     }
 
     public int Handle => (int)_socket.Handle;
@@ -79,6 +84,18 @@ internal sealed unsafe class LoadConnection : IDisposable
     public long Bytes { get; private set; }
 
     public void Dispose() => _socket.Dispose();
+
+    private void Begin(string request)
+    {
+        using NetworkStream stream = new(_socket);
+        stream.Write([.. BitConverter.GetBytes(request.Length), .. Encoding.ASCII.GetBytes(request)]);
+        using BinaryReader reader = new(stream);
+        string answer = Encoding.UTF8.GetString(reader.ReadBytes(reader.ReadInt32()));
+        if (!answer.StartsWith("OK", StringComparison.Ordinal))
+        {
+            throw new InvalidOperationException(answer);
+        }
+    }
 
     private void Send(int from, int length)
     {

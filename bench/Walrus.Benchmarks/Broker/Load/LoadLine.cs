@@ -30,6 +30,9 @@ internal sealed record LoadLine(IPEndPoint Address, LoadVerb Verb, string Name)
     /// <summary>How long it runs before that.</summary>
     public TimeSpan WarmUp { get; init; } = TimeSpan.FromSeconds(0.5);
 
+    /// <summary>A request that each connection begins with, such as AUTH; empty for none.</summary>
+    public string First { get; init; } = "";
+
     public static string TopicName(string name, int number) => string.Create(CultureInfo.InvariantCulture, $"{name}-{number:D4}");
 
     public static LoadLine Parse(string[] words) => new(IPEndPoint.Parse(words[1]), Enum.Parse<LoadVerb>(words[2]), words[3])
@@ -42,11 +45,12 @@ internal sealed record LoadLine(IPEndPoint Address, LoadVerb Verb, string Name)
         Time = TimeSpan.FromSeconds(double.Parse(words[9], CultureInfo.InvariantCulture)),
         WarmUp = TimeSpan.FromSeconds(double.Parse(words[10], CultureInfo.InvariantCulture)),
         Group = words[11],
+        First = words[12],
     };
 
     public string[] Words() =>
     [
-        Command, Address.ToString(), Verb.ToString(), Name, Text(Connections), Text(Depth), Text(Bytes), Text(Topics), Text(Rate), Text(Time.TotalSeconds), Text(WarmUp.TotalSeconds), Group,
+        Command, Address.ToString(), Verb.ToString(), Name, Text(Connections), Text(Depth), Text(Bytes), Text(Topics), Text(Rate), Text(Time.TotalSeconds), Text(WarmUp.TotalSeconds), Group, First,
     ];
 
     private static string Text(double number) => number.ToString("R", CultureInfo.InvariantCulture);
