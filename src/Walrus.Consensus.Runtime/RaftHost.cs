@@ -129,7 +129,7 @@ public sealed class RaftHost : IAsyncDisposable
 
     /// <summary>What came from <paramref name="from"/> is no message that this node understands, or pretends to come from another.</summary>
     internal void ReportUnreadable(NodeId from, MessageReadOutcome outcome) =>
-        ReportUnreadable(from, outcome == MessageReadOutcome.Read ? "it speaks for another node" : outcome.ToString());
+        ReportUnreadable(from, outcome == MessageReadOutcome.Read ? "it names another node as its sender" : outcome.ToString());
 
     /// <summary>What came from <paramref name="from"/> is nothing that this node understands.</summary>
     internal void ReportUnreadable(NodeId from, string reason)

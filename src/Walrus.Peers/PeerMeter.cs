@@ -31,8 +31,8 @@ internal sealed class PeerMeter : IDisposable
     {
         _meter = new Meter(new MeterOptions(Name) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
         _active = _meter.CreateUpDownCounter<long>("walrus.peers.connections", "{connection}", "Connections between nodes that passed the handshake, by direction and lane.");
-        _ended = _meter.CreateCounter<long>("walrus.peers.connections.ended", "{connection}", "Such connections that ended, by reason.");
-        _refused = _meter.CreateCounter<long>("walrus.peers.handshakes.refused", "{handshake}", "Handshakes that failed, by reason and by who refused.");
+        _ended = _meter.CreateCounter<long>("walrus.peers.connections.ended", "{connection}", "Connections between nodes that ended, by reason.");
+        _refused = _meter.CreateCounter<long>("walrus.peers.handshakes.refused", "{handshake}", "Handshakes that failed, by reason and by the side that refused.");
         _framesSent = _meter.CreateCounter<long>("walrus.peers.frames.sent", "{frame}", "Frames handed to the network, by lane.");
         _framesReceived = _meter.CreateCounter<long>("walrus.peers.frames.received", "{frame}", "Frames received, by lane.");
         _bytesSent = _meter.CreateCounter<long>("walrus.peers.sent", "By", "Bytes handed to the network, by lane.");

@@ -33,6 +33,6 @@ internal sealed partial class CoordinationLog(ILogger logger, NodeId node)
     [LoggerMessage(EventId = 2322, Level = LogLevel.Warning, Message = "Node {Node} cannot coordinate partition {Partition} in segment {Segment} yet: {Problem} ({Count} failures so far)")]
     private static partial void LogLoadFailed(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string problem, long count);
 
-    [LoggerMessage(EventId = 2323, Level = LogLevel.Warning, Message = "Node {Node}: partition {Partition} could not be trimmed through segment {Through}; it is tried again: {Reason}")]
+    [LoggerMessage(EventId = 2323, Level = LogLevel.Warning, Message = "Node {Node}: trimming partition {Partition} through segment {Through} failed and will be retried: {Reason}")]
     private static partial void LogNotTrimmed(ILogger logger, NodeId node, PartitionId partition, SegmentNumber through, string reason);
 }

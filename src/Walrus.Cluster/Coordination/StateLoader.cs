@@ -46,7 +46,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
             return StateLoad<TState>.Failed(own);
         }
 
-        return state.IsWhole ? StateLoad<TState>.Of(state) : StateLoad<TState>.Failed("no whole snapshot is left");
+        return state.IsWhole ? StateLoad<TState>.Of(state) : StateLoad<TState>.Failed("no complete snapshot is left");
     }
 
     /// <summary>Writes all that belongs to topics that are still there as a snapshot, and waits until it is acknowledged. Null, or why it is not whole; then nothing may be served.</summary>
@@ -92,7 +92,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         }
 
         (Offset reached, string? problem) = await ReplayAsync(state, new SegmentId(partition, segment.Number), segment.Base, end, cancellationToken);
-        return problem ?? (reached == end ? null : $"segment {segment.Number} ends at {end}, and could be read up to {reached} only");
+        return problem ?? (reached == end ? null : $"segment {segment.Number} ends at {end}, but could only be read up to {reached}");
     }
 
     private async Task<string?> ReplayOwnAsync(TState state, OwnedSegment segment, CancellationToken cancellationToken)
@@ -100,7 +100,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         Offset acknowledged = segment.AcknowledgedEnd;
         (Offset reached, string? problem) = await ReplayAsync(
             state, new SegmentId(segment.Partition, segment.Number), segment.Base, new Offset(Limits.MetadataNumberMax), cancellationToken);
-        return problem ?? (reached >= acknowledged ? null : $"segment {segment.Number} was acknowledged up to {acknowledged}, and could be read up to {reached} only");
+        return problem ?? (reached >= acknowledged ? null : $"segment {segment.Number} was acknowledged up to {acknowledged}, but could only be read up to {reached}");
     }
 
     private async Task<(Offset Reached, string? Problem)> ReplayAsync(
@@ -123,7 +123,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
             {
                 if (entry.Offset != from || !state.TryApply(segment.Number, entry.Value))
                 {
-                    return (from, $"segment {segment.Number} has no record that can be understood at {from}");
+                    return (from, $"segment {segment.Number} has no valid record at {from}");
                 }
 
                 from = from.Next;

@@ -25,7 +25,7 @@ public sealed class StateSurvey(IPartitionReader reader, IClusterView view)
         {
             if (view.State.FindPartition(partition) is not { } chain)
             {
-                return (null, $"partition {partition} is not there");
+                return (null, $"partition {partition} does not exist");
             }
 
             TState state = newState(chain.First.Number == SegmentNumber.First);
@@ -46,7 +46,7 @@ public sealed class StateSurvey(IPartitionReader reader, IClusterView view)
             PartitionRead read = await reader.ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
             if (read.Fate == ReadFate.AtEnd)
             {
-                return state.IsWhole ? null : "no whole snapshot is left";
+                return state.IsWhole ? null : "no complete snapshot is left";
             }
 
             if (read.Fate != ReadFate.Entries)
@@ -58,7 +58,7 @@ public sealed class StateSurvey(IPartitionReader reader, IClusterView view)
             {
                 if (view.State.FindPartition(partition)?.At(entry.Offset) is not { } segment || !state.TryApply(segment.Number, entry.Value))
                 {
-                    return $"partition {partition} has no record that can be understood at {entry.Offset}";
+                    return $"partition {partition} has no valid record at {entry.Offset}";
                 }
 
                 from = entry.Offset.Next;

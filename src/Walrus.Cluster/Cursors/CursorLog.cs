@@ -28,13 +28,13 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
 
     public void GroupDied(GroupKey group, Exception cause) => LogGroupDied(logger, node, group, cause);
 
-    [LoggerMessage(EventId = 2302, Level = LogLevel.Warning, Message = "Node {Node} forgets the cursors of {Partition} in segment {Segment} and reads them again: a move ended as {Reason}")]
+    [LoggerMessage(EventId = 2302, Level = LogLevel.Warning, Message = "Node {Node} reloads the cursors of {Partition} in segment {Segment}: a move ended as {Reason}")]
     private static partial void LogBroken(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string reason);
 
     [LoggerMessage(EventId = 2303, Level = LogLevel.Error, Message = "Node {Node}: serving cursor {Cursor} failed")]
     private static partial void LogCursorDied(ILogger logger, NodeId node, CursorKey cursor, Exception cause);
 
-    [LoggerMessage(EventId = 2306, Level = LogLevel.Error, Message = "Node {Node}: {What} of node {From} cannot be read ({Count} so far)")]
+    [LoggerMessage(EventId = 2306, Level = LogLevel.Error, Message = "Node {Node}: cannot decode {What} from node {From} ({Count} so far)")]
     private static partial void LogMalformed(ILogger logger, NodeId node, string what, NodeId from, long count);
 
     [LoggerMessage(EventId = 2307, Level = LogLevel.Error, Message = "Node {Node}: a call to a cursor failed")]
@@ -43,6 +43,6 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
     [LoggerMessage(EventId = 2308, Level = LogLevel.Error, Message = "Node {Node}: serving consumer group {Group} failed")]
     private static partial void LogGroupDied(ILogger logger, NodeId node, GroupKey group, Exception cause);
 
-    [LoggerMessage(EventId = 2309, Level = LogLevel.Warning, Message = "Node {Node}: {Partition} has lost entries that were handed out: consumers that were at offset {Place} go on at {End}")]
+    [LoggerMessage(EventId = 2309, Level = LogLevel.Warning, Message = "Node {Node}: {Partition} has lost entries that were already delivered: consumers at offset {Place} resume at {End}")]
     private static partial void LogWasCut(ILogger logger, NodeId node, PartitionId partition, Offset place, Offset end);
 }

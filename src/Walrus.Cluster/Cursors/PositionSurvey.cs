@@ -32,7 +32,7 @@ public sealed class PositionSurvey(StateSurvey survey, IClusterView view)
     {
         if (view.State.FindTopic(CursorTopic.Name) is not { } topic)
         {
-            return ([], [], "the topic of cursors has not been made yet");
+            return ([], [], "the cursor topic has not been created yet");
         }
 
         (CursorTable? table, string? problem) = await survey.ReadAsync(topic.PartitionId(share), static isWhole => new CursorTable(isWhole), cancellationToken);

@@ -107,7 +107,7 @@ public sealed class SharedCursors : IAsyncDisposable
 
         if (state.FindTopic(CursorTopic.Name) is not { } topic)
         {
-            return new Obstacle(state, "the topic of cursors has not been made yet");
+            return new Obstacle(state, "the cursor topic has not been created yet");
         }
 
         PartitionNumber number = CursorTopic.PartitionOf(key.Partition, key.Name, topic.Partitions.Length);
@@ -207,7 +207,7 @@ public sealed class SharedCursors : IAsyncDisposable
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
-            string late = e is TimeoutException ? "was not done in time" : "was not done before this node stopped";
+            string late = e is TimeoutException ? "did not finish in time" : "did not finish before this node stopped";
             return turn.TryAbandon() ? CursorAnswer.Unmoved($"the call {late}") : CursorAnswer.Unknown($"the call {late}; the cursor may have moved");
         }
     }
@@ -223,7 +223,7 @@ public sealed class SharedCursors : IAsyncDisposable
             case NodeAnswerFate.Unlinked:
                 return (default, new Obstacle(state, $"node {owner}, which owns the cursor, cannot be reached: {answer.Text}", owner));
             case NodeAnswerFate.NotTaken:
-                return (default, new Obstacle(state, $"node {owner}, which owns the cursor, did not take the call: {answer.Text}"));
+                return (default, new Obstacle(state, $"node {owner}, which owns the cursor, rejected the call: {answer.Text}"));
             case NodeAnswerFate.Lost:
                 return (CursorAnswer.Unknown($"node {owner} was asked: {answer.Text}; the cursor may have moved"), null);
         }

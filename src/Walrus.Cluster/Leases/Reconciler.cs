@@ -51,6 +51,6 @@ public sealed partial class Reconciler(IClusterView view, IReadOnlyList<Action<C
         }
     }
 
-    [LoggerMessage(2510, LogLevel.Critical, "This node cannot follow the metadata any more")]
+    [LoggerMessage(2510, LogLevel.Critical, "This node has stopped applying the metadata")]
     private partial void LogFailed(Exception defect);
 }

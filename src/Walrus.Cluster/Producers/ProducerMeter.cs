@@ -12,7 +12,7 @@ internal sealed class ProducerMeter : IDisposable
     {
         _meter = new Meter(new MeterOptions(FailoverMeter.Name) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
         _forgotten = _meter.CreateCounter<long>(
-            "walrus.producers.forgotten", "{producer}", "Producers that leaders here forgot within 15 minutes of their last batch, because the partition had too many.");
+            "walrus.producers.forgotten", "{producer}", "Producers that this node evicted within 15 minutes of their last batch, because the partition had too many.");
     }
 
     public void Forgotten(int producers) => _forgotten.Add(producers);

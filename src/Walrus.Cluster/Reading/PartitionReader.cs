@@ -209,7 +209,7 @@ public sealed class PartitionReader : IPartitionReader
                     return Ended(ReadFate.AtEnd, chain.Start);
                 }
 
-                problem = $"its leader, node {node}, cannot show that it has not been replaced";
+                problem = $"its leader, node {node}, cannot confirm that it still leads";
                 continue;
             }
 
@@ -272,7 +272,7 @@ public sealed class PartitionReader : IPartitionReader
             }
         }
 
-        _log.Nonsense(node, request.Segment, fault.Length > 0 ? fault : "there is no entry of the place that was asked for");
+        _log.Nonsense(node, request.Segment, fault.Length > 0 ? fault : "there is no entry at the requested offset");
         return null;
     }
 

@@ -39,7 +39,7 @@ public sealed class ClusterRetention : IDisposable
         _look = new RetentionLook(view, peers, time);
         _leads = leads;
         _time = time;
-        _counter = new RepairCounter(view.Own.Node, "walrus.retention.segments", "Partitions of which retention was to give up entries.");
+        _counter = new RepairCounter(view.Own.Node, "walrus.retention.segments", "Partitions that retention tried to trim.");
         _log = new RepairLog(loggers.CreateLogger<ClusterRetention>(), _counter);
     }
 

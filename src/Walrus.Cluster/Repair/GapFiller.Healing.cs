@@ -30,7 +30,7 @@ public sealed partial class GapFiller
                     return true;
                 }
 
-                reason = fate is FillFate.NotTaken or FillFate.Whole ? "the new copy does not take it now" : $"node {source} does not give it";
+                reason = fate is FillFate.NotTaken or FillFate.Whole ? "the new copy does not accept entries now" : $"node {source} does not serve it";
             }
         }
         catch (StorageException failure)

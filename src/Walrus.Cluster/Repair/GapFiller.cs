@@ -37,7 +37,7 @@ public sealed partial class GapFiller : IDisposable
         _copies = copies;
         _progress = fill.Progress;
         _time = time;
-        _counter = new RepairCounter(view.Own.Node, "walrus.repair.gaps", "Copies here that lacked entries: completed, or not yet.");
+        _counter = new RepairCounter(view.Own.Node, "walrus.repair.gaps", "Attempts to complete local copies that lacked entries, by outcome.");
         _log = new RepairLog(loggers.CreateLogger<GapFiller>(), _counter);
         _loop = new PokedLoop(Limits.RepairInterval, time);
         _runs = new SegmentRuns(Limits.RepairsPerNodeMax, Limits.RepairRest, time) { Ended = Poke, Failed = _log.Failed };
@@ -144,7 +144,7 @@ public sealed partial class GapFiller : IDisposable
                     return true;
                 }
 
-                reason = fate == FillFate.NotTaken ? "the copy does not take it now" : $"node {source} does not give it";
+                reason = fate == FillFate.NotTaken ? "the copy does not accept entries now" : $"node {source} does not serve it";
             }
         }
         catch (StorageException failure)

@@ -62,7 +62,7 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
 
         return whole >= move.Wanted.AckQuorum
             ? null
-            : $"of the {move.Wanted.Count} copies that would be left, {whole} {(whole == 1 ? "is" : "are")} known to be whole, and it takes {move.Wanted.AckQuorum} to give others up";
+            : $"of the {move.Wanted.Count} copies that would remain, {whole} {(whole == 1 ? "is" : "are")} known to be complete; {move.Wanted.AckQuorum} are needed before others are dropped";
     }
 
     /// <summary>Null when the node has a whole copy; else why not.</summary>
@@ -75,7 +75,7 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
         {
             if (Present(move) is null)
             {
-                return "it has changed meanwhile";
+                return "the segment has changed meanwhile";
             }
 
             // The only one there is names itself: it has everything, or says that it has not.
@@ -93,12 +93,12 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
                     turn++;
                     break;
                 default:
-                    return $"node {node} does not copy it now";
+                    return $"node {node} cannot copy it now";
             }
         }
         while (failures < sources.Length);
 
-        return $"no node gives it to node {node}";
+        return $"no node serves it to node {node}";
     }
 
     /// <summary>Who could give it to a node.</summary>

@@ -58,31 +58,31 @@ internal sealed partial class RepairLog(ILogger log, RepairCounter counter)
 
     public void Died(string what, Exception cause) => LogDied(log, what, cause);
 
-    [LoggerMessage(2230, LogLevel.Information, "Completed the copy of segment {Segment} here, {From} to {End}, from node {Source}, in {Took}")]
+    [LoggerMessage(2230, LogLevel.Information, "Completed the local copy of segment {Segment}, {From} to {End}, from node {Source}, in {Took}")]
     private static partial void LogGapFilled(ILogger logger, SegmentId segment, Offset from, Offset end, NodeId source, TimeSpan took);
 
-    [LoggerMessage(2231, LogLevel.Warning, "The copy of segment {Segment} here still lacks {From} to {End}: {Reason}")]
+    [LoggerMessage(2231, LogLevel.Warning, "The local copy of segment {Segment} still lacks {From} to {End}: {Reason}")]
     private static partial void LogGapStays(ILogger logger, SegmentId segment, Offset from, Offset end, string reason);
 
-    [LoggerMessage(2232, LogLevel.Information, "Segment {Segment} is held by {Wanted} now, no longer by {Expected}, after {Took}")]
+    [LoggerMessage(2232, LogLevel.Information, "Replicas of segment {Segment} are now {Wanted} instead of {Expected}, after {Took}")]
     private static partial void LogMoved(ILogger logger, SegmentId segment, string wanted, string expected, TimeSpan took);
 
-    [LoggerMessage(2233, LogLevel.Warning, "Segment {Segment} is not held by {Wanted} yet instead of {Expected}: {Reason}")]
+    [LoggerMessage(2233, LogLevel.Warning, "Replicas of segment {Segment} could not be changed to {Wanted} from {Expected} yet: {Reason}")]
     private static partial void LogNotMoved(ILogger logger, SegmentId segment, string wanted, string expected, string reason);
 
-    [LoggerMessage(2234, LogLevel.Information, "Retention gave up the oldest entries of {Partitions} partitions, the first of them {Partition}, which begins at {Start} now")]
+    [LoggerMessage(2234, LogLevel.Information, "Retention trimmed {Partitions} partitions; the first, {Partition}, now starts at {Start}")]
     private static partial void LogTrimmed(ILogger logger, int partitions, PartitionId partition, Offset start);
 
-    [LoggerMessage(2235, LogLevel.Warning, "Retention could not give up the oldest entries of {Partitions} partitions, the first of them {Partition}: {Reason}")]
+    [LoggerMessage(2235, LogLevel.Warning, "Retention could not trim {Partitions} partitions, the first of them {Partition}: {Reason}")]
     private static partial void LogNotTrimmed(ILogger logger, int partitions, PartitionId partition, string reason);
 
-    [LoggerMessage(2237, LogLevel.Error, "An unexpected exception while segment {Segment} was repaired; it is tried again")]
+    [LoggerMessage(2237, LogLevel.Error, "Unexpected exception while repairing segment {Segment}; retrying")]
     private static partial void LogFailed(ILogger logger, SegmentId segment, Exception exception);
 
     [LoggerMessage(2238, LogLevel.Warning, "The damaged copy of segment {Segment} was replaced from node {Source}, in {Took}")]
     private static partial void LogHealed(ILogger logger, SegmentId segment, NodeId source, TimeSpan took);
 
-    [LoggerMessage(2239, LogLevel.Error, "The damaged copy of segment {Segment} cannot be replaced now: {Reason}. It stays as it is: what can be read of it is served, reads of the damaged part fail, and it is tried again")]
+    [LoggerMessage(2239, LogLevel.Error, "The damaged copy of segment {Segment} cannot be replaced now: {Reason}. Its readable part is served, reads of the damaged part fail, and the repair will be retried")]
     private static partial void LogNotHealed(ILogger logger, SegmentId segment, string reason);
 
     [LoggerMessage(2236, LogLevel.Critical, "{What} ended")]

@@ -43,7 +43,7 @@ public sealed class ReplicaRepair : IDisposable
         _view = view;
         _leads = leads;
         _time = time;
-        _counter = new RepairCounter(view.Own.Node, "walrus.repair.moves", "Sealed segments that were to have other replicas: done, or not yet.");
+        _counter = new RepairCounter(view.Own.Node, "walrus.repair.moves", "Attempts to change the replicas of sealed segments, by outcome.");
         _log = new RepairLog(loggers.CreateLogger<ReplicaRepair>(), _counter);
         _run = new MoveRun(view, proposer, peers, _log, time);
         _silence = new NodeSilence(view, time);

@@ -50,57 +50,57 @@ internal sealed partial class ReplicationLog(ILogger logger)
         }
     }
 
-    [LoggerMessage(2000, LogLevel.Information, "Copies of {Copies} segments are here; {Promised} are promised to coordinators, {Doubted} may have lost their end")]
+    [LoggerMessage(2000, LogLevel.Information, "Loaded copies of {Copies} segments; {Promised} are fenced by a seal, {Doubted} may be truncated")]
     public partial void Started(int copies, int promised, int doubted);
 
-    [LoggerMessage(2002, LogLevel.Warning, "Follower {Follower} of segment {Segment} says that it has more than its leader; nothing is sent to it any more")]
+    [LoggerMessage(2002, LogLevel.Warning, "Follower {Follower} of segment {Segment} reports more entries than its leader has; replication to it has stopped")]
     public partial void Contradicted(SegmentId segment, NodeId follower);
 
-    [LoggerMessage(2003, LogLevel.Debug, "Follower {Follower} of segment {Segment} refuses: it is sealed, with a promise for epoch {Promised}")]
+    [LoggerMessage(2003, LogLevel.Debug, "Follower {Follower} of segment {Segment} rejects appends: it is fenced by a seal in epoch {Promised}")]
     public partial void Refused(SegmentId segment, NodeId follower, SegmentEpoch promised);
 
-    [LoggerMessage(2006, LogLevel.Error, "Sending to node {Peer} met a defect; it goes on")]
+    [LoggerMessage(2006, LogLevel.Error, "Unexpected exception while sending to node {Peer}; continuing")]
     public partial void SendingFailed(NodeId peer, Exception defect);
 
-    [LoggerMessage(2007, LogLevel.Warning, "{What} of segment {Segment} failed and is tried again: {Reason}")]
+    [LoggerMessage(2007, LogLevel.Warning, "{What} of segment {Segment} failed and will be retried: {Reason}")]
     public partial void WorkPostponed(string what, SegmentId segment, string reason);
 
     [LoggerMessage(2008, LogLevel.Error, "{What} of segment {Segment} failed: {Reason}")]
     public partial void WorkFailed(string what, SegmentId segment, string reason);
 
-    [LoggerMessage(2009, LogLevel.Error, "Segment {Segment} was written by an earlier life of this node and is not led on; it has to be sealed")]
+    [LoggerMessage(2009, LogLevel.Error, "Segment {Segment} was led by a previous run of this node, which cannot resume it; it has to be sealed")]
     public partial void NotResumed(SegmentId segment);
 
-    [LoggerMessage(2010, LogLevel.Debug, "Segment {Segment} is sealed here for epoch {Epoch} at offset {End}")]
+    [LoggerMessage(2010, LogLevel.Debug, "The local copy of segment {Segment} is fenced for epoch {Epoch} at offset {End}")]
     public partial void Promised(SegmentId segment, SegmentEpoch epoch, Offset end);
 
-    [LoggerMessage(2011, LogLevel.Warning, "The copy of segment {Segment} may have lost its end with the operating system's restart: it does not vouch for it")]
+    [LoggerMessage(2011, LogLevel.Warning, "The copy of segment {Segment} may have lost its tail when the operating system restarted; this node does not vouch for its length")]
     public partial void Doubted(SegmentId segment);
 
-    [LoggerMessage(2012, LogLevel.Error, "A loop of replication has ended")]
+    [LoggerMessage(2012, LogLevel.Error, "A replication loop has stopped")]
     public partial void LoopDied(Exception cause);
 
     [LoggerMessage(2013, LogLevel.Debug, "The copy of segment {Segment} is deleted: {Reason}")]
     public partial void Deleted(SegmentId segment, string reason);
 
-    [LoggerMessage(2015, LogLevel.Warning, "Segment {Segment} was open when this node lost its former store: what is here now does not vouch for it, and its leader rolls it over")]
+    [LoggerMessage(2015, LogLevel.Warning, "Segment {Segment} was open when this node lost its previous store; this node does not vouch for its copy, and the leader rolls the segment over")]
     public partial void Forgotten(SegmentId segment);
 
-    [LoggerMessage(2016, LogLevel.Error, "The copy of segment {Segment} here is damaged, and is read no more until another has its place: {Reason}")]
+    [LoggerMessage(2016, LogLevel.Error, "The local copy of segment {Segment} is damaged and is not read until it is replaced: {Reason}")]
     public partial void Damaged(SegmentId segment, string reason);
 
-    [LoggerMessage(2017, LogLevel.Error, "The copy of segment {Segment} here is damaged, and the only one: what can be read of it is served, reads of the damaged part fail: {Reason}")]
+    [LoggerMessage(2017, LogLevel.Error, "The local copy of segment {Segment} is damaged and is the only one; its readable part is served, reads of the damaged part fail: {Reason}")]
     public partial void OnlyCopyDamaged(SegmentId segment, string reason);
 
-    [LoggerMessage(2001, LogLevel.Warning, "Node {From} sent something that is no message of replication ({Count} so far)")]
+    [LoggerMessage(2001, LogLevel.Warning, "Node {From} sent an invalid replication message ({Count} so far)")]
     private static partial void LogUnreadable(ILogger logger, NodeId from, long count);
 
-    [LoggerMessage(2004, LogLevel.Warning, "Segment {Segment} cannot be sent to {Follower} from offset {At} on now: {Reason} ({Count} such so far)")]
+    [LoggerMessage(2004, LogLevel.Warning, "Cannot send segment {Segment} to {Follower} from offset {At}: {Reason} ({Count} so far)")]
     private static partial void LogNotReadable(ILogger logger, SegmentId segment, NodeId follower, Offset at, string reason, long count);
 
-    [LoggerMessage(2005, LogLevel.Warning, "What the leader sent for segment {Segment} cannot be stored now: {Reason} ({Count} such so far)")]
+    [LoggerMessage(2005, LogLevel.Warning, "Cannot store the leader's entries for segment {Segment}: {Reason} ({Count} so far)")]
     private static partial void LogNotStored(ILogger logger, SegmentId segment, string reason, long count);
 
-    [LoggerMessage(2014, LogLevel.Error, "The store has failed, and nothing is led or followed any more until this node restarts: {Reason}")]
+    [LoggerMessage(2014, LogLevel.Error, "The store has failed; this node neither leads nor follows any segment until it restarts: {Reason}")]
     private static partial void LogEngineFailed(ILogger logger, string reason);
 }

@@ -16,11 +16,11 @@ internal sealed class ReplicationMeter : IDisposable
     {
         _meter = new Meter(new MeterOptions(Name) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
         _sent = _meter.CreateCounter<long>("walrus.replication.sent", "By", "Bytes of batches sent to followers.");
-        _stored = _meter.CreateCounter<long>("walrus.replication.stored", "{entry}", "Entries that came from leaders and are stored as durably as the schedule says.");
-        _refused = _meter.CreateCounter<long>("walrus.replication.refused", "{message}", "Messages of leaders that were not taken, by reason.");
-        _ = _meter.CreateObservableGauge("walrus.replication.lag.max", lags, "{entry}", "Entries that a follower lacks of the segment of which it lacks most, by follower.");
+        _stored = _meter.CreateCounter<long>("walrus.replication.stored", "{entry}", "Entries received from leaders and stored as durably as the fsync schedule requires.");
+        _refused = _meter.CreateCounter<long>("walrus.replication.refused", "{message}", "Messages from leaders that were rejected, by reason.");
+        _ = _meter.CreateObservableGauge("walrus.replication.lag.max", lags, "{entry}", "Largest lag in entries over all segments, by follower.");
         _ = _meter.CreateObservableGauge("walrus.segments.led", led, "{segment}", "Open segments that this node leads.");
-        _ = _meter.CreateObservableGauge("walrus.segments.copies", copies, "{segment}", "Copies of segments that are here.");
+        _ = _meter.CreateObservableGauge("walrus.segments.copies", copies, "{segment}", "Copies of segments on this node.");
     }
 
     public void Sent(int bytes) => _sent.Add(bytes);

@@ -75,7 +75,7 @@ public sealed partial class SegmentHost
     {
         if (Volatile.Read(ref _known).FindPartition(copy.Id.Partition)?.Find(copy.Id.Number) is { IsSealed: true } known && !known.Replicas.Contains(_own.Node))
         {
-            running.Copies.Delete(copy, "it was copied here, or is left over, and the metadata does not name this node");
+            running.Copies.Delete(copy, "it is an unused or leftover copy, and the metadata does not name this node as a replica");
         }
     }
 

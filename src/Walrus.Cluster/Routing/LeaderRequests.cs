@@ -21,7 +21,7 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
             case NodeAnswerFate.Unlinked:
                 return new Obstacle(state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader);
             case NodeAnswerFate.NotTaken:
-                return new Obstacle(state, $"node {leader}, which leads segment {open.Number}, did not take it: {answer.Text}");
+                return new Obstacle(state, $"node {leader}, which leads segment {open.Number}, rejected the append: {answer.Text}");
             case NodeAnswerFate.Lost:
                 append.Complete(new RoutedAppend(RouteFate.Unknown, default, $"node {leader} was asked: {answer.Text}; the entry may be stored"));
                 return null;
@@ -52,10 +52,10 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
     /// <summary>Why the leader did nothing; null when it did, or when trying again is of no use.</summary>
     private static string? FindRefusal(NodeId leader, SegmentNumber segment, in AppendAnswer answer) => answer.Fate switch
     {
-        AppendFate.NotLeader => $"node {leader} was asked for segment {segment} and does not lead it; it knows of segment {answer.Segment} in epoch {answer.Epoch}",
+        AppendFate.NotLeader => $"node {leader} does not lead segment {segment}; it knows of segment {answer.Segment} in epoch {answer.Epoch}",
         AppendFate.RollingOver => $"node {leader} is rolling segment {segment} over",
-        AppendFate.Busy => $"too few followers of node {leader} answer or have room, or too much waits for them",
-        AppendFate.Unprepared => $"node {leader} is finding out what producers have written before",
+        AppendFate.Busy => $"too few followers of node {leader} answer or have disk space, or their backlog is too large",
+        AppendFate.Unprepared => $"node {leader} is recovering producer state",
         _ => null,
     };
 }

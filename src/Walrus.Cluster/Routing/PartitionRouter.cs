@@ -183,15 +183,15 @@ public sealed class PartitionRouter : IAsyncDisposable
     private static Obstacle Here(ClusterMetadata state, AppendFate fate) => new(state, fate switch
     {
         AppendFate.RollingOver => "this node is rolling the segment over",
-        AppendFate.Busy => "too few followers of this node answer or have room, or too much waits for them",
-        AppendFate.Unprepared => "this node is finding out what producers have written before",
-        _ => "this node is to lead the segment and does not yet, or it led it before it was started again",
+        AppendFate.Busy => "too few followers of this node answer or have disk space, or their backlog is too large",
+        AppendFate.Unprepared => "this node is recovering producer state",
+        _ => "this node has not started leading the segment yet, or led it before a restart",
     });
 
     /// <summary>What is in the way of a batch that was refused for its number while the one before it was on its way; null when the refusal holds.</summary>
     internal static Obstacle? FindOvertaken(ClusterMetadata state, PendingCall append, bool mayOvertake, AppendFate fate) =>
         mayOvertake && fate is (AppendFate.OutOfOrder or AppendFate.UnknownProducer)
-            ? new Obstacle(state, "batches that the producer sent before are still on their way to a leader") { Before = append.Before }
+            ? new Obstacle(state, "earlier batches of the producer have not reached a leader yet") { Before = append.Before }
             : null;
 
     private ValueTask<RoutedAppend> Submit(PendingAppend append)
@@ -225,7 +225,7 @@ public sealed class PartitionRouter : IAsyncDisposable
     }
 
     private static Obstacle Behind(ClusterMetadata state, AppendRun? run) =>
-        new(state, "entries that were handed in before are still on their way to a leader") { Before = run?.Over };
+        new(state, "earlier entries have not reached a leader yet") { Before = run?.Over };
 
     /// <summary>Whether one that was handed in before has come back and waits since this entry was found free to go. To be asked when no run is in the way any more.</summary>
     private bool IsOvertaking(PendingCall append) => !append.HasOwnOrder && _gates.IsBehind(append.Partition, append);

@@ -12,7 +12,7 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
     where TKey : notnull
 {
     private const string Stops = "this node is stopping";
-    private const string Abandoned = "nobody waits for it any more";
+    private const string Abandoned = "the caller stopped waiting";
 
     private readonly WaitingCalls<TKey> _waiting = new();
     private readonly Lock _pumpsLock = new();
@@ -133,6 +133,6 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
         }
 
         return call.TimeLeft(_time) > TimeSpan.Zero ? null
-            : $"nobody took it within {Limits.RouteWaitMax.TotalSeconds:0} s" + (last is null ? "" : $": {last.Reason}");
+            : $"no leader accepted it within {Limits.RouteWaitMax.TotalSeconds:0} s" + (last is null ? "" : $": {last.Reason}");
     }
 }

@@ -50,6 +50,6 @@ public readonly record struct RoutedAppend(RouteFate Fate, Offset Offset = defau
         AppendFate.TooManyProducers => new RoutedAppend(RouteFate.TooManyProducers),
         AppendFate.UnknownProducer => new RoutedAppend(RouteFate.UnknownProducer),
         AppendFate.Failed => new RoutedAppend(RouteFate.Failed, default, outcome.Failure?.Message ?? "the store failed"),
-        _ => new RoutedAppend(RouteFate.Unavailable, default, "this node's leadership ended before the entry was taken in"),
+        _ => new RoutedAppend(RouteFate.Unavailable, default, "this node lost leadership before it accepted the entry"),
     };
 }

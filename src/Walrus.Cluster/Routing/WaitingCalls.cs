@@ -59,7 +59,7 @@ internal sealed class WaitingCalls<TKey>
             }
 
             refusal = _closedBecause
-                ?? (gate?.Count >= Limits.RouteWaitersMax || _bytes + call.Bytes > Limits.RouteWaitingBytesMax ? "too much waits already" : null);
+                ?? (gate?.Count >= Limits.RouteWaitersMax || _bytes + call.Bytes > Limits.RouteWaitingBytesMax ? "too many calls are already waiting" : null);
             if (refusal is null)
             {
                 gate ??= opened = Open(key);

@@ -14,9 +14,9 @@ internal sealed class ScrubMeter : IDisposable
     public ScrubMeter(NodeId node, Func<int> damaged)
     {
         _meter = Of(node);
-        _found = _meter.CreateCounter<long>("walrus.scrub.damaged", "{segment}", "Sealed copies here that were found damaged, by the scrubber or by a read.");
+        _found = _meter.CreateCounter<long>("walrus.scrub.damaged", "{segment}", "Sealed local copies that the scrubber or a read found damaged.");
         _healed = _meter.CreateCounter<long>("walrus.scrub.healed", "{segment}", "Damaged copies that were replaced from another node.");
-        _ = _meter.CreateObservableGauge("walrus.scrub.copies.damaged", damaged, "{segment}", "Damaged copies here that are not replaced yet.");
+        _ = _meter.CreateObservableGauge("walrus.scrub.copies.damaged", damaged, "{segment}", "Damaged local copies that are not replaced yet.");
     }
 
     /// <summary>The meter of a node.</summary>

@@ -39,8 +39,8 @@ public sealed partial class Scrubber : IDisposable
         _plan = new ScrubPlan(options.Every);
         _pace = new RepairPace(Math.Max(1, options.BytesPerSecond), time);
         _meter = ScrubMeter.Of(node);
-        _bytes = _meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed copies that were read against their checksums.");
-        _rounds = _meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Rounds over all sealed copies that were finished.");
+        _bytes = _meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed copies that were verified against their checksums.");
+        _rounds = _meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all sealed copies.");
     }
 
     /// <summary>Scrubs until the token is cancelled; ends at once when scrubbing is off.</summary>
@@ -127,7 +127,7 @@ public sealed partial class Scrubber : IDisposable
         }
     }
 
-    [LoggerMessage(2240, LogLevel.Debug, "All sealed copies were read against their checksums")]
+    [LoggerMessage(2240, LogLevel.Debug, "All sealed copies were verified against their checksums")]
     private partial void LogRound();
 
     [LoggerMessage(2241, LogLevel.Warning, "The copy of segment {Segment} could not be scrubbed: {Reason}")]

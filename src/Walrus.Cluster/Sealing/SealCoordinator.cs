@@ -272,5 +272,5 @@ internal sealed class SealCoordinator
     private void WakeAt(TimeSpan time) => Wake = Wake is { } earlier && earlier <= time ? earlier : time;
 
     private SealReplica Of(NodeId node) => Array.Find(_replicas, replica => replica.Node == node)
-        ?? throw new ArgumentException($"Node {node} is no replica of the segment.", nameof(node));
+        ?? throw new ArgumentException($"Node {node} is not a replica of the segment.", nameof(node));
 }

@@ -21,8 +21,8 @@ internal sealed partial class ReadLog : IDisposable
     {
         _log = loggers.CreateLogger("Walrus.Cluster.PartitionReader");
         _meter = new Meter(new MeterOptions(MeterName) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
-        _damaged = _meter.CreateCounter<long>("walrus.reading.copies.unreadable", "{read}", "Reads of a copy on this node that failed; readers were given another node's.");
-        _remote = _meter.CreateCounter<long>("walrus.reading.remote", "{read}", "Reads that went to another node, by what it answered.");
+        _damaged = _meter.CreateCounter<long>("walrus.reading.copies.unreadable", "{read}", "Reads of a local copy that failed and were served from another node.");
+        _remote = _meter.CreateCounter<long>("walrus.reading.remote", "{read}", "Reads sent to another node, by outcome.");
     }
 
     /// <summary>Reads of copies here that failed so far.</summary>
@@ -60,7 +60,7 @@ internal sealed partial class ReadLog : IDisposable
 
     public void Dispose() => _meter.Dispose();
 
-    [LoggerMessage(2100, LogLevel.Error, "The copy of segment {Segment} on this node cannot be read from offset {From} on; readers get another node's: {Reason} ({Count} such reads)")]
+    [LoggerMessage(2100, LogLevel.Error, "The local copy of segment {Segment} cannot be read from offset {From}; readers are served from another node: {Reason} ({Count} such reads)")]
     private static partial void LogUnreadable(ILogger logger, SegmentId segment, Offset from, string reason, long count);
 
     [LoggerMessage(2101, LogLevel.Error, "Node {Node} answered a read of segment {Segment} with bytes that are not its entries: {Fault} ({Count} such answers)")]

@@ -119,12 +119,12 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
     }
 
-    [LoggerMessage(2200, LogLevel.Error, "This node cannot say how much of segment {Segment} it had, and leaves its seal in epoch {Epoch} to the other replicas")]
+    [LoggerMessage(2200, LogLevel.Error, "This node cannot vouch for the length of its copy of segment {Segment}; the other replicas decide the seal in epoch {Epoch}")]
     private static partial void LogCannotVouch(ILogger logger, SegmentId segment, SegmentEpoch epoch);
 
-    [LoggerMessage(2201, LogLevel.Error, "Sealing segment {Segment} in epoch {Epoch} failed here: {Reason}")]
+    [LoggerMessage(2201, LogLevel.Error, "Sealing segment {Segment} in epoch {Epoch} failed on this node: {Reason}")]
     private static partial void LogSealFailed(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
-    [LoggerMessage(2202, LogLevel.Error, "Copying segment {Segment} from node {Source} failed here: {Reason}")]
+    [LoggerMessage(2202, LogLevel.Error, "Copying segment {Segment} from node {Source} failed on this node: {Reason}")]
     private static partial void LogCopyFailed(ILogger logger, SegmentId segment, NodeId source, string reason);
 }

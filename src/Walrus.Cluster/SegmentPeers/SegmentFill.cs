@@ -97,7 +97,7 @@ internal sealed class SegmentFill(ISegmentReplicas replicas, ISegmentPeers peers
             return true;
         }
 
-        log.Nonsense(source, segment, isWhole ? "they begin before the place that was asked for" : fault);
+        log.Nonsense(source, segment, isWhole ? "they begin before the requested offset" : fault);
         return false;
     }
 }

@@ -23,7 +23,7 @@ internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
         bool isRead = request.Kind == RaftClient.ReadKind;
         if (!ForwardFormat.TryReadRequest(request.Payload, out ReadOnlyMemory<byte> command) || (isRead && !command.IsEmpty))
         {
-            Volatile.Read(ref _host)?.ReportUnreadable(request.From.Node, "a forwarded request that is none");
+            Volatile.Read(ref _host)?.ReportUnreadable(request.From.Node, "an invalid forwarded request");
             return PeerReply.Refuse(Unreadable, "not a forwarded request of a known version");
         }
 

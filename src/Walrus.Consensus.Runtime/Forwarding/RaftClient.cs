@@ -112,7 +112,7 @@ public sealed class RaftClient
 
     private (PeerNetwork Network, RaftHost Host) Joined() => Volatile.Read(ref _host) is { } host
         ? (_network!, host)
-        : throw new InvalidOperationException($"{nameof(Join)} comes before proposals and reads.");
+        : throw new InvalidOperationException($"Call {nameof(Join)} before proposing or reading.");
 
     /// <summary>Tries until an end that is one.</summary>
     private async ValueTask<ForwardAnswer> RunAsync(
@@ -172,7 +172,7 @@ public sealed class RaftClient
             return answer with { Answer = decoded };
         }
 
-        _host!.ReportUnreadable(from, "an answer to a forwarded request that is none");
+        _host!.ReportUnreadable(from, "an invalid answer to a forwarded request");
         return new ForwardAnswer(ForwardEnd.Unknown);
     }
 

@@ -29,7 +29,7 @@ internal sealed class Desk(HostParts parts, RaftNode core)
                 });
                 break;
             default:
-                throw new InvalidOperationException($"{request.GetType().Name} is not known here.");
+                throw new InvalidOperationException($"Unknown request type {request.GetType().Name}.");
         }
     }
 

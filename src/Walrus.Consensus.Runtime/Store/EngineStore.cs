@@ -72,7 +72,7 @@ internal sealed partial class EngineStore : IRaftStore
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> ReadWholeSnapshot() =>
-        _snapshot!.ReadWhole() ?? throw new RestoredStateException($"The snapshot at {_snapshot.Snapshot.Position} is not what its checksum says.");
+        _snapshot!.ReadWhole() ?? throw new RestoredStateException($"The snapshot at {_snapshot.Snapshot.Position} does not match its checksum.");
 
     /// <inheritdoc/>
     public async ValueTask PersistAsync(Ready ready)
@@ -259,7 +259,7 @@ internal sealed partial class EngineStore : IRaftStore
     {
         if (result.First.Value != first.Index.Value)
         {
-            throw new BrokenInvariantException($"Entry {first.Index} of the Raft log was written at offset {result.First}: somebody else writes to its topic.");
+            throw new BrokenInvariantException($"Entry {first.Index} of the Raft log was written at offset {result.First}: another writer uses its topic.");
         }
     }
 
@@ -326,7 +326,7 @@ internal sealed partial class EngineStore : IRaftStore
     {
         if (!(_engine.FindValue(StoreNames.State) ?? default).Span.SequenceEqual(_stateBytes))
         {
-            throw new BrokenInvariantException("Somebody else writes to Raft's memory: one engine has one host.");
+            throw new BrokenInvariantException("Another writer uses Raft's topics: an engine can have only one Raft host.");
         }
     }
 

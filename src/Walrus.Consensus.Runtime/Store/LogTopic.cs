@@ -102,7 +102,7 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
     {
         if (view.Offset.Value != index.Value || !EntryKey.TryRead(view.Key, index, out Term term, out EntryKind kind))
         {
-            throw new RestoredStateException($"What lies at offset {view.Offset} of {partition.Topic} is not entry {index} of a Raft log.");
+            throw new RestoredStateException($"The record at offset {view.Offset} of {partition.Topic} is not entry {index} of a Raft log.");
         }
 
         return new LogEntry(index, term, kind, view.Value.ToArray());

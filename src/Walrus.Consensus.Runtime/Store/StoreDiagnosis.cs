@@ -41,7 +41,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
             (true, _, RaftStart.Join) or (false, true, RaftStart.Join) => new StoreDiagnosis(StoreVerdict.TakeOver),
             (true, _, _) => Lost("Its term and vote cannot be read."),
             (false, true, _) => Lost("Its store holds a Raft log, but neither term nor vote."),
-            (false, false, RaftStart.Resume) => Lost("Its store holds nothing of Raft, and this is not said to be its first start."),
+            (false, false, RaftStart.Resume) => Lost("Its store holds no Raft state, and this is not its first start."),
             _ => new StoreDiagnosis(StoreVerdict.Begin),
         };
     }
@@ -55,7 +55,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
 
         if (state.Store != facts.Store)
         {
-            return Lost("Its store was made anew from another one (a repair), of which entries may be missing.");
+            return Lost("Its store was rebuilt by a repair, so entries may be missing.");
         }
 
         return LossOfLog(facts, state) ?? LossOfSnapshot(facts, state) ?? new StoreDiagnosis(StoreVerdict.Resume);
@@ -84,7 +84,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
     {
         if (state.Snapshot is not { } snapshot)
         {
-            return state.Base == LogPosition.Zero ? null : Lost($"Its Raft log begins behind {state.Base}, but the snapshot before it is missing.");
+            return state.Base == LogPosition.Zero ? null : Lost($"Its Raft log begins after {state.Base}, but the snapshot before it is missing.");
         }
 
         return Find(facts, StoreTopicKind.Snapshot, snapshot.Number) is null ? Lost($"Its snapshot at {snapshot.Snapshot.Position} is missing.") : null;

@@ -54,7 +54,7 @@ internal sealed partial class RuntimeLog(ILogger logger, NodeId node)
     [LoggerMessage(1, LogLevel.Information, "Node {Node} starts in term {Term} with a log up to {Last}; members {Members}")]
     private static partial void LogStarted(ILogger logger, NodeId node, Term term, LogPosition last, MemberSet members);
 
-    [LoggerMessage(2, LogLevel.Error, "Node {Node} may not vote: {Loss} Remove it from the cluster, then start it with RaftStart.Join under a node id that was never used, and add it again.")]
+    [LoggerMessage(2, LogLevel.Error, "Node {Node} may not vote: {Loss} Stop it, move its data directory away, and start it again with the same node id and --join.")]
     private static partial void LogLost(ILogger logger, NodeId node, string loss);
 
     [LoggerMessage(3, LogLevel.Warning, "Node {Node} takes over the store of node {Former}, whose Raft log, votes and snapshots are dropped")]
@@ -66,7 +66,7 @@ internal sealed partial class RuntimeLog(ILogger logger, NodeId node)
     [LoggerMessage(5, LogLevel.Warning, "Node {Node} dropped a {Message} from node {From}: {Outcome} ({Count} so far)")]
     private static partial void LogRejected(ILogger logger, NodeId node, string message, NodeId from, StepOutcome outcome, long count);
 
-    [LoggerMessage(12, LogLevel.Warning, "Node {Node} dropped what node {From} sent as a Raft message: {Reason} ({Count} so far)")]
+    [LoggerMessage(12, LogLevel.Warning, "Node {Node} dropped an invalid Raft message from node {From}: {Reason} ({Count} so far)")]
     private static partial void LogUnreadable(ILogger logger, NodeId node, NodeId from, string reason, long count);
 
     [LoggerMessage(6, LogLevel.Information, "Node {Node} took a snapshot at {Position}, {Bytes} bytes")]
@@ -75,7 +75,7 @@ internal sealed partial class RuntimeLog(ILogger logger, NodeId node)
     [LoggerMessage(7, LogLevel.Information, "Node {Node} installed its leader's snapshot at {Position}, {Bytes} bytes")]
     private static partial void LogInstalled(ILogger logger, NodeId node, LogPosition position, long bytes);
 
-    [LoggerMessage(8, LogLevel.Warning, "Node {Node} received a snapshot at {Position} whose bytes are not what its checksum says; it is fetched again")]
+    [LoggerMessage(8, LogLevel.Warning, "Node {Node} received a snapshot at {Position} that does not match its checksum; fetching it again")]
     private static partial void LogDamaged(ILogger logger, NodeId node, LogPosition position);
 
     [LoggerMessage(9, LogLevel.Warning, "Node {Node} could not take a snapshot ({Reason}); its log grows until it can")]
@@ -84,6 +84,6 @@ internal sealed partial class RuntimeLog(ILogger logger, NodeId node)
     [LoggerMessage(10, LogLevel.Error, "Node {Node} has stopped taking part: {Reason}")]
     private static partial void LogFailed(ILogger logger, Exception cause, NodeId node, string reason);
 
-    [LoggerMessage(11, LogLevel.Error, "Who watches the role of node {Node} threw")]
+    [LoggerMessage(11, LogLevel.Error, "A role observer of node {Node} threw an exception")]
     private static partial void LogWatcherFailed(ILogger logger, Exception cause, NodeId node);
 }

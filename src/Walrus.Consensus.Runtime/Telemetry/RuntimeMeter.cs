@@ -22,10 +22,10 @@ internal sealed class RuntimeMeter : IDisposable
     {
         _meter = new Meter(new MeterOptions(Name) { Version = Version, Tags = [new KeyValuePair<string, object?>("walrus.node.id", RaftMember.NodeOf(node).Value)] });
         _steps = _meter.CreateCounter<long>("walrus.raft.messages", "{message}", "Messages from other nodes, by what the core did with them.");
-        _dropped = _meter.CreateCounter<long>("walrus.raft.messages.dropped", "{message}", "Messages from other nodes for which there was no room.");
-        _unreadable = _meter.CreateCounter<long>("walrus.raft.messages.unreadable", "{message}", "Messages that are not Raft's, or not from whom they say.");
-        _proposals = _meter.CreateCounter<long>("walrus.raft.proposals", "{proposal}", "Proposals and membership changes, by how they ended.");
-        _snapshots = _meter.CreateCounter<long>("walrus.raft.snapshots", "{snapshot}", "Snapshots, by what became of them.");
+        _dropped = _meter.CreateCounter<long>("walrus.raft.messages.dropped", "{message}", "Messages from other nodes that were dropped because the queue was full.");
+        _unreadable = _meter.CreateCounter<long>("walrus.raft.messages.unreadable", "{message}", "Messages that could not be decoded or named a wrong sender.");
+        _proposals = _meter.CreateCounter<long>("walrus.raft.proposals", "{proposal}", "Proposals and membership changes, by outcome.");
+        _snapshots = _meter.CreateCounter<long>("walrus.raft.snapshots", "{snapshot}", "Snapshots, by outcome.");
         _persists = _meter.CreateHistogram<double>("walrus.raft.persist.duration", "s", "How long it took to make term, vote and entries durable.");
         _ = _meter.CreateObservableGauge("walrus.raft.term", () => status().Term.Value, "{term}", "The newest term seen.");
         _ = _meter.CreateObservableGauge("walrus.raft.committed", () => status().Committed.Value, "{entry}", "The last entry known to be committed.");

@@ -48,7 +48,7 @@ internal static class LogRecovery
     {
         if (!isSound)
         {
-            throw new RestoredStateException($"What this node remembers does not fit together: {what}.");
+            throw new RestoredStateException($"This node's stored Raft state is inconsistent: {what}.");
         }
     }
 }

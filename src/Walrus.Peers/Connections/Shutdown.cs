@@ -33,10 +33,10 @@ internal sealed partial class Shutdown(TimeProvider time, ILogger log)
 
     private static partial class Log
     {
-        [LoggerMessage(3400, LogLevel.Warning, "Links were cut with something in flight; {Count} had not drained")]
+        [LoggerMessage(3400, LogLevel.Warning, "Links were closed with data in flight; {Count} had not drained")]
         public static partial void DrainCut(ILogger logger, int count);
 
-        [LoggerMessage(3401, LogLevel.Error, "Handlers ignore for {Time} that their connections have ended; the node stops without them")]
+        [LoggerMessage(3401, LogLevel.Error, "Handlers are still running {Time} after their connections ended; the node stops without them")]
         public static partial void HandlersRemain(ILogger logger, TimeSpan time);
     }
 }

@@ -34,7 +34,7 @@ internal static class HandshakeIo
             {
                 FrameStatus.Frame => Read(frame, expected),
                 FrameStatus.NeedMore when buffer.IsEmpty => HandshakeResult.Failed(HandshakeRefusal.Unreachable, "the other side closed the connection"),
-                _ => HandshakeResult.Failed(HandshakeRefusal.NoPeer, $"what is there does not speak the peer protocol ({status})", isOurs: true),
+                _ => HandshakeResult.Failed(HandshakeRefusal.NoPeer, $"the other side does not speak the peer protocol ({status})", isOurs: true),
             };
             input.AdvanceTo(buffer.Start);
             return result;
@@ -55,7 +55,7 @@ internal static class HandshakeIo
 
         return IntroductionCodec.TryRead(frame.Payload, out Introduction? introduction)
             ? new HandshakeResult(introduction, HandshakeRefusal.None, "", IsOurs: false)
-            : HandshakeResult.Failed(HandshakeRefusal.Malformed, "the introduction makes no sense", isOurs: true);
+            : HandshakeResult.Failed(HandshakeRefusal.Malformed, "the introduction is invalid", isOurs: true);
     }
 
     private static ValueTask<FlushResult> SendAsync(PipeWriter output, FrameHeader header, PeerPayload payload, CancellationToken cancellationToken)

@@ -32,7 +32,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         {
             return takesGuests
                 ? Verdict.Accept(version)
-                : Verdict.Refuse(HandshakeRefusal.NoGuests, $"node {own.Node} takes no nodes without an id");
+                : Verdict.Refuse(HandshakeRefusal.NoGuests, $"node {own.Node} does not accept nodes without an id");
         }
 
         bool isFellow = hello.Identity.Cluster == own.Cluster && hello.Identity.Node != own.Node; // Of others there is something worse to say.
@@ -137,7 +137,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 
         if (other.Node == own.Node)
         {
-            return Verdict.Refuse(HandshakeRefusal.SameNode, $"{own.Advertised} and {other.Advertised} both say that they are node {own.Node}");
+            return Verdict.Refuse(HandshakeRefusal.SameNode, $"{own.Advertised} and {other.Advertised} both claim to be node {own.Node}");
         }
 
         if (_removed.Contains(other.Node))
@@ -160,7 +160,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
 
         return other.Incarnation == known.Incarnation && other.Advertised != known.Advertised && isConnected(other.Node)
-            ? Verdict.Refuse(HandshakeRefusal.NodeTwice, $"{known.Advertised} and {other.Advertised} both say that they are node {other.Node}, incarnation {other.Incarnation}")
+            ? Verdict.Refuse(HandshakeRefusal.NodeTwice, $"{known.Advertised} and {other.Advertised} both claim to be node {other.Node}, incarnation {other.Incarnation}")
             : Verdict.Accept(version);
     }
 }

@@ -18,7 +18,7 @@ public readonly record struct PeerAddress
         ArgumentNullException.ThrowIfNull(host);
         if (!IsValid(host, port))
         {
-            throw new ArgumentException($"'{host}', port {port}, is no peer address.", nameof(host));
+            throw new ArgumentException($"'{host}', port {port}, is not a valid peer address.", nameof(host));
         }
 
         _host = host;

@@ -69,7 +69,7 @@ internal sealed partial class LinkEvents(PeerServices services, PeerMeter meter,
         [LoggerMessage(EventId = 3002, Message = "No connection to node {Peer}, {Lane}: {Refusal} by {Side}: {Text}")]
         public static partial void Refused(ILogger logger, LogLevel level, long peer, PeerLane lane, HandshakeRefusal refusal, string side, string text);
 
-        [LoggerMessage(3003, LogLevel.Error, "An unexpected exception on the link to node {Peer}, {Lane}")]
+        [LoggerMessage(3003, LogLevel.Error, "Unexpected exception on the link to node {Peer}, {Lane}")]
         public static partial void Defect(ILogger logger, long peer, PeerLane lane, Exception exception);
 
         [LoggerMessage(3004, LogLevel.Error, "The observer {Observer} failed")]

@@ -58,7 +58,7 @@ public sealed class PeerAnswer : IDisposable
             PeerOutcome.TimedOut => "no answer in time",
             PeerOutcome.LinkLost => "the connection was lost before an answer came",
             PeerOutcome.LinkDown => "there is no connection to the node",
-            _ => "too much is on its way to the node",
+            _ => "the queue to the node is full",
         },
         default);
 }

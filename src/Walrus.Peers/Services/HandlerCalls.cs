@@ -45,7 +45,7 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, ConnectionSettings
         }
         catch (OperationCanceledException) when (call.Cancelled.IsCancellationRequested)
         {
-            return PeerReply.RefuseForLink(RefusalCode.Cancelled, "the handler stopped, because nobody waited");
+            return PeerReply.RefuseForLink(RefusalCode.Cancelled, "the handler was cancelled because the caller stopped waiting");
         }
         catch (Exception defect)
         {
@@ -86,7 +86,7 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, ConnectionSettings
         [LoggerMessage(3100, LogLevel.Error, "The handler of channel {Channel}, kind {Kind} failed on a message of node {Peer}")]
         public static partial void HandlerFailed(ILogger logger, ushort channel, ushort kind, long peer, Exception exception);
 
-        [LoggerMessage(3101, LogLevel.Error, "The handler of channel {Channel}, kind {Kind} answered in vain: {Problem}")]
+        [LoggerMessage(3101, LogLevel.Error, "The answer of the handler of channel {Channel}, kind {Kind} could not be sent: {Problem}")]
         public static partial void AnswerTooLong(ILogger logger, ushort channel, ushort kind, string problem);
     }
 }

@@ -131,7 +131,7 @@ internal sealed partial class PeerReception(
         [LoggerMessage(EventId = 3202, Message = "The connection of node {Peer}, {Lane}, ended: {Reason} {Rejection}")]
         public static partial void Ended(ILogger logger, LogLevel level, long peer, PeerLane lane, LinkEndReason reason, string rejection);
 
-        [LoggerMessage(3203, LogLevel.Debug, "Connection {Connection} went away in its handshake: {Reason}")]
+        [LoggerMessage(3203, LogLevel.Debug, "Connection {Connection} ended during its handshake: {Reason}")]
         public static partial void Gone(ILogger logger, string connection, string reason);
 
         [LoggerMessage(3204, LogLevel.Error, "Connection {Connection} was closed by an unexpected exception")]

@@ -121,7 +121,7 @@ public sealed partial class PeerListener : IAsyncDisposable
 
     private static partial class Log
     {
-        [LoggerMessage(3301, LogLevel.Error, "The peer port {EndPoint} closes with {Count} connections that do not end")]
+        [LoggerMessage(3301, LogLevel.Error, "The peer port {EndPoint} closes while {Count} connections are still open")]
         public static partial void StillServing(ILogger logger, IPEndPoint endPoint, int count);
 
         [LoggerMessage(3300, LogLevel.Critical, "The peer port {EndPoint} accepts no more connections")]

@@ -42,7 +42,7 @@ public static class ResponseParser
             RequestKind.Fetch or RequestKind.Read => ParseFetched(body, head),
             RequestKind.State or RequestKind.Metrics or RequestKind.Topics or RequestKind.Cluster or RequestKind.Describe
                 or RequestKind.Defaults or RequestKind.Access or RequestKind.Save or RequestKind.Group or RequestKind.Groups => ParseJson(body, head),
-            _ => throw new ArgumentOutOfRangeException(nameof(asked), asked, "No such request can be asked."),
+            _ => throw new ArgumentOutOfRangeException(nameof(asked), asked, "Unknown kind of request."),
         };
     }
 

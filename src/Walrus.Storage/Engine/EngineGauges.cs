@@ -12,7 +12,7 @@ internal static class EngineGauges
         meter.CreateObservableGauge(
             "walrus.storage.unflushed.bytes", () => parts.Flusher.UnflushedBytes, "By", "Bytes of entry records that no flush has covered yet.");
         meter.CreateObservableGauge(
-            "walrus.storage.staged.bytes", () => parts.Services.Batches.Budget.Bytes, "By", "Bytes that appenders have handed over and that are not in the journal yet.");
+            "walrus.storage.staged.bytes", () => parts.Services.Batches.Budget.Bytes, "By", "Bytes of appends that are queued and not yet in the journal.");
         meter.CreateObservableGauge("walrus.storage.topics", () => parts.Services.Catalog.TopicCount, "{topic}", "Topics of the store.");
         meter.CreateObservableGauge("walrus.storage.packs", () => parts.Services.Catalog.PackCount, "{pack}", "Packs of the store.");
         meter.CreateObservableGauge("walrus.storage.state", () => (int)parts.Health.State, null, "0: open; 1: failed, reads only; 2: closed.");

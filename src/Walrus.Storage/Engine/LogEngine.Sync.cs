@@ -84,7 +84,7 @@ public sealed partial class LogEngine
     {
         if (!name.IsPlain)
         {
-            throw new ArgumentException($"'{name}' is no name for a topic of an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(name));
+            throw new ArgumentException($"'{name}' is not a valid topic name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(name));
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
 
     /// <inheritdoc/>
     public IFile Open(string path, FileOpening opening) => opening is FileOpening.New or FileOpening.NewOutput
-        ? throw new InvalidOperationException($"'{path}' would be made while a store is only looked at.")
+        ? throw new InvalidOperationException($"'{path}' cannot be created: the store is opened for inspection only.")
         : new ReadOnlyFile(inner.Open(path, FileOpening.ExistingReadOnly), OverlayOf(path));
 
     /// <inheritdoc/>
@@ -47,7 +47,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     }
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => throw new InvalidOperationException($"'{from}' would be renamed while a store is only looked at.");
+    public void Rename(string from, string to) => throw new InvalidOperationException($"'{from}' cannot be renamed: the store is opened for inspection only.");
 
     /// <inheritdoc/>
     public void FlushDirectory(string directory)
@@ -59,7 +59,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     public long FreeBytes(string directory) => inner.FreeBytes(directory);
 
     /// <inheritdoc/>
-    public IDisposable Lock(string path) => throw new InvalidOperationException("A store that is only looked at is not locked.");
+    public IDisposable Lock(string path) => throw new InvalidOperationException("A store that is opened for inspection is not locked.");
 
     /// <inheritdoc/>
     public IJournalFile OpenJournalFile(string path, long length) => new PositionedJournalFile(Open(path, FileOpening.ExistingReadOnly), length);
@@ -71,7 +71,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
 
         public long Length => file.Length;
 
-        public void Allocate(long length) => throw new InvalidOperationException($"'{Path}' is only looked at.");
+        public void Allocate(long length) => throw new InvalidOperationException($"'{Path}' is opened for inspection only.");
 
         public int Read(long position, Span<byte> into)
         {
@@ -82,7 +82,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
 
         public void Write(long position, ReadOnlySpan<byte> bytes) => overlay.Lay(position, bytes);
 
-        public bool PunchHole(long position, long bytes) => throw new InvalidOperationException($"'{Path}' is only looked at.");
+        public bool PunchHole(long position, long bytes) => throw new InvalidOperationException($"'{Path}' is opened for inspection only.");
 
         public void Flush()
         {

@@ -19,7 +19,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         StoreSurvey survey = StoreSurvey.Run(files, _from, deep: true, keepsTorn: true, cancellation);
         if (survey.Identity is not { } identity)
         {
-            throw new RepairFailedException($"Nothing in '{_from.Root}' can be believed: no header of any file is readable, and no record tells what it belongs to.");
+            throw new RepairFailedException($"Nothing in '{_from.Root}' can be salvaged: no file header is readable, and no record identifies its store.");
         }
 
         using Codecs codecs = new();
@@ -92,7 +92,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         string from = _from.Root + Path.DirectorySeparatorChar;
         if ((_to.Root + Path.DirectorySeparatorChar).StartsWith(from, StringComparison.Ordinal))
         {
-            throw new ArgumentException($"'{_to.Root}' lies inside of the damaged store, which must stay as it is.");
+            throw new ArgumentException($"'{_to.Root}' is inside the damaged store, which must stay unchanged.");
         }
 
         CheckEmpty();
@@ -121,7 +121,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         if (!found.IsIntact || !found.Opening.Opens)
         {
             throw new RepairFailedException(
-                $"The new store in '{_to.Root}' did not come out whole ({found.Opening.Refusal ?? found.Damages[0].ToString()}). Is that disk in order?");
+                $"The new store in '{_to.Root}' failed verification ({found.Opening.Refusal ?? found.Damages[0].ToString()}). Check that disk.");
         }
 
         var partitions = found.Topics.SelectMany(topic => topic.Partitions).ToDictionary(partition => partition.Id);

@@ -10,25 +10,25 @@ internal sealed partial class StorageLog(ILogger logger)
     [LoggerMessage(1, LogLevel.Information, "Opened {Directory}: {Topics} topics, {Records} journal records, {Packs} packs in {Milliseconds} ms (closed cleanly before: {WasClean})")]
     private static partial void LogOpened(ILogger logger, string directory, int topics, long records, int packs, double milliseconds, bool wasClean);
 
-    [LoggerMessage(2, LogLevel.Warning, "Cut {Bytes} bytes of a torn, never acknowledged end at byte {Position} of {Path}")]
+    [LoggerMessage(2, LogLevel.Warning, "Cut {Bytes} bytes of a torn, never acknowledged tail at byte {Position} of {Path}")]
     private static partial void LogCut(ILogger logger, long bytes, long position, string path);
 
-    [LoggerMessage(3, LogLevel.Warning, "Left alone in the data directory, not the engine's: {Path}")]
+    [LoggerMessage(3, LogLevel.Warning, "Ignored a file in the data directory that does not belong to the engine: {Path}")]
     private static partial void LogForeign(ILogger logger, string path);
 
     [LoggerMessage(4, LogLevel.Error, "The engine has failed and takes no more writes: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 
-    [LoggerMessage(5, LogLevel.Warning, "{Reason} Appends fail until there is room; looking again every second.")]
+    [LoggerMessage(5, LogLevel.Warning, "{Reason} Appends fail until there is space; checking again every second.")]
     private static partial void LogRoomLacks(ILogger logger, string reason);
 
-    [LoggerMessage(10, LogLevel.Information, "There is room again: entries are taken")]
+    [LoggerMessage(10, LogLevel.Information, "There is disk space again; appends are accepted")]
     private static partial void LogRoomIsBack(ILogger logger);
 
     [LoggerMessage(6, LogLevel.Warning, "The journal was not packed at shutdown ({Reason}); it will be after the next start. Nothing is lost.")]
     private static partial void LogNotPacked(ILogger logger, string reason);
 
-    [LoggerMessage(9, LogLevel.Error, "{Codec} compressed a batch to something that does not inflate to it; packs are written uncompressed until the next open. Nothing is lost.")]
+    [LoggerMessage(9, LogLevel.Error, "{Codec} produced a batch that does not decompress to its input; packs are written uncompressed until the next open. Nothing is lost.")]
     private static partial void LogCodecDistrusted(ILogger logger, CompressionCode codec);
     [LoggerMessage(20, LogLevel.Warning, "The journal is written with backend {Backend} instead of {Wanted}: {Reason}")]
     private static partial void LogBackendReplaced(ILogger logger, JournalBackend backend, JournalBackend wanted, string reason);
@@ -42,13 +42,13 @@ internal sealed partial class StorageLog(ILogger logger)
         }
     }
 
-    [LoggerMessage(11, LogLevel.Warning, "This machine's clock is {Days:0.#} days after the newest entry. If it is wrong, set it right now: for an hour nothing is deleted by age, then the clock is believed")]
+    [LoggerMessage(11, LogLevel.Warning, "This machine's clock is {Days:0.#} days after the newest entry. If it is wrong, correct it now: retention by age is suspended for an hour, then the clock is trusted")]
     private static partial void LogClockDoubted(ILogger logger, double days);
 
     /// <summary>The machine's clock is so far from what the store last wrote down that it may be wrong.</summary>
     public void ClockDoubted(TimeSpan gap) => LogClockDoubted(logger, gap.TotalDays);
 
-    [LoggerMessage(7, LogLevel.Warning, "Background work on packs was given up until the next occasion: {Reason}")]
+    [LoggerMessage(7, LogLevel.Warning, "Background work on packs failed and will be retried later: {Reason}")]
     private static partial void LogTendingFailed(ILogger logger, string reason);
 
     public void TendingFailed(string reason) => LogTendingFailed(logger, reason);

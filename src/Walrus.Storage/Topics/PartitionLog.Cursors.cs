@@ -27,7 +27,7 @@ public sealed partial class PartitionLog
 
         if (!name.IsPlain)
         {
-            throw new ArgumentException($"'{name}' is no name for a cursor of an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(name));
+            throw new ArgumentException($"'{name}' is not a valid cursor name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(name));
         }
 
         if (_cursors.Count >= Limits.PartitionCursorsMax || !_services.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfCursor(name)))

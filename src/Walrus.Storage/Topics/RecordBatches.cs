@@ -17,7 +17,7 @@ public static class RecordBatches
     public static bool TryMeasure(ReadOnlySpan<byte> batches, out (Offset First, Offset Next) range, out string fault)
     {
         range = default;
-        fault = ReplicaCheck.Fault(batches, new ReplicaRules(MayHaveHoles: true, MayLeaveOut: true, MayBeCompressed: true), inflater: null, out _, out int position) is { } reason ? $"the batch at byte {position} is wrong: {reason}" : "";
+        fault = ReplicaCheck.Fault(batches, new ReplicaRules(MayHaveHoles: true, MayLeaveOut: true, MayBeCompressed: true), inflater: null, out _, out int position) is { } reason ? $"the batch at byte {position} is invalid: {reason}" : "";
         if (fault.Length > 0)
         {
             return false;

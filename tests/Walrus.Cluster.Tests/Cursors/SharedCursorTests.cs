@@ -200,7 +200,7 @@ public sealed class SharedCursorTests
         cluster[1].Appender.Delay = _ => new TaskCompletionSource().Task;
         CursorRead read = await Next(cluster[1]);
         read.Fate.ShouldBe(CursorFate.Unknown);
-        read.Reason.ShouldNotBeNull().ShouldContain("not done in time");
+        read.Reason.ShouldNotBeNull().ShouldContain("did not finish in time");
     });
 
     [Fact]

@@ -99,7 +99,7 @@ public sealed class PartitionRouterTests
 
     [Theory]
     [InlineData((int)LinkFault.Down, "node 1, which leads segment 1, cannot be reached")]
-    [InlineData((int)LinkFault.Busy, "node 1, which leads segment 1, did not take it")]
+    [InlineData((int)LinkFault.Busy, "node 1, which leads segment 1, rejected the append")]
     public void AppendAsync_WithoutALinkForTooLong_IsUnavailableAndSaysWhoWasAsked(int fault, string reason) => Run(async cluster =>
     {
         cluster[2].Calls.Fault = _ => (LinkFault)fault;
@@ -168,7 +168,7 @@ public sealed class PartitionRouterTests
         await Pause(cluster, TimeSpan.FromSeconds(1));
         RoutedAppend refused = await waiting.Single(append => append.IsCompleted);
         refused.Fate.ShouldBe(RouteFate.Unavailable);
-        refused.Reason.ShouldNotBeNull().ShouldContain("too much waits");
+        refused.Reason.ShouldNotBeNull().ShouldContain("too many calls are already waiting");
         waiting.Length.ShouldBeLessThan(Limits.RouteWaitersMax);
     });
 

@@ -75,7 +75,7 @@ public sealed class RefusedNodesTests
         Finished refused = await NodeStarts.RefusedAsync(copy);
 
         refused.ExitCode.ShouldBe(1);
-        refused.Errors.ShouldContain("both say that they are node 3");
+        refused.Errors.ShouldContain("both claim to be node 3");
         await OneOfTheOthersSaysAsync(cluster, "NodeTwice");
         await GoesOnAsync(cluster);
     }

@@ -14,7 +14,7 @@ public sealed class LossTests
         ClusterNode lost = await StopAFollowerAsync(cluster);
         lost.ReplaceDisk();
         await lost.StartAsync(RaftStart.Resume, MemberSet.Empty);
-        lost.Host!.Status.Loss!.ShouldContain("nothing of Raft");
+        lost.Host!.Status.Loss!.ShouldContain("no Raft state");
         await CheckItDoesNotVoteAsync(cluster, lost);
         await ComeBackAsync(cluster, lost);
     }

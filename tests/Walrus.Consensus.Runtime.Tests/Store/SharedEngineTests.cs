@@ -62,7 +62,7 @@ public sealed class SharedEngineTests
         await engine.SetValueAsync(StoreNames.State, new byte[] { 1 });
         (await host.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(ProposalEnd.Unknown);
         Exception cause = (await host.Stopped.Within())!;
-        cause.ShouldBeOfType<BrokenInvariantException>().Message.ShouldContain("one engine has one host");
+        cause.ShouldBeOfType<BrokenInvariantException>().Message.ShouldContain("an engine can have only one Raft host");
     }
 
     private static Task<RaftHost> StartAsync(LogEngine engine, ManualTime time, RaftStart start, NodeId? node = null) => RaftHost.StartAsync(

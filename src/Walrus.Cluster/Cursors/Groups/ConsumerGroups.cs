@@ -189,7 +189,7 @@ public sealed class ConsumerGroups : IAsyncDisposable
 
         if (state.FindTopic(CursorTopic.Name) is not { } topic)
         {
-            return new Obstacle(state, "the topic of cursors has not been made yet");
+            return new Obstacle(state, "the cursor topic has not been created yet");
         }
 
         PartitionNumber number = question.Verb == GroupVerb.List ? question.Share : question.Key.ShareOf(topic.Partitions.Length);
@@ -251,8 +251,8 @@ public sealed class ConsumerGroups : IAsyncDisposable
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
-            string late = e is TimeoutException ? "was not done in time" : "was not done before this node stopped";
-            return turn.TryAbandon() ? GroupAnswer.Unmoved($"the call {late}") : GroupAnswer.Unknown($"the call {late}; it may have been");
+            string late = e is TimeoutException ? "did not finish in time" : "did not finish before this node stopped";
+            return turn.TryAbandon() ? GroupAnswer.Unmoved($"the call {late}") : GroupAnswer.Unknown($"the call {late}; it may have taken effect");
         }
     }
 
@@ -275,9 +275,9 @@ public sealed class ConsumerGroups : IAsyncDisposable
                 case NodeAnswerFate.Unlinked:
                     return (null, new Obstacle(state, $"node {owner}, which owns the group, cannot be reached: {answer.Text}", owner));
                 case NodeAnswerFate.NotTaken:
-                    return (null, new Obstacle(state, $"node {owner}, which owns the group, did not take the call: {answer.Text}"));
+                    return (null, new Obstacle(state, $"node {owner}, which owns the group, rejected the call: {answer.Text}"));
                 case NodeAnswerFate.Lost:
-                    return (GroupAnswer.Unknown($"node {owner} was asked: {answer.Text}; it may have been done"), null);
+                    return (GroupAnswer.Unknown($"node {owner} was asked: {answer.Text}; the call may have taken effect"), null);
             }
 
             if (GroupAnswerCodec.Decode(answer.Payload.Span) is { } read)
@@ -286,7 +286,7 @@ public sealed class ConsumerGroups : IAsyncDisposable
             }
 
             _log.Malformed(owner, "an answer about a group");
-            return (GroupAnswer.Unknown($"the answer of node {owner} cannot be read; it may have been done"), null);
+            return (GroupAnswer.Unknown($"the answer of node {owner} cannot be read; the call may have taken effect"), null);
         }
         finally
         {

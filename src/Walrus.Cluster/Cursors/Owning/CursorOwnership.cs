@@ -123,7 +123,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         lock (_gate)
         {
             return _table.Count + _table.Groups.Count >= Limits.CursorsPerOwnerMax ? $"there are {Limits.CursorsPerOwnerMax} cursors and groups already; delete some"
-                : _table.Groups.CountOf(key.Topic) >= Limits.GroupsPerTopicMax ? $"the topic has {Limits.GroupsPerTopicMax} groups in this part of them already; delete some"
+                : _table.Groups.CountOf(key.Topic) >= Limits.GroupsPerTopicMax ? $"the topic has {Limits.GroupsPerTopicMax} groups in this cursor partition already; delete some"
                 : null;
         }
     }

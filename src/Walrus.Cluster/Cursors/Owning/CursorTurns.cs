@@ -31,7 +31,7 @@ internal sealed class CursorTurns(TimeProvider time)
             }
         }
 
-        turn.Complete(CursorAnswer.Unmoved($"{Limits.CursorTurnsMax} calls wait for the cursor already"));
+        turn.Complete(CursorAnswer.Unmoved($"{Limits.CursorTurnsMax} calls are already waiting for the cursor"));
         return true;
     }
 
@@ -129,7 +129,7 @@ internal sealed class CursorTurns(TimeProvider time)
                 }
                 else
                 {
-                    turn.Complete(CursorAnswer.Unmoved("nobody waits for it any more"));
+                    turn.Complete(CursorAnswer.Unmoved("the caller stopped waiting"));
                 }
             }
         }

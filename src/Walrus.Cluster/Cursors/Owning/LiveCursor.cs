@@ -129,7 +129,7 @@ internal sealed class LiveCursor
             }
             else
             {
-                Complete(_turns.TakeNext(waiting), CursorAnswer.Unmoved("the cursor is to go back, because entries were lost, and its move was not taken"));
+                Complete(_turns.TakeNext(waiting), CursorAnswer.Unmoved("the cursor must move back because entries were lost, and the move was rejected"));
             }
 
             return false;
@@ -264,7 +264,7 @@ internal sealed class LiveCursor
 #pragma warning restore CA1849, MA0042
             if (outcome.Fate is AppendFate.NotLeader or AppendFate.RollingOver or AppendFate.Busy)
             {
-                Complete(turns, CursorAnswer.Unmoved($"the move of the cursor was not taken: {outcome.Fate}"));
+                Complete(turns, CursorAnswer.Unmoved($"the move of the cursor was rejected: {outcome.Fate}"));
                 return false;
             }
 

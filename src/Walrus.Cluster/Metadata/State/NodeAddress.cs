@@ -16,7 +16,7 @@ public readonly record struct NodeAddress
     {
         if (!IsValid(host, port))
         {
-            throw new ArgumentException($"'{host}', port {port}, is no node address.", nameof(host));
+            throw new ArgumentException($"'{host}', port {port}, is not a valid node address.", nameof(host));
         }
 
         _host = host;

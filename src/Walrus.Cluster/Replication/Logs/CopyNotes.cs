@@ -113,7 +113,7 @@ internal sealed class CopyNotes
             {
                 if (!CopyNote.TryRead(entry.Value.Span, out CopyNote note))
                 {
-                    throw new InvalidDataException($"Entry {entry.Offset} of {SegmentNames.Promises} is no note about a copy: the store is another program's or a newer version's.");
+                    throw new InvalidDataException($"Entry {entry.Offset} of {SegmentNames.Promises} is not a note about a copy: another program or a newer version wrote this store.");
                 }
 
                 Keep(note, entry.Offset);

@@ -19,7 +19,7 @@ public static class MessageWriter
         HeartbeatReply => sizeof(long),
         SnapshotChunk chunk => MessageFormat.ChunkFixedBytes + MembershipCodec.EncodedBytes(chunk.Snapshot.Members) + chunk.Data.Length,
         SnapshotReply => MessageFormat.PositionBytes + sizeof(long),
-        _ => throw new ArgumentException($"{message.GetType().Name} is no message of the core.", nameof(message)),
+        _ => throw new ArgumentException($"{message.GetType().Name} is not a Raft message.", nameof(message)),
     };
 
     /// <summary>Writes <paramref name="message"/>; its indexes must be those that a core gives: entries follow the previous one without gaps.</summary>
@@ -125,7 +125,7 @@ public static class MessageWriter
         SnapshotChunk => MessageKind.SnapshotChunk,
         SnapshotReply => MessageKind.SnapshotReply,
         TimeoutNow => MessageKind.TimeoutNow,
-        _ => throw new ArgumentException($"{message.GetType().Name} is no message of the core.", nameof(message)),
+        _ => throw new ArgumentException($"{message.GetType().Name} is not a Raft message.", nameof(message)),
     };
 
     private static byte FlagsOf(Message message) => message switch

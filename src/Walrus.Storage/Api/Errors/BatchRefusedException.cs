@@ -2,7 +2,7 @@ namespace Walrus.Storage;
 
 /// <summary>Bytes that were to be appended as record batches are none that this store can keep as they are. Nothing was written.</summary>
 public sealed class BatchRefusedException(TopicName topic, int position, string reason)
-    : StorageException($"Topic '{topic}': byte {position} of the batches begins none that can be stored: {reason}.")
+    : StorageException($"Topic '{topic}': the batch at byte {position} was rejected: {reason}.")
 {
     /// <summary>The topic.</summary>
     public TopicName Topic { get; } = topic;

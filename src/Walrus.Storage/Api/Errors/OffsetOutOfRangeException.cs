@@ -5,7 +5,7 @@ namespace Walrus.Storage;
 /// <see cref="ReadOutcome.OutOfRange"/>. Go on at <see cref="Start"/>, knowing that entries were missed.
 /// </summary>
 public sealed class OffsetOutOfRangeException(TopicName topic, Offset offset, Offset start, Offset end)
-    : StorageException($"Topic '{topic}': offset {offset} lies outside of what can be read, {start} to {end}.")
+    : StorageException($"Topic '{topic}': offset {offset} is outside the readable range, {start} to {end}.")
 {
     /// <summary>The topic.</summary>
     public TopicName Topic { get; } = topic;

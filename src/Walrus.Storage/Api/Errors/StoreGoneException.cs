@@ -2,7 +2,7 @@ namespace Walrus.Storage;
 
 /// <summary>The store's directory was deleted, moved or replaced while the engine had it open: what it writes would be found by nobody. Put it back, or begin a new one, and start again.</summary>
 public sealed class StoreGoneException(string path)
-    : StorageException($"'{path}' was deleted, moved or replaced while it was in use. What was written there since is lost with it; put the directory back and start again.")
+    : StorageException($"'{path}' was deleted, moved or replaced while it was in use. Everything written there since then is lost; put the directory back and start again.")
 {
     /// <summary>Where it was.</summary>
     public string Path { get; } = path;

@@ -211,7 +211,7 @@ public sealed partial class Cursor
         Offset end = _log.VisibleEnd(_visibility);
         if (to < _log.Start || to > end)
         {
-            throw new ArgumentOutOfRangeException(nameof(to), to, $"A cursor of this partition can stand from {_log.Start} to {end}.");
+            throw new ArgumentOutOfRangeException(nameof(to), to, $"A cursor of this partition must be between {_log.Start} and {end}.");
         }
 
         lock (_gate)

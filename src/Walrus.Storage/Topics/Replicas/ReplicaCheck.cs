@@ -36,7 +36,7 @@ internal static class ReplicaCheck
             ReadOnlySpan<byte> rest = batches[position..];
             if (!BatchHeader.TryRead(rest, out BatchHeader header) || header.TotalBytes > rest.Length)
             {
-                return rest.Length < BatchHeader.Bytes ? "it ends within its header" : "its header is impossible, or the bytes end before it does";
+                return rest.Length < BatchHeader.Bytes ? "it ends within its header" : "its header is invalid, or the batch is truncated";
             }
 
             ReadOnlySpan<byte> batch = rest[..header.TotalBytes];
@@ -53,7 +53,7 @@ internal static class ReplicaCheck
 
             if (fault != BatchFault.None)
             {
-                return fault == BatchFault.Compressed ? $"it is compressed, which a store takes from level {StoreLevels.Compression} on: raise its level" : $"it is not intact ({fault})";
+                return fault == BatchFault.Compressed ? $"it is compressed, which requires store level {StoreLevels.Compression}: raise the store's level" : $"it is not intact ({fault})";
             }
 
             if (next is { } wanted && (header.BaseOffset < wanted || (header.BaseOffset > wanted && !rules.MayLeaveOut)))
@@ -63,7 +63,7 @@ internal static class ReplicaCheck
 
             if (!rules.MayHaveHoles && (header.HasHoles || header.BaseOffset > next))
             {
-                return $"there are offsets without an entry, which a store takes from level {StoreLevels.Holes} on: raise its level";
+                return $"it has offsets without an entry, which requires store level {StoreLevels.Holes}: raise the store's level";
             }
 
             next = header.NextOffset;

@@ -216,7 +216,7 @@ public sealed class ReplicaTests
             byte[] good = At(Samples.GoldenBatch(), 0);
             Refused([]).Reason.ShouldContain("none");
             Refused(good[..60]).Reason.ShouldContain("within its header");
-            Refused(good[..^1]).Reason.ShouldContain("end before");
+            Refused(good[..^1]).Reason.ShouldContain("the batch is truncated");
             Refused([.. good, 0]).Position.ShouldBe(good.Length);
             BatchRefusedException hole = Refused([.. good, .. At(good, 4)]);
             (hole.Position, hole.Topic).ShouldBe((good.Length, TestStore.Topic));

@@ -40,7 +40,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
             if (brought.Offset < next)
             {
                 read.Lent?.LetGo();
-                return new FoundEntry(ReadFate.Unavailable, null, read.Start, $"a read of partition {partition} at {at} brought other entries");
+                return new FoundEntry(ReadFate.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned other entries");
             }
 
             next = brought.Offset.Next;
@@ -54,7 +54,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
 
         return TryTake(partition, at, holds, out Entry? entry)
             ? new FoundEntry(ReadFate.Entries, entry, read.Start, null)
-            : new FoundEntry(ReadFate.Unavailable, null, read.Start, $"a read of partition {partition} at {at} brought nothing that counts");
+            : new FoundEntry(ReadFate.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned no usable entry");
     }
 
     /// <summary>The entry at <paramref name="at"/>, or the next one if that offset has none, when finding it takes no reading; <paramref name="holds"/> then holds its value.</summary>

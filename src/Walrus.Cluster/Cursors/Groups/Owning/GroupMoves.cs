@@ -125,7 +125,7 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
         bool holds = owner.Finish(move.Record!, outcome);
         move.Turn?.Complete(holds ? move.Answer : GroupAnswer.Unknown(outcome.Failure is { } failure
             ? $"the group's record failed: {failure.Message}"
-            : "the group's record was not acknowledged; it may hold"));
+            : "the group's record was not acknowledged; it may be stored"));
     }
 
     /// <summary>

@@ -19,7 +19,7 @@ internal sealed partial class LiveGroup
                     Return(turn);
                     break;
                 case GroupVerb.Place when await IsUnknownAsync(turn.Question.Partition, turn.Question.Position):
-                    turn.Complete(GroupAnswer.Unmoved($"the group's owner does not know partition {turn.Question.Partition} as far as {turn.Question.Position} yet"));
+                    turn.Complete(GroupAnswer.Unmoved($"the group's owner has not yet seen partition {turn.Question.Partition} reach offset {turn.Question.Position}"));
                     break;
                 default:
                     Change(turn);
@@ -250,7 +250,7 @@ internal sealed partial class LiveGroup
             return true;
         }
 
-        turn.Complete(GroupAnswer.Unmoved(_isClosed ? "the group's owner is changing" : "nobody waits for it any more"));
+        turn.Complete(GroupAnswer.Unmoved(_isClosed ? "the group's owner is changing" : "the caller stopped waiting"));
         return false;
     }
 }

@@ -29,7 +29,7 @@ internal sealed partial class LiveGroup
         {
             // What its successor has acknowledged is not known here. TAKE writes first, and learns it so.
             search.Found.Clear();
-            search.Problem = "the group's owner cannot show that it is still the one";
+            search.Problem = "the group's owner cannot confirm that it still owns the group";
         }
 
         lock (_gate)
@@ -245,7 +245,7 @@ internal sealed partial class LiveGroup
 
         if (!turn.TryBegin())
         {
-            turn.Complete(GroupAnswer.Unmoved("nobody waits for it any more"));
+            turn.Complete(GroupAnswer.Unmoved("the caller stopped waiting"));
             return;
         }
 

@@ -73,7 +73,7 @@ internal sealed partial class LiveGroup
 
         if (isTooMany)
         {
-            turn.Complete(GroupAnswer.Unmoved($"{Limits.CursorTurnsMax} calls wait for the group already"));
+            turn.Complete(GroupAnswer.Unmoved($"{Limits.CursorTurnsMax} calls are already waiting for the group"));
         }
         else if (begins)
         {
@@ -202,7 +202,7 @@ internal sealed partial class LiveGroup
     {
         if (turn.IsAbandoned)
         {
-            turn.Complete(GroupAnswer.Unmoved("nobody waits for it any more"));
+            turn.Complete(GroupAnswer.Unmoved("the caller stopped waiting"));
             return true;
         }
 
