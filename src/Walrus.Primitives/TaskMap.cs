@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Threading.Tasks.Sources;
 
 namespace Walrus;
@@ -14,8 +13,7 @@ namespace Walrus;
 /// <param name="keptMax">Objects that are kept for reuse.</param>
 public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int keptMax)
 {
-    private readonly ConcurrentQueue<Waiter> _free = new();
-    private int _count;
+    private readonly FreeList<Waiter> _free = new(keptMax);
 
     /// <summary>A task with what is made of the result of <paramref name="task"/>, or with its exception. To be awaited once, like that one.</summary>
     public ValueTask<TTo> Apply(ValueTask<TFrom> task, TWith with)
@@ -25,29 +23,11 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
             return new ValueTask<TTo>(map(task.Result, with));
         }
 
-        if (_free.TryDequeue(out Waiter? waiter))
-        {
-            _ = Interlocked.Decrement(ref _count);
-        }
-        else
-        {
-            waiter = new Waiter(this);
-        }
-
+        Waiter waiter = _free.Take() ?? new Waiter(this);
         return waiter.Begin(task, with);
     }
 
-    private void Return(Waiter waiter)
-    {
-        if (Interlocked.Increment(ref _count) <= keptMax)
-        {
-            _free.Enqueue(waiter);
-        }
-        else
-        {
-            _ = Interlocked.Decrement(ref _count);
-        }
-    }
+    private void Return(Waiter waiter) => _ = _free.Keep(waiter);
 
     /// <summary>One task on its way. Goes back when its result is taken, which is once.</summary>
     private sealed class Waiter : IValueTaskSource<TTo>

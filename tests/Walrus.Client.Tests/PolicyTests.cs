@@ -93,7 +93,7 @@ public sealed class PolicyTests
     {
         TimeSpan min = TimeSpan.FromMilliseconds(50);
         TimeSpan max = TimeSpan.FromMilliseconds(300);
-        ReconnectBackoff backoff = new(min, max, new Random(7));
+        Backoff backoff = new(min, max, new Random(7).NextDouble);
         foreach (int step in new[] { 50, 100, 200, 300, 300 })
         {
             backoff.Next().TotalMilliseconds.ShouldBeInRange(step / 2.0, step);
@@ -106,7 +106,7 @@ public sealed class PolicyTests
     [Fact]
     public void ReconnectBackoff_OtherSeeds_OtherPauses() =>
         Enumerable.Range(0, 20)
-            .Select(seed => new ReconnectBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), new Random(seed)).Next())
+            .Select(seed => new Backoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), new Random(seed).NextDouble).Next())
             .Distinct().Count().ShouldBeGreaterThan(10);
 
     [Fact]

@@ -15,8 +15,8 @@ internal sealed class BrokerLink : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly RequestQueue _queue;
-    private readonly ReconnectBackoff _backoff;
-    private readonly AsyncSignal _work = new();
+    private readonly Backoff _backoff;
+    private readonly WakeSignal _work = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _lock = new();
     private Task? _loop;
@@ -37,7 +37,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         _logger = logger;
         _queue = queue;
         int seed = options.ReconnectJitterSeed ?? (int)options.TimeProvider.GetTimestamp();
-        _backoff = new ReconnectBackoff(options.ReconnectDelayMin, options.ReconnectDelayMax, new Random(seed));
+        _backoff = new Backoff(options.ReconnectDelayMin, options.ReconnectDelayMax, new Random(seed).NextDouble);
     }
 
     /// <summary>The server that is asked at present.</summary>
@@ -57,7 +57,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             Start();
         }
 
-        _work.Signal();
+        _work.Raise();
     }
 
     /// <summary>Whether there is another server to go to.</summary>
@@ -124,7 +124,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
 
         connection?.Dispose();
-        _work.Signal();
+        _work.Raise();
         await loop.ConfigureAwait(false);
         _stop.Dispose();
     }

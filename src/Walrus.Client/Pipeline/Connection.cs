@@ -13,14 +13,14 @@ internal sealed class Connection : IDisposable
 {
     private readonly Wire _wire;
     private readonly RequestQueue _queue;
-    private readonly AsyncSignal _work;
+    private readonly WakeSignal _work;
     private readonly TimeProvider _time;
     private volatile bool _isClosed;
     private volatile Exception? _abortCause;
 
     private bool _hasToken;
 
-    private Connection(Wire wire, RequestQueue queue, AsyncSignal work, TimeProvider time)
+    private Connection(Wire wire, RequestQueue queue, WakeSignal work, TimeProvider time)
     {
         _wire = wire;
         _queue = queue;
@@ -36,7 +36,7 @@ internal sealed class Connection : IDisposable
     /// <exception cref="IOException">The connection ended during the login, or the broker does not speak TLS.</exception>
     /// <exception cref="LoginFailedException">The broker does not let the client in, or is not to be trusted.</exception>
     /// <exception cref="OperationCanceledException">The token said so.</exception>
-    public static async Task<Connection> OpenAsync(ServerAddress address, WalrusClientOptions options, RequestQueue queue, AsyncSignal work, CancellationToken cancellationToken)
+    public static async Task<Connection> OpenAsync(ServerAddress address, WalrusClientOptions options, RequestQueue queue, WakeSignal work, CancellationToken cancellationToken)
     {
         Wire? wire = null;
         try
@@ -91,7 +91,7 @@ internal sealed class Connection : IDisposable
     {
         _isClosed = true;
         _wire.Dispose();
-        _work.Signal();
+        _work.Raise();
     }
 
     private async Task<Exception> WriteRequestsAsync()
@@ -151,7 +151,7 @@ internal sealed class Connection : IDisposable
                 if (_queue.HasWaiting)
                 {
                     // Answers make room below the in-flight limit.
-                    _work.Signal();
+                    _work.Raise();
                 }
             }
         }

@@ -1,33 +1,11 @@
-using System.Collections.Concurrent;
-
 namespace Walrus.Client;
 
-/// <summary>Request objects waiting for their next use; bounded, and what is beyond goes to the collector.</summary>
+/// <summary>Request objects waiting for their next use, at most <see cref="Limits.ClientPooledRequestsMax"/>.</summary>
 internal sealed class RequestPool
 {
-    private readonly ConcurrentQueue<SingleRequest> _idle = new();
-    private int _idleCount;
+    private readonly FreeList<SingleRequest> _idle = new(Limits.ClientPooledRequestsMax);
 
-    public SingleRequest Rent()
-    {
-        if (_idle.TryDequeue(out SingleRequest? request))
-        {
-            Interlocked.Decrement(ref _idleCount);
-            return request;
-        }
+    public SingleRequest Rent() => _idle.Take() ?? new SingleRequest(this);
 
-        return new SingleRequest(this);
-    }
-
-    public void Return(SingleRequest request)
-    {
-        if (Interlocked.Increment(ref _idleCount) <= Limits.ClientPooledRequestsMax)
-        {
-            _idle.Enqueue(request);
-        }
-        else
-        {
-            Interlocked.Decrement(ref _idleCount);
-        }
-    }
+    public void Return(SingleRequest request) => _ = _idle.Keep(request);
 }

@@ -69,7 +69,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
     public bool IsOutOfService => Damage is not null && !IsLastResort;
 
     /// <summary>Raised when more is committed, or it is sealed or gone.</summary>
-    public MoveSignal Moved { get; } = new();
+    public ChangeSignal Moved { get; } = new();
 
     /// <summary>The epoch in which it is or was written, as the metadata says; 0 while that is not known.</summary>
     public SegmentEpoch OpenEpoch { get; set; }

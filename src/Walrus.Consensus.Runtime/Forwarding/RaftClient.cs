@@ -18,7 +18,7 @@ public sealed class RaftClient
     private readonly IAnswerCodec _codec;
     private readonly TimeProvider _time;
     private readonly ForwardService _service;
-    private readonly Pulse _news = new();
+    private readonly ChangeSignal _news = new();
     private PeerNetwork? _network;
     private RaftHost? _host;
 
@@ -64,8 +64,8 @@ public sealed class RaftClient
             throw new ArgumentException($"Forwarded proposals need frames of {bytesMax} bytes; these have {network.Options.FrameBytesMax}.", nameof(network));
         }
 
-        host.RoleChanged += (_, _) => _news.Fire();
-        _ = host.Stopped.ContinueWith(_ => _news.Fire(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        host.RoleChanged += (_, _) => _news.Raise();
+        _ = host.Stopped.ContinueWith(_ => _news.Raise(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         _service.Join(host);
         Volatile.Write(ref _network, network);
         Volatile.Write(ref _host, host);
@@ -122,7 +122,7 @@ public sealed class RaftClient
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Task news = _news.Next;
+            Task news = _news.Next();
             NodeId to = course.Next(host.Status);
             ForwardAnswer answer = to == host.Status.Id
                 ? await AskHereAsync(host, kind, command, cancellationToken)

@@ -16,7 +16,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     private bool _isClosed;
 
     /// <summary>Raised when there is something to take, or nothing will ever be again.</summary>
-    public Signal Ready { get; } = new();
+    public WakeSignal Ready { get; } = new();
 
     /// <summary>Nothing waits and nothing more will come: the taker may stop.</summary>
     public bool IsOver

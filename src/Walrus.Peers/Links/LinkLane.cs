@@ -23,7 +23,7 @@ internal sealed class LinkLane : IDisposable
         _lane = lane;
         _address = address;
         _services = services;
-        _backoff = new Backoff(services.Chance);
+        _backoff = new Backoff(Limits.PeerBackoffMin, Limits.PeerBackoffMax, services.Chance);
         _pause = new WakeablePause(services.Settings.Time);
         _stop = _stopping.Token;
     }
@@ -65,7 +65,7 @@ internal sealed class LinkLane : IDisposable
             TimeSpan pause;
             lock (_gate)
             {
-                pause = _backoff.Next(heldFor);
+                pause = _backoff.Next(wasStable: heldFor >= Limits.PeerStableAfter);
             }
 
             await _pause.WaitAsync(pause, _stop);

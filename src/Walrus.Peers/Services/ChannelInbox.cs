@@ -9,8 +9,8 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
     private readonly Lock _gate = new();
     private readonly Queue<InboxItem> _items = new();
     private readonly QueueAccount _account = new(Limits.PeerInboxMessagesMax, Limits.PeerInboxBytesMax);
-    private readonly Signal _added = new();
-    private readonly Signal _taken = new();
+    private readonly WakeSignal _added = new();
+    private readonly WakeSignal _taken = new();
     private bool _isClosed;
 
     /// <summary>Adds an item, after waiting for room. The reader's own method. After <see cref="Close"/> items are dropped.</summary>

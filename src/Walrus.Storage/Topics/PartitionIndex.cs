@@ -69,10 +69,10 @@ internal sealed class PartitionIndex : FlushedLog
     public EntryTimestamp? TimedAt { get; set; }
 
     /// <summary>Raised after <see cref="End"/> moved.</summary>
-    public EndSignal Written { get; } = new();
+    public ChangeSignal Written { get; } = new();
 
     /// <summary>Raised after <see cref="DurableEnd"/> moved.</summary>
-    public EndSignal Flushed { get; } = new();
+    public ChangeSignal Flushed { get; } = new();
 
     public Offset VisibleEnd(Visibility visibility) => visibility == Visibility.Durable ? DurableEnd : End;
 
@@ -93,7 +93,7 @@ internal sealed class PartitionIndex : FlushedLog
         }
     }
 
-    public EndSignal Signal(Visibility visibility) => visibility == Visibility.Durable ? Flushed : Written;
+    public ChangeSignal Signal(Visibility visibility) => visibility == Visibility.Durable ? Flushed : Written;
 
     /// <summary>
     /// Adds a batch at <see cref="Next"/>, or behind a hole; readers see it after <see cref="Publish"/>. Of its own offsets <paramref name="holes"/> have no entry. Under the committer's role.
@@ -130,7 +130,7 @@ internal sealed class PartitionIndex : FlushedLog
 
     /// <summary>
     /// The kernel has all batches that were added. Under the committer's role. A full fence stands behind the store of the end
-    /// (<see cref="EndSignal.Raise"/>): waiters and the flusher's list (<see cref="FlushedLog.IsTouched"/>) are looked at after it.
+    /// (<see cref="ChangeSignal.Raise"/>): waiters and the flusher's list (<see cref="FlushedLog.IsTouched"/>) are looked at after it.
     /// </summary>
     public void Publish()
     {

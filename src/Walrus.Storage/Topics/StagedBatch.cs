@@ -145,8 +145,7 @@ internal sealed class StagedBatch(StagedBatch.Services services) : StagedWork
     /// <summary>What all batches of one engine share.</summary>
     internal sealed class Services(Flusher flusher, StagingBudget budget, StorageMeter meter, TimeProvider time, bool flushesEach, TimeMarks times, DirectAppend? direct = null)
     {
-        private readonly System.Collections.Concurrent.ConcurrentQueue<StagedBatch> _free = new();
-        private int _freeCount;
+        private readonly FreeList<StagedBatch> _free = new(Limits.PooledBatchesMax);
         private ReplicaAppendWork.Pool? _replicas;
         private ReadyAppendWork.Pool? _ready;
 
@@ -189,26 +188,12 @@ internal sealed class StagedBatch(StagedBatch.Services services) : StagedWork
             return new ValueTask<AppendResult>(result);
         }
 
-        public StagedBatch RentBatch()
-        {
-            if (!_free.TryDequeue(out StagedBatch? batch))
-            {
-                return new StagedBatch(this);
-            }
-
-            _ = Interlocked.Decrement(ref _freeCount);
-            return batch;
-        }
+        public StagedBatch RentBatch() => _free.Take() ?? new StagedBatch(this);
 
         public void ReturnBatch(StagedBatch batch)
         {
-            if (Interlocked.Increment(ref _freeCount) <= Limits.PooledBatchesMax)
+            if (!_free.Keep(batch))
             {
-                _free.Enqueue(batch);
-            }
-            else
-            {
-                _ = Interlocked.Decrement(ref _freeCount);
                 batch.Builder.Dispose();
             }
         }

@@ -42,27 +42,27 @@ public sealed class DecisionTests
     [Fact]
     public void Backoff_FailureAfterFailure_DoublesToTheLongest()
     {
-        Backoff backoff = new(() => 0);
+        Backoff backoff = new(Limits.PeerBackoffMin, Limits.PeerBackoffMax, () => 0);
         TimeSpan expected = Limits.PeerBackoffMin;
         for (int i = 0; i < 12; i++)
         {
-            backoff.Next(TimeSpan.Zero).ShouldBe(expected);
+            backoff.Next().ShouldBe(expected);
             expected = TimeSpan.FromTicks(Math.Min(expected.Ticks * 2, Limits.PeerBackoffMax.Ticks));
         }
 
         expected.ShouldBe(Limits.PeerBackoffMax);
-        backoff.Next(Limits.PeerStableAfter - TimeSpan.FromTicks(1)).ShouldBe(Limits.PeerBackoffMax);
-        backoff.Next(Limits.PeerStableAfter).ShouldBe(Limits.PeerBackoffMin);
-        backoff.Next(TimeSpan.Zero).ShouldBe(Limits.PeerBackoffMin * 2);
+        backoff.Next(wasStable: false).ShouldBe(Limits.PeerBackoffMax);
+        backoff.Next(wasStable: true).ShouldBe(Limits.PeerBackoffMin);
+        backoff.Next().ShouldBe(Limits.PeerBackoffMin * 2);
         backoff.Reset();
-        backoff.Next(TimeSpan.Zero).ShouldBe(Limits.PeerBackoffMin);
+        backoff.Next().ShouldBe(Limits.PeerBackoffMin);
     }
 
     [Fact]
     public void Backoff_Jitter_ShortensByUpToAHalf()
     {
-        new Backoff(() => 1).Next(TimeSpan.Zero).ShouldBe(Limits.PeerBackoffMin / 2);
-        new Backoff(() => 0.5).Next(TimeSpan.Zero).ShouldBe(Limits.PeerBackoffMin * 0.75);
+        new Backoff(Limits.PeerBackoffMin, Limits.PeerBackoffMax, () => 1).Next().ShouldBe(Limits.PeerBackoffMin / 2);
+        new Backoff(Limits.PeerBackoffMin, Limits.PeerBackoffMax, () => 0.5).Next().ShouldBe(Limits.PeerBackoffMin * 0.75);
     }
 
     [Fact]

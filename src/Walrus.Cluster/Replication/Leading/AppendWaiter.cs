@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Threading.Tasks.Sources;
 using Walrus.Storage;
 
@@ -120,23 +119,14 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     /// <summary>Waiters of one host; keeps at most <see cref="Limits.ReplicationPooledWaitersMax"/>.</summary>
     internal sealed class Pool
     {
-        private readonly ConcurrentQueue<AppendWaiter> _free = new();
-        private int _count;
+        private readonly FreeList<AppendWaiter> _free = new(Limits.ReplicationPooledWaitersMax);
 
         /// <summary>Where those wait for a thread who waited for a quorum.</summary>
         public AwakeningQueue Awakening { get; } = new();
 
         public AppendWaiter Rent(SegmentLeader leader, bool isForQuorum)
         {
-            if (_free.TryDequeue(out AppendWaiter? waiter))
-            {
-                _ = Interlocked.Decrement(ref _count);
-            }
-            else
-            {
-                waiter = new AppendWaiter(this);
-            }
-
+            AppendWaiter waiter = _free.Take() ?? new AppendWaiter(this);
             waiter._leader = leader;
             waiter.IsForQuorum = isForQuorum;
             return waiter;
@@ -146,14 +136,7 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
         {
             waiter.NextDone = null;
             waiter.Sequence = null;
-            if (Interlocked.Increment(ref _count) <= Limits.ReplicationPooledWaitersMax)
-            {
-                _free.Enqueue(waiter);
-            }
-            else
-            {
-                _ = Interlocked.Decrement(ref _count);
-            }
+            _ = _free.Keep(waiter);
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks.Sources;
 using Walrus.Storage.Format;
@@ -154,37 +153,18 @@ internal sealed class ReadyAppendWork : StagedWork, IValueTaskSource<AppendResul
     /// <summary>Works of one engine; keeps at most <see cref="Limits.PooledBatchesMax"/>.</summary>
     internal sealed class Pool(StagedBatch.Services services)
     {
-        private readonly ConcurrentQueue<ReadyAppendWork> _free = new();
-        private int _count;
+        private readonly FreeList<ReadyAppendWork> _free = new(Limits.PooledBatchesMax);
 
         public StagedBatch.Services Services { get; } = services;
 
         /// <summary>A work for <paramref name="batch"/>, which takes <paramref name="recordBytes"/> as a padded record; the budget has them. Its bytes are copied unless they lie in memory that can be held.</summary>
         public ReadyAppendWork Rent(PartitionLog log, in ReadyBatch batch, int recordBytes)
         {
-            if (_free.TryDequeue(out ReadyAppendWork? work))
-            {
-                _ = Interlocked.Decrement(ref _count);
-            }
-            else
-            {
-                work = new ReadyAppendWork(this);
-            }
-
+            ReadyAppendWork work = _free.Take() ?? new ReadyAppendWork(this);
             work.Take(log, batch, recordBytes);
             return work;
         }
 
-        public void Return(ReadyAppendWork work)
-        {
-            if (Interlocked.Increment(ref _count) <= Limits.PooledBatchesMax)
-            {
-                _free.Enqueue(work);
-            }
-            else
-            {
-                _ = Interlocked.Decrement(ref _count);
-            }
-        }
+        public void Return(ReadyAppendWork work) => _ = _free.Keep(work);
     }
 }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.Threading.Tasks.Sources;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
@@ -175,8 +174,7 @@ internal sealed class ReplicaAppendWork : StagedWork, IValueTaskSource<ReplicaAp
     /// <summary>Works of one engine; keeps at most <see cref="Limits.PooledBatchesMax"/>.</summary>
     internal sealed class Pool(StagedBatch.Services services)
     {
-        private readonly ConcurrentQueue<ReplicaAppendWork> _free = new();
-        private int _count;
+        private readonly FreeList<ReplicaAppendWork> _free = new(Limits.PooledBatchesMax);
 
         public StagedBatch.Services Services { get; } = services;
 
@@ -185,30 +183,12 @@ internal sealed class ReplicaAppendWork : StagedWork, IValueTaskSource<ReplicaAp
         /// </summary>
         public ReplicaAppendWork Rent(PartitionLog log, Offset expected, ReadOnlySpan<byte> batches, int recordBytes, in ReplicaOrigin origin)
         {
-            if (_free.TryDequeue(out ReplicaAppendWork? work))
-            {
-                _ = Interlocked.Decrement(ref _count);
-            }
-            else
-            {
-                work = new ReplicaAppendWork(this);
-            }
-
+            ReplicaAppendWork work = _free.Take() ?? new ReplicaAppendWork(this);
             work.Take(log, expected, batches, recordBytes);
             work._origin = origin;
             return work;
         }
 
-        public void Return(ReplicaAppendWork work)
-        {
-            if (Interlocked.Increment(ref _count) <= Limits.PooledBatchesMax)
-            {
-                _free.Enqueue(work);
-            }
-            else
-            {
-                _ = Interlocked.Decrement(ref _count);
-            }
-        }
+        public void Return(ReplicaAppendWork work) => _ = _free.Keep(work);
     }
 }

@@ -1,12 +1,15 @@
-namespace Walrus.Storage.Topics;
+using System.ComponentModel;
 
-/// <summary>Wakes those who wait for an end to move. No polling: a waiter takes <see cref="Next"/>, looks again, then awaits it.</summary>
-internal sealed class EndSignal
+namespace Walrus;
+
+/// <summary>Wakes all waiters when something changes. A waiter takes <see cref="Next"/>, checks its condition again, then awaits it. Allocates nothing without a waiter.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ChangeSignal
 {
     private TaskCompletionSource? _next;
     private Exception? _ended;
 
-    /// <summary>Completes at the next <see cref="Raise"/>; faults when the engine ends.</summary>
+    /// <summary>Completes at the next <see cref="Raise"/>; faults after <see cref="End"/>.</summary>
     public Task Next()
     {
         if (Volatile.Read(ref _ended) is { } ended)
@@ -29,10 +32,10 @@ internal sealed class EndSignal
         return current.Task;
     }
 
-    /// <summary>The end has moved.</summary>
+    /// <summary>Wakes the present waiters, on the thread pool.</summary>
     public void Raise()
     {
-        // The end's store before the look for waiters: volatile does not order a store before a later load, and a waiter would sleep on.
+        // Orders the caller's change before the check for waiters: volatile does not order a store before a later load, and a waiter would miss it.
         Interlocked.MemoryBarrier();
         if (Volatile.Read(ref _next) is not null)
         {
@@ -40,7 +43,7 @@ internal sealed class EndSignal
         }
     }
 
-    /// <summary>The end will never move again; all present and future waiters get <paramref name="reason"/>.</summary>
+    /// <summary>Nothing will change any more: all present and future waiters get <paramref name="reason"/>.</summary>
     public void End(Exception reason)
     {
         Volatile.Write(ref _ended, reason);

@@ -1,11 +1,13 @@
+using System.ComponentModel;
 using System.Threading.Tasks.Sources;
 
-namespace Walrus.Broker.Connections;
+namespace Walrus;
 
 /// <summary>
 /// An auto-reset signal for one waiter at a time that allocates nothing. Setting it twice before the wait counts once.
 /// </summary>
-internal sealed class WakeSignal : IValueTaskSource
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class WakeSignal : IValueTaskSource
 {
     private const int Idle = 0;
     private const int Set = 1;
@@ -14,9 +16,9 @@ internal sealed class WakeSignal : IValueTaskSource
     private ManualResetValueTaskSourceCore<bool> _core;
     private int _state;
 
-    /// <summary>A signal that nobody has raised.</summary>
-    /// <param name="runsWaiterInline">True: the waiter goes on within <see cref="Raise"/>, on the raiser's stack; false: on the pool.</param>
-    public WakeSignal(bool runsWaiterInline) => _core.RunContinuationsAsynchronously = !runsWaiterInline;
+    /// <summary>Creates a signal that is not raised.</summary>
+    /// <param name="runsWaiterInline">True: the waiter resumes inside <see cref="Raise"/>, so do not raise while holding a lock. False: on the thread pool.</param>
+    public WakeSignal(bool runsWaiterInline = false) => _core.RunContinuationsAsynchronously = !runsWaiterInline;
 
     /// <summary>Completes at once when raised since the last wait, else when raised.</summary>
     public ValueTask WaitAsync()
@@ -36,7 +38,7 @@ internal sealed class WakeSignal : IValueTaskSource
         return new ValueTask(this, _core.Version);
     }
 
-    /// <summary>Wakes the waiter, or lets the next wait pass. From any thread, never while holding a lock.</summary>
+    /// <summary>Wakes the waiter, or lets the next wait pass. From any thread.</summary>
     public void Raise()
     {
         if (Interlocked.CompareExchange(ref _state, Set, Idle) != Waiting)
@@ -44,7 +46,7 @@ internal sealed class WakeSignal : IValueTaskSource
             return;
         }
 
-        // Whoever of several raisers gets here first wakes; the waiter then sees what all of them did before they came here.
+        // The first of several raisers wakes the waiter, which then sees what all of them did before they got here.
         if (Interlocked.CompareExchange(ref _state, Idle, Waiting) == Waiting)
         {
             _core.SetResult(true);
