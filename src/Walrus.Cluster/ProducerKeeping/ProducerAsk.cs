@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Walrus.Cluster.Producers;
 
 namespace Walrus.Cluster;
@@ -24,20 +23,19 @@ internal readonly record struct ProducerAsk(SegmentId Segment, Offset End)
     public byte[] Encode()
     {
         byte[] bytes = new byte[Bytes];
-        bytes[0] = Level == FormatLevel.First ? First : Second;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Segment.Partition.Topic.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(9), Segment.Partition.Number.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(13), Segment.Number.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(17), End.Value);
+        SpanWriter writer = new(bytes);
+        writer.Byte(Level == FormatLevel.First ? First : Second);
+        writer.Segment(Segment);
+        writer.Int64(End.Value);
         return bytes;
     }
 
     /// <summary>False when these are not the bytes of a question.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out ProducerAsk ask)
     {
-        FixedReader reader = new(bytes);
+        SpanReader reader = new(bytes);
         byte version = reader.Byte(Second);
         ask = new ProducerAsk(reader.Segment(), reader.Offset()) { Level = new FormatLevel(version - First) };
-        return version >= First && reader.IsAtEnd;
+        return version >= First && reader.IsComplete;
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Walrus.Cluster.Producers;
 
 namespace Walrus.Cluster;
@@ -20,10 +19,9 @@ internal readonly record struct ProducerKeep(SegmentId Segment)
     public byte[] Encode()
     {
         byte[] bytes = new byte[Bytes];
-        bytes[0] = Version;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Segment.Partition.Topic.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(9), Segment.Partition.Number.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(13), Segment.Number.Value);
+        SpanWriter writer = new(bytes);
+        writer.Byte(Version);
+        writer.Segment(Segment);
         return bytes;
     }
 
@@ -36,9 +34,9 @@ internal readonly record struct ProducerKeep(SegmentId Segment)
             return false;
         }
 
-        FixedReader reader = new(bytes[..Bytes]);
+        SpanReader reader = new(bytes[..Bytes]);
         reader.Require(Version);
         keep = new ProducerKeep(reader.Segment());
-        return reader.IsAtEnd;
+        return reader.IsComplete;
     }
 }

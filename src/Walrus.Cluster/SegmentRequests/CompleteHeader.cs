@@ -8,34 +8,17 @@ internal readonly record struct CompleteHeader(SegmentId Segment, SegmentEpoch E
 {
     /// <summary>Its length; batches follow it.</summary>
     public const int Bytes =
-        sizeof(byte) + // version
-        ReservedBytes +
-        FixedWriter.SegmentBytes +
+        SegmentWire.RequestBytes +
         sizeof(long) + // epoch
         sizeof(long); // expected
 
-    private const byte Version = 1;
-    private const int ReservedBytes = 3;
-
-    public byte[] Encode()
-    {
-        byte[] bytes = new byte[Bytes];
-        FixedWriter writer = new(bytes);
-        writer.Byte(Version);
-        writer.Zeros(ReservedBytes);
-        writer.Segment(Segment);
-        writer.Int64(Epoch.Value);
-        writer.Int64(Expected.Value);
-        return bytes;
-    }
+    public byte[] Encode() => SegmentWire.Request(0, Segment, Epoch.Value, Expected.Value);
 
     /// <summary>False when the bytes do not begin so, or no batches follow.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out CompleteHeader header)
     {
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(Version);
-        reader.Zeros(ReservedBytes);
+        SpanReader reader = SegmentWire.Open(bytes);
         header = new CompleteHeader(reader.Segment(), new SegmentEpoch(reader.Number()), reader.Offset());
-        return !reader.IsBroken && version == Version && reader.Remaining > 0;
+        return !reader.IsFailed && reader.Remaining > 0;
     }
 }

@@ -10,15 +10,11 @@ namespace Walrus.Cluster;
 /// <param name="Ages">How long that node has had its entries, in the order of offsets.</param>
 public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableArray<StoredAge> Ages)
 {
-    private const byte Version = 1;
-    private const int ReservedBytes = 2;
     private const long MillisecondsMax = 1L << 48;
     private const int AgeBytes = sizeof(long) + sizeof(long);
 
     private const int FixedBytes =
-        sizeof(byte) + // version
-        sizeof(byte) + // whether there is a copy
-        ReservedBytes +
+        SegmentWire.HeaderBytes +
         sizeof(long) + // end
         sizeof(long) + // bytes
         sizeof(long) + // within
@@ -55,11 +51,7 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
     /// <summary>The answer of a node; null when it has no copy that is whole as far as it should be.</summary>
     internal static byte[] Encode(CopyAges? ages)
     {
-        byte[] bytes = new byte[FixedBytes + ((ages?.Ages.Length ?? 0) * AgeBytes)];
-        FixedWriter writer = new(bytes);
-        writer.Byte(Version);
-        writer.Byte(ages is null ? (byte)0 : (byte)1);
-        writer.Zeros(ReservedBytes);
+        SpanWriter writer = SegmentWire.Begin(ages is null ? (byte)0 : (byte)1, FixedBytes + ((ages?.Ages.Length ?? 0) * AgeBytes), out byte[] bytes);
         writer.Int64(ages?.End.Value ?? 0);
         writer.Int64(ages?.Bytes ?? 0);
         writer.Int64(ages?.Within.Value ?? 0);
@@ -77,15 +69,13 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
     internal static bool TryDecode(ReadOnlySpan<byte> bytes, out CopyAges? ages)
     {
         ages = null;
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(Version);
-        bool isThere = reader.Byte(1) == 1;
-        reader.Zeros(ReservedBytes);
+        SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);
+        bool isThere = code == 1;
         Offset end = reader.Offset();
         long length = reader.Number();
         Offset within = reader.Offset();
         int count = reader.Int32(Limits.StoredSpansMax + 1);
-        if (version != Version || count < 0 || (long)count * AgeBytes != Math.Max(0, bytes.Length - FixedBytes))
+        if (count < 0 || (long)count * AgeBytes != Math.Max(0, bytes.Length - FixedBytes))
         {
             return false;
         }
@@ -104,6 +94,6 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
         }
 
         ages = isThere ? new CopyAges(end, length, within, all.MoveToImmutable()) : null;
-        return reader.IsAtEnd && (isThere || (count == 0 && end == Offset.Zero && length == 0 && within == Offset.Zero));
+        return reader.IsComplete && (isThere || (count == 0 && end == Offset.Zero && length == 0 && within == Offset.Zero));
     }
 }

@@ -21,34 +21,13 @@ internal enum CopyProgress : byte
 /// <param name="End">After the last entry of the copy.</param>
 internal readonly record struct CopyAnswer(CopyProgress Progress, Offset End)
 {
-    private const byte Version = 1;
-    private const int ReservedBytes = 2;
-
-    private const int Bytes =
-        sizeof(byte) + // version
-        sizeof(byte) + // progress
-        ReservedBytes +
-        sizeof(long); // end
-
-    public byte[] Encode()
-    {
-        byte[] bytes = new byte[Bytes];
-        FixedWriter writer = new(bytes);
-        writer.Byte(Version);
-        writer.Byte((byte)Progress);
-        writer.Zeros(ReservedBytes);
-        writer.Int64(End.Value);
-        return bytes;
-    }
+    public byte[] Encode() => SegmentWire.Answer((byte)Progress, End.Value);
 
     /// <summary>False when the bytes are no such answer.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out CopyAnswer answer)
     {
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(Version);
-        CopyProgress progress = (CopyProgress)reader.Byte((byte)CopyProgress.SourceFailed);
-        reader.Zeros(ReservedBytes);
-        answer = new CopyAnswer(progress, reader.Offset());
-        return reader.IsAtEnd && version == Version;
+        SpanReader reader = SegmentWire.Open(bytes, (byte)CopyProgress.SourceFailed, out byte code);
+        answer = new CopyAnswer((CopyProgress)code, reader.Offset());
+        return reader.IsComplete;
     }
 }

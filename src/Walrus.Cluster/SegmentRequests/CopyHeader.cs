@@ -24,35 +24,18 @@ internal readonly record struct CopyHeader(CopyFate Fate, Offset Committed, Offs
 {
     /// <summary>Its length; batches follow it.</summary>
     public const int Bytes =
-        sizeof(byte) + // version
-        sizeof(byte) + // fate
-        ReservedBytes +
+        SegmentWire.HeaderBytes +
         sizeof(long) + // committed
         sizeof(long); // end
 
-    private const byte Version = 1;
-    private const int ReservedBytes = 2;
-
-    public byte[] Encode()
-    {
-        byte[] bytes = new byte[Bytes];
-        FixedWriter writer = new(bytes);
-        writer.Byte(Version);
-        writer.Byte((byte)Fate);
-        writer.Zeros(ReservedBytes);
-        writer.Int64(Committed.Value);
-        writer.Int64(End.Value);
-        return bytes;
-    }
+    public byte[] Encode() => SegmentWire.Answer((byte)Fate, Committed.Value, End.Value);
 
     /// <summary>False when the bytes do not begin so, or something follows that has no place there.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out CopyHeader header)
     {
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(Version);
-        CopyFate fate = (CopyFate)reader.Byte((byte)CopyFate.Unreadable);
-        reader.Zeros(ReservedBytes);
+        SpanReader reader = SegmentWire.Open(bytes, (byte)CopyFate.Unreadable, out byte code);
+        CopyFate fate = (CopyFate)code;
         header = new CopyHeader(fate, reader.Offset(), reader.Offset());
-        return !reader.IsBroken && version == Version && (fate == CopyFate.Batches) == (reader.Remaining > 0);
+        return !reader.IsFailed && (fate == CopyFate.Batches) == (reader.Remaining > 0);
     }
 }

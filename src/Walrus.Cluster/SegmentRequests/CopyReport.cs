@@ -5,13 +5,8 @@ namespace Walrus.Cluster;
 /// <summary>What a node says of its own copies of sealed segments: <c>CLUSTER</c> puts these together (docs/formats/segment-requests.md).</summary>
 public sealed record CopyReport
 {
-    private const byte CodecVersion = 1;
-    private const int ReservedBytes = 2;
-
     private const int HeadBytes =
-        sizeof(byte) + // version
-        sizeof(byte) + // whether it is settled
-        ReservedBytes +
+        SegmentWire.HeaderBytes +
         (6 * sizeof(long)) + // lacking, waiting, under way, done, bytes, damaged
         sizeof(int); // segments that follow
 
@@ -42,16 +37,8 @@ public sealed record CopyReport
     /// <summary>The bytes.</summary>
     internal byte[] Encode()
     {
-        byte[] bytes = new byte[HeadBytes + (Segments.Length * FixedWriter.SegmentBytes)];
-        FixedWriter writer = new(bytes);
-        writer.Byte(CodecVersion);
-        writer.Byte(IsSettled ? (byte)1 : (byte)0);
-        writer.Zeros(ReservedBytes);
-        foreach (long count in (ReadOnlySpan<long>)[Lacking, Waiting, UnderWay, Done, Bytes, Damaged])
-        {
-            writer.Int64(count);
-        }
-
+        SpanWriter writer = SegmentWire.Begin(IsSettled ? (byte)1 : (byte)0, HeadBytes + (Segments.Length * ClusterFields.SegmentBytes), out byte[] bytes);
+        writer.Numbers(Lacking, Waiting, UnderWay, Done, Bytes, Damaged);
         writer.Int32(Segments.Length);
         foreach (SegmentId segment in Segments)
         {
@@ -64,10 +51,8 @@ public sealed record CopyReport
     /// <summary>Null when the bytes are no report.</summary>
     internal static CopyReport? TryDecode(ReadOnlySpan<byte> bytes)
     {
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(CodecVersion);
-        bool isSettled = reader.Byte(1) == 1;
-        reader.Zeros(ReservedBytes);
+        SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);
+        bool isSettled = code == 1;
         CopyReport report = new()
         {
             IsSettled = isSettled,
@@ -80,12 +65,12 @@ public sealed record CopyReport
             Segments = [],
         };
         int count = reader.Int32(Limits.RepairReportSegmentsMax);
-        ImmutableArray<SegmentId>.Builder segments = ImmutableArray.CreateBuilder<SegmentId>(Math.Min(count, reader.Remaining / FixedWriter.SegmentBytes));
-        for (int i = 0; i < count && !reader.IsBroken; i++)
+        ImmutableArray<SegmentId>.Builder segments = ImmutableArray.CreateBuilder<SegmentId>(Math.Min(count, reader.Remaining / ClusterFields.SegmentBytes));
+        for (int i = 0; i < count && !reader.IsFailed; i++)
         {
             segments.Add(reader.Segment());
         }
 
-        return reader.IsAtEnd && version == CodecVersion ? report with { Segments = segments.ToImmutable() } : null;
+        return reader.IsComplete ? report with { Segments = segments.ToImmutable() } : null;
     }
 }

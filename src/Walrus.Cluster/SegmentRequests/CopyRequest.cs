@@ -6,35 +6,13 @@ namespace Walrus.Cluster;
 /// <param name="SealedEnd">After its last entry; the node's own metadata must say the same.</param>
 internal readonly record struct CopyRequest(SegmentId Segment, NodeId Source, Offset SealedEnd)
 {
-    private const byte Version = 1;
-    private const int ReservedBytes = 3;
-
-    private const int Bytes =
-        sizeof(byte) + // version
-        ReservedBytes +
-        FixedWriter.SegmentBytes +
-        sizeof(long) + // source
-        sizeof(long); // sealed end
-
-    public byte[] Encode()
-    {
-        byte[] bytes = new byte[Bytes];
-        FixedWriter writer = new(bytes);
-        writer.Byte(Version);
-        writer.Zeros(ReservedBytes);
-        writer.Segment(Segment);
-        writer.Int64(Source.Value);
-        writer.Int64(SealedEnd.Value);
-        return bytes;
-    }
+    public byte[] Encode() => SegmentWire.Request(0, Segment, Source.Value, SealedEnd.Value);
 
     /// <summary>False when the bytes are no such request.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out CopyRequest request)
     {
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(Version);
-        reader.Zeros(ReservedBytes);
+        SpanReader reader = SegmentWire.Open(bytes);
         request = new CopyRequest(reader.Segment(), new NodeId(reader.Number()), reader.Offset());
-        return reader.IsAtEnd && version == Version;
+        return reader.IsComplete;
     }
 }

@@ -9,16 +9,11 @@ namespace Walrus.Cluster;
 /// <param name="BytesMax">About how much; the asked node gives no more than <see cref="Limits.SegmentPieceBytesMax"/> and one batch.</param>
 internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offset? Until, int BytesMax)
 {
-    private const byte Version = 1;
     private const byte HasUntil = 1;
     private const byte StoredFlag = 2;
-    private const int ReservedBytes = 2;
 
     private const int Bytes =
-        sizeof(byte) + // version
-        sizeof(byte) + // flags
-        ReservedBytes +
-        FixedWriter.SegmentBytes +
+        SegmentWire.RequestBytes +
         sizeof(long) + // from
         sizeof(long) + // until
         sizeof(int); // bytes
@@ -28,11 +23,7 @@ internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offs
 
     public byte[] Encode()
     {
-        byte[] bytes = new byte[Bytes];
-        FixedWriter writer = new(bytes);
-        writer.Byte(Version);
-        writer.Byte((byte)((Until is null ? 0 : HasUntil) | (AreStored ? StoredFlag : 0)));
-        writer.Zeros(ReservedBytes);
+        SpanWriter writer = SegmentWire.Begin((byte)((Until is null ? 0 : HasUntil) | (AreStored ? StoredFlag : 0)), Bytes, out byte[] bytes);
         writer.Segment(Segment);
         writer.Int64(From.Value);
         writer.Int64(Until?.Value ?? 0);
@@ -43,16 +34,13 @@ internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offs
     /// <summary>False when the bytes are no such request.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out ReadRequest request)
     {
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(Version);
-        byte flags = reader.Byte(HasUntil | StoredFlag);
+        SpanReader reader = SegmentWire.Open(bytes, HasUntil | StoredFlag, out byte flags);
         bool hasUntil = (flags & HasUntil) != 0;
-        reader.Zeros(ReservedBytes);
         SegmentId segment = reader.Segment();
         Offset from = reader.Offset();
         Offset until = reader.Offset();
         int bytesMax = reader.Int32(int.MaxValue);
         request = new ReadRequest(segment, from, hasUntil ? until : null, bytesMax) { AreStored = (flags & StoredFlag) != 0 };
-        return reader.IsAtEnd && version == Version && (hasUntil || until == Offset.Zero);
+        return reader.IsComplete && (hasUntil || until == Offset.Zero);
     }
 }

@@ -6,42 +6,19 @@ namespace Walrus.Cluster;
 /// <param name="SealedEnd">After the last entry of a sealed segment: an answer is about a whole copy. Null for an open one, of which what is committed counts.</param>
 internal readonly record struct TimeRequest(SegmentId Segment, EntryTimestamp Time, Offset? SealedEnd)
 {
-    private const byte Version = 1;
-    private const int ReservedBytes = 2;
-
-    private const int Bytes =
-        sizeof(byte) + // version
-        sizeof(byte) + // whether the segment is sealed
-        ReservedBytes +
-        FixedWriter.SegmentBytes +
-        sizeof(long) + // time
-        sizeof(long); // sealed end
-
-    public byte[] Encode()
-    {
-        byte[] bytes = new byte[Bytes];
-        FixedWriter writer = new(bytes);
-        writer.Byte(Version);
-        writer.Byte(SealedEnd is null ? (byte)0 : (byte)1);
-        writer.Zeros(ReservedBytes);
-        writer.Segment(Segment);
-        writer.Int64(Time.UnixMilliseconds);
-        writer.Int64(SealedEnd?.Value ?? 0);
-        return bytes;
-    }
+    public byte[] Encode() =>
+        SegmentWire.Request(SealedEnd is null ? (byte)0 : (byte)1, Segment, Time.UnixMilliseconds, SealedEnd?.Value ?? 0);
 
     /// <summary>False when the bytes are no such request.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out TimeRequest request)
     {
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(Version);
-        bool isSealed = reader.Byte(1) == 1;
-        reader.Zeros(ReservedBytes);
+        SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);
+        bool isSealed = code == 1;
         SegmentId segment = reader.Segment();
         EntryTimestamp time = new(reader.Int64());
         Offset end = reader.Offset();
         request = new TimeRequest(segment, time, isSealed ? end : null);
-        return reader.IsAtEnd && version == Version;
+        return reader.IsComplete;
     }
 }
 
@@ -49,36 +26,21 @@ internal readonly record struct TimeRequest(SegmentId Segment, EntryTimestamp Ti
 /// <param name="First">The entry that was asked for, with its own time; null when none is as new.</param>
 internal readonly record struct TimeAnswer((Offset Offset, EntryTimestamp Time)? First)
 {
-    private const byte Version = 1;
     private const byte NoCopy = 0;
     private const byte None = 1;
     private const byte Found = 2;
-    private const int ReservedBytes = 2;
-    private const int Bytes = sizeof(byte) + sizeof(byte) + ReservedBytes + sizeof(long) + sizeof(long);
 
     /// <summary>The bytes; null stands for a node that has no whole copy.</summary>
-    public static byte[] Encode(TimeAnswer? answer)
-    {
-        byte[] bytes = new byte[Bytes];
-        FixedWriter writer = new(bytes);
-        writer.Byte(Version);
-        writer.Byte(answer is not { } known ? NoCopy : known.First is null ? None : Found);
-        writer.Zeros(ReservedBytes);
-        writer.Int64(answer?.First?.Offset.Value ?? 0);
-        writer.Int64(answer?.First?.Time.UnixMilliseconds ?? 0);
-        return bytes;
-    }
+    public static byte[] Encode(TimeAnswer? answer) => SegmentWire.Answer(
+        answer is not { } known ? NoCopy : known.First is null ? None : Found, answer?.First?.Offset.Value ?? 0, answer?.First?.Time.UnixMilliseconds ?? 0);
 
     /// <summary>False when the bytes are no such answer.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out TimeAnswer? answer)
     {
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(Version);
-        byte fate = reader.Byte(Found);
-        reader.Zeros(ReservedBytes);
+        SpanReader reader = SegmentWire.Open(bytes, Found, out byte fate);
         Offset offset = reader.Offset();
         EntryTimestamp time = new(reader.Int64());
         answer = fate == NoCopy ? null : new TimeAnswer(fate == Found ? (offset, time) : null);
-        return reader.IsAtEnd && version == Version;
+        return reader.IsComplete;
     }
 }

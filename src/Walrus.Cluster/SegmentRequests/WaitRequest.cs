@@ -6,22 +6,14 @@ namespace Walrus.Cluster;
 /// <param name="Patience">How long, in whole milliseconds, at most <see cref="Limits.SegmentWaitMax"/>.</param>
 internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, TimeSpan Patience)
 {
-    private const byte Version = 1;
-    private const int ReservedBytes = 3;
-
     private const int Bytes =
-        sizeof(byte) + // version
-        ReservedBytes +
-        FixedWriter.SegmentBytes +
+        SegmentWire.RequestBytes +
         sizeof(long) + // seen
         sizeof(int); // patience
 
     public byte[] Encode()
     {
-        byte[] bytes = new byte[Bytes];
-        FixedWriter writer = new(bytes);
-        writer.Byte(Version);
-        writer.Zeros(ReservedBytes);
+        SpanWriter writer = SegmentWire.Begin(0, Bytes, out byte[] bytes);
         writer.Segment(Segment);
         writer.Int64(Seen.Value);
         writer.Int32((int)Patience.TotalMilliseconds);
@@ -31,10 +23,8 @@ internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, Time
     /// <summary>False when the bytes are no such request.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out WaitRequest request)
     {
-        FixedReader reader = new(bytes);
-        byte version = reader.Byte(Version);
-        reader.Zeros(ReservedBytes);
+        SpanReader reader = SegmentWire.Open(bytes);
         request = new WaitRequest(reader.Segment(), reader.Offset(), TimeSpan.FromMilliseconds(reader.Int32((int)Limits.SegmentWaitMax.TotalMilliseconds)));
-        return reader.IsAtEnd && version == Version;
+        return reader.IsComplete;
     }
 }

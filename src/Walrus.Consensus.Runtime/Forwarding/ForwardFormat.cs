@@ -33,7 +33,7 @@ internal static class ForwardFormat
     public static byte[] WriteAnswerHead(in ForwardAnswer answer)
     {
         byte[] head = new byte[AnswerHeadBytes];
-        FieldWriter writer = new(head);
+        SpanWriter writer = new(head);
         writer.Byte(Version);
         writer.Byte((byte)answer.End);
         writer.UInt16(0);
@@ -48,13 +48,13 @@ internal static class ForwardFormat
     /// </summary>
     public static bool TryReadAnswer(ReadOnlySpan<byte> bytes, out ForwardAnswer answer, out ReadOnlySpan<byte> machine)
     {
-        FieldReader reader = new(bytes);
+        SpanReader reader = new(bytes);
         byte version = reader.Byte();
         ForwardEnd end = (ForwardEnd)reader.Byte();
         ushort zero = reader.UInt16();
         LogPosition position = reader.Position();
         NodeId leader = new(reader.Int64());
-        machine = reader.Take(reader.Remaining);
+        machine = reader.Bytes(reader.Remaining);
         answer = new ForwardAnswer(end, position, leader);
         return !reader.IsFailed
             && version == Version

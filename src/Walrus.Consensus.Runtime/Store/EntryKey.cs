@@ -13,7 +13,7 @@ internal static class EntryKey
 
     public static void Write(LogEntry entry, Span<byte> into)
     {
-        FieldWriter writer = new(into);
+        SpanWriter writer = new(into);
         writer.Position(entry.Position);
         writer.Byte((byte)entry.Kind);
     }
@@ -21,7 +21,7 @@ internal static class EntryKey
     /// <summary>False when it is no such key, or that of another index.</summary>
     public static bool TryRead(ReadOnlySpan<byte> key, LogIndex index, out Term term, out EntryKind kind)
     {
-        FieldReader reader = new(key);
+        SpanReader reader = new(key);
         LogPosition position = reader.Position();
         term = position.Term;
         kind = (EntryKind)reader.Byte();

@@ -38,7 +38,7 @@ internal static class StateValueCodec
         int snapshotBytes = state.Snapshot is null ? 0 : SnapshotFixedBytes + members.Length;
         int lossBytes = state.Loss is null ? 0 : sizeof(ushort) + loss.Length;
         byte[] bytes = new byte[FixedBytes + founders.Length + lossBytes + snapshotBytes];
-        FieldWriter writer = new(bytes);
+        SpanWriter writer = new(bytes);
         writer.Byte(Version);
         writer.Byte((byte)((state.Loss is null ? 0 : HasLoss) | (state.Snapshot is null ? 0 : HasSnapshot)));
         writer.Bytes(state.Store.ToByteArray(bigEndian: true));
@@ -74,18 +74,18 @@ internal static class StateValueCodec
             return false;
         }
 
-        FieldReader reader = new(bytes);
+        SpanReader reader = new(bytes);
         reader.Byte();
         byte flags = reader.Byte();
         StateValue read = new()
         {
-            Store = new Guid(reader.Take(GuidBytes), bigEndian: true),
+            Store = new Guid(reader.Bytes(GuidBytes), bigEndian: true),
             Node = new NodeId(reader.Int64()),
             HardState = new HardState(new Term(reader.Int64()), new NodeId(reader.Int64()), reader.Index()),
             Log = reader.Int64(),
             Base = reader.Position(),
-            Founders = Members(reader.Take(reader.UInt16()), ref reader, mayBeEmpty: true),
-            Loss = (flags & HasLoss) == 0 ? null : Encoding.UTF8.GetString(reader.Take(reader.UInt16())),
+            Founders = Members(reader.Bytes(reader.UInt16()), ref reader, mayBeEmpty: true),
+            Loss = (flags & HasLoss) == 0 ? null : Encoding.UTF8.GetString(reader.Bytes(reader.UInt16())),
             Snapshot = (flags & HasSnapshot) == 0 ? null : ReadSnapshot(ref reader),
         };
         uint checksum = reader.UInt32();
@@ -100,7 +100,7 @@ internal static class StateValueCodec
         && state.Base.Index >= LogIndex.Zero && state.Base.Term >= Term.Zero && state.Base.Index.Value <= Limits.LogPositionMax
         && state.Snapshot is not ({ Number: <= 0 } or { Snapshot.Bytes: < 0 or > Limits.SnapshotBytesMax });
 
-    private static void Write(long number, Snapshot snapshot, byte[] members, ref FieldWriter writer)
+    private static void Write(long number, Snapshot snapshot, byte[] members, ref SpanWriter writer)
     {
         writer.Int64(number);
         writer.Position(snapshot.Position);
@@ -110,16 +110,16 @@ internal static class StateValueCodec
         writer.Bytes(members);
     }
 
-    private static (long Number, Snapshot Snapshot) ReadSnapshot(ref FieldReader reader)
+    private static (long Number, Snapshot Snapshot) ReadSnapshot(ref SpanReader reader)
     {
         long number = reader.Int64();
         LogPosition position = reader.Position();
         long bytes = reader.Int64();
         uint checksum = reader.UInt32();
-        return (number, new Snapshot(position, Members(reader.Take(reader.UInt16()), ref reader, mayBeEmpty: false), bytes, checksum));
+        return (number, new Snapshot(position, Members(reader.Bytes(reader.UInt16()), ref reader, mayBeEmpty: false), bytes, checksum));
     }
 
-    private static MemberSet Members(ReadOnlySpan<byte> bytes, ref FieldReader reader, bool mayBeEmpty)
+    private static MemberSet Members(ReadOnlySpan<byte> bytes, ref SpanReader reader, bool mayBeEmpty)
     {
         if (mayBeEmpty && bytes.IsEmpty)
         {

@@ -19,7 +19,7 @@ public static class MessageReader
             return MessageReadOutcome.Malformed;
         }
 
-        FieldReader reader = new(bytes);
+        SpanReader reader = new(bytes);
         if (reader.Byte() != MessageFormat.Version)
         {
             return MessageReadOutcome.OtherVersion;
@@ -52,7 +52,7 @@ public static class MessageReader
         _ => 0,
     };
 
-    private static Message? ReadBody(MessageKind kind, Envelope envelope, ref FieldReader reader)
+    private static Message? ReadBody(MessageKind kind, Envelope envelope, ref SpanReader reader)
     {
         (NodeId from, NodeId to, Term term, _) = envelope;
         return kind switch
@@ -70,7 +70,7 @@ public static class MessageReader
         };
     }
 
-    private static AppendRequest? ReadAppend(Envelope envelope, ref FieldReader reader)
+    private static AppendRequest? ReadAppend(Envelope envelope, ref SpanReader reader)
     {
         LogPosition previous = reader.Position();
         LogIndex committed = reader.Index();
@@ -92,7 +92,7 @@ public static class MessageReader
         {
             Term term = new(reader.Int64());
             EntryKind kind = (EntryKind)reader.Byte();
-            ReadOnlySpan<byte> bytes = reader.Take(reader.Int32());
+            ReadOnlySpan<byte> bytes = reader.Bytes(reader.Int32());
             if (reader.IsFailed || bytes.Length > data.Length - at)
             {
                 return null;
@@ -106,18 +106,18 @@ public static class MessageReader
         return new AppendRequest(envelope.From, envelope.To, envelope.Term, previous, entries, committed);
     }
 
-    private static SnapshotChunk? ReadChunk(Envelope envelope, ref FieldReader reader)
+    private static SnapshotChunk? ReadChunk(Envelope envelope, ref SpanReader reader)
     {
         LogPosition position = reader.Position();
         long bytes = reader.Int64();
         uint checksum = reader.UInt32();
-        if (!MembershipCodec.TryDecode(reader.Take(reader.UInt16()), out MemberSet? members))
+        if (!MembershipCodec.TryDecode(reader.Bytes(reader.UInt16()), out MemberSet? members))
         {
             return null;
         }
 
         long at = reader.Int64();
-        ReadOnlySpan<byte> data = reader.Take(reader.Int32());
+        ReadOnlySpan<byte> data = reader.Bytes(reader.Int32());
         return reader.IsFailed
             ? null
             : new SnapshotChunk(envelope.From, envelope.To, envelope.Term, new Snapshot(position, members, bytes, checksum), at, data.ToArray());

@@ -32,7 +32,7 @@ public static class MessageWriter
     /// <summary>Writes <paramref name="message"/> to the beginning of <paramref name="into"/>, which has room for <see cref="Bytes"/>; returns how many were written.</summary>
     public static int Write(Message message, Span<byte> into)
     {
-        FieldWriter writer = new(into);
+        SpanWriter writer = new(into);
         writer.Byte(MessageFormat.Version);
         writer.Byte((byte)KindOf(message));
         writer.Byte(FlagsOf(message));
@@ -44,7 +44,7 @@ public static class MessageWriter
         return writer.Written;
     }
 
-    private static void WriteBody(Message message, ref FieldWriter writer)
+    private static void WriteBody(Message message, ref SpanWriter writer)
     {
         switch (message)
         {
@@ -75,7 +75,7 @@ public static class MessageWriter
         }
     }
 
-    private static void WriteAppend(AppendRequest append, ref FieldWriter writer)
+    private static void WriteAppend(AppendRequest append, ref SpanWriter writer)
     {
         writer.Position(append.Previous);
         writer.Int64(append.Committed.Value);
@@ -90,7 +90,7 @@ public static class MessageWriter
         }
     }
 
-    private static void WriteChunk(SnapshotChunk chunk, ref FieldWriter writer)
+    private static void WriteChunk(SnapshotChunk chunk, ref SpanWriter writer)
     {
         byte[] members = MembershipCodec.Encode(chunk.Snapshot.Members);
         writer.Position(chunk.Snapshot.Position);

@@ -1,13 +1,14 @@
 using System.Buffers.Binary;
-using System.Text;
+using System.ComponentModel;
 
-namespace Walrus.Storage.Format;
+namespace Walrus;
 
 /// <summary>
 /// Writes fields one after another into a span that the caller has measured, little-endian. Running past the end is a broken invariant and
 /// throws <see cref="ArgumentException"/> or <see cref="IndexOutOfRangeException"/>.
 /// </summary>
-internal ref struct SpanWriter(Span<byte> into)
+[EditorBrowsable(EditorBrowsableState.Never)]
+public ref struct SpanWriter(Span<byte> into)
 {
     private readonly Span<byte> _into = into;
 
@@ -22,6 +23,13 @@ internal ref struct SpanWriter(Span<byte> into)
 
     /// <summary>One byte.</summary>
     public void Byte(byte value) => _into[Written++] = value;
+
+    /// <summary>Two bytes.</summary>
+    public void UInt16(ushort value)
+    {
+        BinaryPrimitives.WriteUInt16LittleEndian(Rest, value);
+        Written += sizeof(ushort);
+    }
 
     /// <summary>Four bytes.</summary>
     public void UInt32(uint value)
@@ -50,20 +58,10 @@ internal ref struct SpanWriter(Span<byte> into)
         Written += bytes;
     }
 
-    /// <summary>See <see cref="Format.VarInt"/>.</summary>
-    public void VarInt(long value) => Written += Format.VarInt.Write(Rest, value);
-
     /// <summary>The bytes as they are, without a length.</summary>
     public void Bytes(scoped ReadOnlySpan<byte> value)
     {
         value.CopyTo(Rest);
         Written += value.Length;
-    }
-
-    /// <summary>A topic's or cursor's name: one byte of length, then ASCII.</summary>
-    public void Name(string value)
-    {
-        Byte(checked((byte)value.Length));
-        Written += Encoding.ASCII.GetBytes(value, Rest);
     }
 }

@@ -1,14 +1,15 @@
 using System.Buffers.Binary;
-using System.Text;
+using System.ComponentModel;
 using Walrus.Storage.Inspection;
 
-namespace Walrus.Storage.Format;
+namespace Walrus;
 
 /// <summary>
 /// Reads fields one after another, little-endian. Total: the first field that does not fit makes <see cref="IsFailed"/> true for good, and
 /// from then on every read gives zero, so a caller may read all fields and ask once.
 /// </summary>
-internal ref struct SpanReader(ReadOnlySpan<byte> from)
+[EditorBrowsable(EditorBrowsableState.Never)]
+public ref struct SpanReader(ReadOnlySpan<byte> from)
 {
     private ReadOnlySpan<byte> _rest = from;
 
@@ -28,8 +29,23 @@ internal ref struct SpanReader(ReadOnlySpan<byte> from)
         _rest = default;
     }
 
+    /// <summary><paramref name="value"/> if it <paramref name="isValid"/>; else the reader fails and the result is the default.</summary>
+    public T Checked<T>(T value, bool isValid)
+        where T : struct
+    {
+        if (!isValid)
+        {
+            Fail();
+        }
+
+        return isValid ? value : default;
+    }
+
     /// <summary>One byte.</summary>
     public byte Byte() => Take(sizeof(byte)) is [var value] ? value : (byte)0;
+
+    /// <summary>Two bytes.</summary>
+    public ushort UInt16() => Take(sizeof(ushort)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : (ushort)0;
 
     /// <summary>Four bytes.</summary>
     public uint UInt32() => Take(sizeof(uint)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt32LittleEndian(bytes) : 0;
@@ -43,71 +59,11 @@ internal ref struct SpanReader(ReadOnlySpan<byte> from)
     /// <summary>Eight bytes.</summary>
     public long Int64() => unchecked((long)UInt64());
 
-    /// <summary>Eight bytes that are an offset; a negative number fails.</summary>
-    public Offset Offset()
-    {
-        long value = Int64();
-        if (value < 0)
-        {
-            Fail();
-            return default;
-        }
-
-        return new Offset(value);
-    }
-
-    /// <summary>Eight bytes that are a packed position; an impossible number fails.</summary>
-    public JournalPosition Position()
-    {
-        if (!JournalPosition.TryFromPacked(UInt64(), out JournalPosition position))
-        {
-            Fail();
-        }
-
-        return position;
-    }
-
     /// <summary>Sixteen bytes, in the order in which a GUID is printed.</summary>
     public Guid Guid()
     {
         const int guidBytes = 16;
         return Take(guidBytes) is { IsEmpty: false } bytes ? new Guid(bytes, bigEndian: true) : System.Guid.Empty;
-    }
-
-    /// <summary>One byte of length, then so many ASCII characters. Allocates; only a byte's worth at most.</summary>
-    public string Name() => Encoding.ASCII.GetString(Take(Byte()));
-
-    /// <summary>A topic's name; one that breaks the rules for names fails.</summary>
-    public TopicName TopicName()
-    {
-        if (!Walrus.TopicName.TryParse(Name(), out TopicName name) || !name.IsPlain)
-        {
-            Fail();
-        }
-
-        return name;
-    }
-
-    /// <summary>A cursor's name; one that breaks the rules for names fails.</summary>
-    public CursorName CursorName()
-    {
-        if (!Walrus.CursorName.TryParse(Name(), out CursorName name) || !name.IsPlain)
-        {
-            Fail();
-        }
-
-        return name;
-    }
-
-    /// <summary>A value's name; one that breaks the rules for names fails.</summary>
-    public ValueName ValueName()
-    {
-        if (!Walrus.ValueName.TryParse(Name(), out ValueName name))
-        {
-            Fail();
-        }
-
-        return name;
     }
 
     /// <summary>So many bytes; fewer, or a negative number, fail. Borrowed from what is read.</summary>

@@ -1,0 +1,45 @@
+namespace Walrus.Cluster;
+
+/// <summary>Fields of fixed length in requests between nodes. A value out of its range makes the reader fail, and reads as zero.</summary>
+internal static class ClusterFields
+{
+    /// <summary>Topic, partition, segment.</summary>
+    public const int SegmentBytes = sizeof(long) + sizeof(int) + sizeof(int);
+
+    /// <summary>0 to <paramref name="max"/>.</summary>
+    public static byte Byte(this ref SpanReader reader, byte max)
+    {
+        byte value = reader.Byte();
+        return reader.Checked(value, value <= max);
+    }
+
+    /// <summary>A byte that has to be <paramref name="value"/>.</summary>
+    public static void Require(this ref SpanReader reader, byte value) => _ = reader.Checked(value, reader.Byte() == value);
+
+    /// <summary>0 to <paramref name="max"/>.</summary>
+    public static int Int32(this ref SpanReader reader, int max)
+    {
+        int value = reader.Int32();
+        return reader.Checked(value, value >= 0 && value <= max);
+    }
+
+    /// <summary>0 to <see cref="Limits.MetadataNumberMax"/>, like every number of the metadata.</summary>
+    public static long Number(this ref SpanReader reader)
+    {
+        long value = reader.Int64();
+        return reader.Checked(value, value is >= 0 and <= Limits.MetadataNumberMax);
+    }
+
+    public static Offset Offset(this ref SpanReader reader) => new(reader.Number());
+
+    public static SegmentId Segment(this ref SpanReader reader) => new(
+        new PartitionId(new TopicId(reader.Number()), new PartitionNumber(reader.Int32(Limits.TopicPartitionsMax))),
+        new SegmentNumber(reader.Int32(Limits.SegmentNumberMax)));
+
+    public static void Segment(this ref SpanWriter writer, SegmentId segment)
+    {
+        writer.Int64(segment.Partition.Topic.Value);
+        writer.Int32(segment.Partition.Number.Value);
+        writer.Int32(segment.Number.Value);
+    }
+}
