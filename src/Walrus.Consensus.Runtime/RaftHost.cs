@@ -13,11 +13,11 @@ namespace Walrus.Consensus.Runtime;
 /// </remarks>
 public sealed class RaftHost : IAsyncDisposable
 {
-    private readonly HostParts _parts;
+    private readonly HostContext _parts;
     private readonly Task<Exception?> _loop;
     private readonly ITimer _timer;
 
-    private RaftHost(HostParts parts, RaftNode core)
+    private RaftHost(HostContext parts, RaftNode core)
     {
         _parts = parts;
         HostLoop loop = new(parts, core, OnRoleChanged);
@@ -66,7 +66,7 @@ public sealed class RaftHost : IAsyncDisposable
     internal static async Task<RaftHost> StartAsync(RaftHostOptions options, IRaftStore store, IStateMachine machine, IRaftTransport transport)
     {
         options.Check();
-        HostParts parts = new(options, store, machine, transport);
+        HostContext parts = new(options, store, machine, transport);
         try
         {
             RaftNode core = await CoreOpening.OpenAsync(parts);

@@ -74,7 +74,7 @@ public sealed partial class RaftNode
         TransferOutcome outcome = TransferOutcome.NotLeader;
         if (_leadership is { } leadership)
         {
-            outcome = TransferOutcome.Senseless;
+            outcome = TransferOutcome.Invalid;
             if (leadership.Table.Find(to) is { } progress && _parts.Rules.Electorate(Members).Contains(to))
             {
                 outcome = TransferOutcome.Begun;
@@ -139,7 +139,7 @@ public sealed partial class RaftNode
         members = change.ApplyTo(Members);
         if (members is null)
         {
-            return ProposalOutcome.Senseless;
+            return ProposalOutcome.Invalid;
         }
 
         bool isBehind = change.Kind == MembershipChangeKind.Promote && change.Node != Id && IsBehind(leadership.Table.Find(change.Node)!.Matched);

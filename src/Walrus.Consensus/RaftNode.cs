@@ -8,7 +8,7 @@ namespace Walrus.Consensus;
 /// <remarks>An exception out of any member is final: every later call throws <see cref="BrokenInvariantException"/>.</remarks>
 public sealed partial class RaftNode
 {
-    private readonly NodeParts _parts;
+    private readonly NodeContext _parts;
     private readonly Candidacy _candidacy;
     private readonly Voting _voting;
     private readonly AppendHandler _appends;
@@ -39,7 +39,7 @@ public sealed partial class RaftNode
         Standing standing = isBehindLog
             ? new Standing(options, rules, jitter, raftLog.Last.Term, NodeId.None)
             : new Standing(options, rules, jitter, hard.Term, hard.Vote);
-        _parts = new NodeParts(options, rules, standing, raftLog);
+        _parts = new NodeContext(options, rules, standing, raftLog);
         _candidacy = new Candidacy(_parts);
         _voting = new Voting(_parts);
         _appends = new AppendHandler(_parts);

@@ -101,7 +101,7 @@ internal sealed class Scene : IMetadataListener
     }
 
     /// <summary>Demands that it is so already, and that nothing changes.</summary>
-    public MetadataResult IsAlreadySo(MetadataCommand command) => Idle(command, MetadataOutcome.AlreadySo);
+    public MetadataResult IsAlreadyApplied(MetadataCommand command) => Idle(command, MetadataOutcome.AlreadyApplied);
 
     /// <summary>Demands that it is done; gives what happened.</summary>
     public IReadOnlyList<MetadataEvent> Does(MetadataCommand command)

@@ -206,10 +206,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
             [state => _dismissal.Reconcile(state, Group.Status), state => directory.Reconcile(state), Data.Reconcile, _records.Reconcile, _rollover.Reconcile, members.Reconcile],
             _parts.Time,
             _parts.Logging.CreateLogger<Reconciler>());
-        Liveness.Changed += (_, _) => Data.Poke();
-        Liveness.Changed += (_, _) => _rollover.Poke();
-        _disks.Changed += (_, _) => _rollover.Poke();
-        Group.RoleChanged += (_, _) => Data.Poke();
+        Liveness.Changed += (_, _) => Data.Trigger();
+        Liveness.Changed += (_, _) => _rollover.Trigger();
+        _disks.Changed += (_, _) => _rollover.Trigger();
+        Group.RoleChanged += (_, _) => Data.Trigger();
         RunLoops(reconciler, members);
         _loops.Run("finding members that have moved", Admission.Search(_parts, plan, _network, () => !Group.Status.Leader.IsNone).RunAsync);
         Ended = EndAsync();

@@ -116,7 +116,7 @@ internal sealed class DataPlane : IAsyncDisposable
         if (!ReferenceEquals(_seen, state))
         {
             _seen = state;
-            _care.Poke();
+            _care.Trigger();
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed class DataPlane : IAsyncDisposable
     public void RunIn(LoopWatch loops) => _care.RunIn(loops);
 
     /// <summary>A node has come or gone, or who leads the metadata group has changed: there may be something to seal.</summary>
-    public void Poke() => _care.Poke();
+    public void Trigger() => _care.Trigger();
 
     public async ValueTask DisposeAsync()
     {

@@ -32,7 +32,7 @@ internal sealed class SegmentCare : IDisposable
     public void RegisterWith(PeerServices services) => _failover.RegisterWith(services);
 
     /// <summary>The metadata has changed, a node has come or gone, or somebody else leads: there may be something to do.</summary>
-    public void Poke() => _failover.Poke();
+    public void Trigger() => _failover.Trigger();
 
     /// <summary>Runs each loop by itself in <paramref name="loops"/>: of several in one task nobody hears that one has died, because the others go on.</summary>
     public void RunIn(LoopWatch loops)

@@ -73,7 +73,7 @@ internal readonly struct Reply
     public static Reply Fetched(long next, ReadOnlyMemory<byte> payload) => new(Form.Fetched, payload, number: next);
 
     /// <summary><c>OK base batches</c>, whose bytes are held until they are written.</summary>
-    public static Reply Batches(Offset segmentBase, ReadOnlyMemory<byte> batches, LentValues? lent) => new(Form.Fetched, batches, lent, segmentBase.Value);
+    public static Reply Batches(Offset segmentBase, ReadOnlyMemory<byte> batches, PooledValues? lent) => new(Form.Fetched, batches, lent, segmentBase.Value);
 
     /// <summary><c>OK</c> and entries of a group, whose payloads <paramref name="lender"/> lends until it is disposed.</summary>
     public static Reply Delivered(IReadOnlyList<DeliveredEntry> entries, IDisposable lender) =>
@@ -104,7 +104,7 @@ internal readonly struct Reply
                 break;
             case Form.Fetched:
                 ResponseWriter.WriteFetched(output, _number, _bytes.Span);
-                (_more as LentValues)?.LetGo();
+                (_more as PooledValues)?.LetGo();
                 break;
             case Form.Delivered:
                 using (Delivery delivery = (Delivery)_more!)

@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// </summary>
 public sealed class CursorHost : IAsyncDisposable
 {
-    private readonly OwnerParts _parts;
+    private readonly OwnerContext _parts;
     private readonly PartitionOwners<CursorTable, CursorOwnership> _owners;
 
     /// <summary>A host that owns nothing before it is told to reconcile. With <paramref name="ends"/> an owner that was replaced and does not know it hands out nothing from memory.</summary>
@@ -17,7 +17,7 @@ public sealed class CursorHost : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(view);
         ILogger logger = loggers.CreateLogger<CursorHost>();
-        _parts = new OwnerParts(view, appender, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
+        _parts = new OwnerContext(view, appender, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
         _parts = ends is null ? _parts : _parts with { IsLed = ends.IsLedAsync };
         _owners = new PartitionOwners<CursorTable, CursorOwnership>(
             CursorTopic.Name,

@@ -95,7 +95,7 @@ public sealed class SharedCursors : IAsyncDisposable
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 
     /// <summary>One attempt, see <see cref="RoutedCall.TryAsync"/>.</summary>
-    internal async Task<Obstacle?> TryAsync(CursorCall call, TimeSpan timeout)
+    internal async Task<RetryReason?> TryAsync(CursorCall call, TimeSpan timeout)
     {
         ClusterMetadata state = _view.State;
         CursorKey key = call.Question.Key;
@@ -107,14 +107,14 @@ public sealed class SharedCursors : IAsyncDisposable
 
         if (state.FindTopic(CursorTopic.Name) is not { } topic)
         {
-            return new Obstacle(state, "the cursor topic has not been created yet");
+            return new RetryReason(state, "the cursor topic has not been created yet");
         }
 
         PartitionNumber number = CursorTopic.PartitionOf(key.Partition, key.Name, topic.Partitions.Length);
         SegmentMetadata open = topic.Partitions[number.Value].Last;
         if (open.Status != SegmentStatus.Open)
         {
-            return new Obstacle(state, $"segment {open.Number} of cursor partition {number} is being sealed");
+            return new RetryReason(state, $"segment {open.Number} of cursor partition {number} is being sealed");
         }
 
         CursorAnswer answer;
@@ -126,7 +126,7 @@ public sealed class SharedCursors : IAsyncDisposable
             }
             else
             {
-                (answer, Obstacle? unsent) = await AskThereAsync(state, open, call, timeout);
+                (answer, RetryReason? unsent) = await AskThereAsync(state, open, call, timeout);
                 if (unsent is not null)
                 {
                     return unsent;
@@ -145,7 +145,7 @@ public sealed class SharedCursors : IAsyncDisposable
 
         if (answer.Fate == CursorFate.Unavailable)
         {
-            return new Obstacle(state, $"node {open.Leader.Node}, which owns cursor {key}: {answer.Reason}");
+            return new RetryReason(state, $"node {open.Leader.Node}, which owns cursor {key}: {answer.Reason}");
         }
 
         call.Complete(answer);
@@ -212,7 +212,7 @@ public sealed class SharedCursors : IAsyncDisposable
         }
     }
 
-    private async Task<(CursorAnswer Answer, Obstacle? Unsent)> AskThereAsync(ClusterMetadata state, SegmentMetadata open, CursorCall call, TimeSpan timeout)
+    private async Task<(CursorAnswer Answer, RetryReason? Unsent)> AskThereAsync(ClusterMetadata state, SegmentMetadata open, CursorCall call, TimeSpan timeout)
     {
         NodeId owner = open.Leader.Node;
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(call.Cancellation, _gates.Stopping);
@@ -221,9 +221,9 @@ public sealed class SharedCursors : IAsyncDisposable
         switch (answer.Fate)
         {
             case NodeAnswerFate.Unlinked:
-                return (default, new Obstacle(state, $"node {owner}, which owns the cursor, cannot be reached: {answer.Text}", owner));
+                return (default, new RetryReason(state, $"node {owner}, which owns the cursor, cannot be reached: {answer.Text}", owner));
             case NodeAnswerFate.NotTaken:
-                return (default, new Obstacle(state, $"node {owner}, which owns the cursor, rejected the call: {answer.Text}"));
+                return (default, new RetryReason(state, $"node {owner}, which owns the cursor, rejected the call: {answer.Text}"));
             case NodeAnswerFate.Lost:
                 return (CursorAnswer.Unknown($"node {owner} was asked: {answer.Text}; the cursor may have moved"), null);
         }

@@ -17,7 +17,7 @@ public sealed class FailoverController : IDisposable
     private readonly SealPlacement _placement;
     private readonly SealRun _run;
     private readonly SegmentRuns _runs;
-    private readonly PokedLoop _loop;
+    private readonly TriggeredLoop _loop;
     private (ClusterMetadata State, string Silent)? _seen;
     private bool _isLeading;
 
@@ -42,11 +42,11 @@ public sealed class FailoverController : IDisposable
         _leads = leads;
         _meter = new FailoverMeter(view.Own.Node);
         _log = new FailoverLog(loggers.CreateLogger<FailoverController>(), _meter);
-        _loop = new PokedLoop(Limits.FailoverRestInterval, time);
-        _silence = new NodeSilence(view, time) { Changed = Poke };
+        _loop = new TriggeredLoop(Limits.FailoverRestInterval, time);
+        _silence = new NodeSilence(view, time) { Changed = Trigger };
         _placement = new SealPlacement(view, time);
         _run = new SealRun(view, proposer, peers, _placement, _log, time);
-        _runs = new SegmentRuns(Limits.SealsAtOnceMax, Limits.FailoverInterval, time) { Ended = Poke, Failed = _log.Failed };
+        _runs = new SegmentRuns(Limits.SealsAtOnceMax, Limits.FailoverInterval, time) { Ended = Trigger, Failed = _log.Failed };
     }
 
     /// <summary>Lets it know at once which nodes cannot be reached. Before the network starts; without it only <see cref="IClusterView.IsLive"/> counts.</summary>
@@ -57,7 +57,7 @@ public sealed class FailoverController : IDisposable
     }
 
     /// <summary>The metadata, who leads, or who answers has changed. Any thread, never waits.</summary>
-    public void Poke() => _loop.Poke();
+    public void Trigger() => _loop.Trigger();
 
     /// <summary>Runs until the token is cancelled; once. Ends only when all that it began has ended.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

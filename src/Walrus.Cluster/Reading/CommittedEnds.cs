@@ -7,7 +7,7 @@ public sealed class CommittedEnds
 {
     private readonly IClusterView _view;
     private readonly ISegmentPeers _peers;
-    private readonly LeaderWord _word;
+    private readonly LeaderTail _word;
     private readonly TimeProvider _time;
 
     /// <summary>Segments for which somebody has waited in vain, as the metadata had them; what it has no more, or has otherwise by now, is not in here.</summary>
@@ -23,7 +23,7 @@ public sealed class CommittedEnds
     {
         _view = view;
         _peers = peers;
-        _word = new LeaderWord(view, peers, time);
+        _word = new LeaderTail(view, peers, time);
         _time = time;
     }
 

@@ -3,7 +3,7 @@ namespace Walrus.Cluster;
 /// <summary>Waits until something may be committed at a place: on the copy here, on the leader's by a long question, and on the metadata.</summary>
 internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, TimeProvider time)
 {
-    private readonly LongQuestions _questions = new(peers);
+    private readonly TailLongPolls _questions = new(peers);
 
     /// <summary>See <see cref="IPartitionReader.WaitAsync"/>.</summary>
     public async ValueTask UntilAsync(PartitionId partition, Offset from, CancellationToken cancellationToken)

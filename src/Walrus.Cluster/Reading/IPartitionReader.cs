@@ -58,7 +58,7 @@ public readonly record struct PartitionRead(ReadFate Fate, IReadOnlyList<Entry> 
     public ReadOnlyMemory<byte> Batches { get; init; }
 
     /// <summary>What the entries' values lie in, held by the caller; null when they are the caller's own.</summary>
-    public LentValues? Lent { get; init; }
+    public PooledValues? Lent { get; init; }
 
     /// <summary>The last segment that the partition had when it was read: entries that <see cref="PartitionMetadata.CutBelow"/> leaves out since were lost, and others take their offsets.</summary>
     public SegmentNumber Newest { get; init; }

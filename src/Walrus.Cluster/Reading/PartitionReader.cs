@@ -12,7 +12,7 @@ public sealed class PartitionReader : IPartitionReader
     private readonly ISegmentPeers _peers;
     private readonly ReadLog _log;
     private readonly CommittedWait _wait;
-    private readonly LeaderWord _word;
+    private readonly LeaderTail _word;
     private readonly TimeProvider _time;
     private uint _turn;
 
@@ -30,7 +30,7 @@ public sealed class PartitionReader : IPartitionReader
         _log = log;
         _time = time;
         _wait = new CommittedWait(view, peers, replicas, time);
-        _word = new LeaderWord(view, peers, time);
+        _word = new LeaderTail(view, peers, time);
     }
 
     /// <inheritdoc/>

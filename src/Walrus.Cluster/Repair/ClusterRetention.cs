@@ -53,7 +53,7 @@ public sealed class ClusterRetention : IDisposable
     {
         try
         {
-            await new PokedLoop(Interval, _time).RunAsync(LookAsync, Limits.FailoverLookPause, cancellationToken);
+            await new TriggeredLoop(Interval, _time).RunAsync(LookAsync, Limits.FailoverLookPause, cancellationToken);
         }
         catch (Exception defect) when (defect is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {

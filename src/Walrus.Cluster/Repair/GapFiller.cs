@@ -18,7 +18,7 @@ public sealed partial class GapFiller : IDisposable
     private readonly RepairCounter _counter;
     private readonly RepairLog _log;
     private readonly SegmentRuns _runs;
-    private readonly PokedLoop _loop;
+    private readonly TriggeredLoop _loop;
     private uint _turn;
 
     /// <summary>A filler that does nothing before <see cref="RunAsync"/>.</summary>
@@ -39,12 +39,12 @@ public sealed partial class GapFiller : IDisposable
         _time = time;
         _counter = new RepairCounter(view.Own.Node, "walrus.repair.gaps", "Attempts to complete local copies that lacked entries, by outcome.");
         _log = new RepairLog(loggers.CreateLogger<GapFiller>(), _counter);
-        _loop = new PokedLoop(Limits.RepairInterval, time);
-        _runs = new SegmentRuns(Limits.RepairsPerNodeMax, Limits.RepairRest, time) { Ended = Poke, Failed = _log.Failed };
+        _loop = new TriggeredLoop(Limits.RepairInterval, time);
+        _runs = new SegmentRuns(Limits.RepairsPerNodeMax, Limits.RepairRest, time) { Ended = Trigger, Failed = _log.Failed };
     }
 
     /// <summary>There may be gaps now: after a reconciliation that found some. Any thread, never waits.</summary>
-    public void Poke() => _loop.Poke();
+    public void Trigger() => _loop.Trigger();
 
     /// <summary>Runs until the token is cancelled; once. Ends only when all that it began has ended.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

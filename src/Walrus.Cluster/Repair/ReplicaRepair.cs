@@ -18,7 +18,7 @@ public sealed class ReplicaRepair : IDisposable
     private readonly SegmentRuns _runs;
     private readonly Queue<ReplicaMove> _waiting = new();
     private readonly RepairProgress _progress = new();
-    private readonly PokedLoop _loop;
+    private readonly TriggeredLoop _loop;
     private long? _looked;
     private bool _hasBegun;
 
@@ -47,15 +47,15 @@ public sealed class ReplicaRepair : IDisposable
         _log = new RepairLog(loggers.CreateLogger<ReplicaRepair>(), _counter);
         _run = new MoveRun(view, proposer, peers, _log, time);
         _silence = new NodeSilence(view, time);
-        _runs = new SegmentRuns(Limits.RepairsAtOnceMax, Limits.RepairRest, time) { Ended = Poke, Failed = _log.Failed };
-        _loop = new PokedLoop(Limits.RepairInterval, time);
+        _runs = new SegmentRuns(Limits.RepairsAtOnceMax, Limits.RepairRest, time) { Ended = Trigger, Failed = _log.Failed };
+        _loop = new TriggeredLoop(Limits.RepairInterval, time);
     }
 
     /// <summary>How long a node that does not answer still counts as holding its copies.</summary>
     public TimeSpan AwayMax { get; init; } = Limits.ReplicaAwayMax;
 
     /// <summary>A node was drained, has come, or answers no more. Any thread, never waits.</summary>
-    public void Poke() => _loop.Poke();
+    public void Trigger() => _loop.Trigger();
 
     /// <summary>Runs until the token is cancelled; once. Ends only when all that it began has ended.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

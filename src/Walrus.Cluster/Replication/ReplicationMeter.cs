@@ -33,7 +33,7 @@ internal sealed class ReplicationMeter : IDisposable
 
     private static string Reason(FollowerFate fate) => fate switch
     {
-        FollowerFate.Elsewhere => "elsewhere",
+        FollowerFate.OffsetMismatch => "elsewhere",
         FollowerFate.Sealed => "sealed",
         FollowerFate.NoRoom => "no_room",
         _ => "unknown_segment",

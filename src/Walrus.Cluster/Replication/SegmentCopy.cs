@@ -7,7 +7,7 @@ namespace Walrus.Cluster.Replication;
 /// This node's copy of one segment: its log, what is known of its seal, and who writes it, this node or another. Sends what it owes to its leader.
 /// Thread-safe where it does not say otherwise.
 /// </summary>
-internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLoaded, HostParts parts) : ISendable
+internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLoaded, HostContext parts) : ISendable
 {
     private const long Unsealed = -1;
 
@@ -205,7 +205,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
     }
 
     /// <summary>It was found damaged. True for the first time.</summary>
-    public bool TryCondemn(StorageException damage) => Interlocked.CompareExchange(ref _damage, damage, null) is null;
+    public bool TryMarkDamaged(StorageException damage) => Interlocked.CompareExchange(ref _damage, damage, null) is null;
 
     /// <summary>A whole log takes the place of the damaged one.</summary>
     public void ReplaceLog(PartitionLog log)

@@ -110,7 +110,7 @@ public sealed partial class SegmentHost
             : new SealAnswer(SealFate.NotSealing, Offset.Zero, new SegmentEpoch(0));
 
     /// <inheritdoc/>
-    public bool StandsBy(SegmentId segment, SegmentEpoch epoch)
+    public bool AcceptsLeader(SegmentId segment, SegmentEpoch epoch)
     {
         if (FindCopy(segment) is not { SealedEnd: null, IsGone: false } copy || (copy.IsDoubted && _options.ReplacesStore))
         {
@@ -186,7 +186,7 @@ public sealed partial class SegmentHost
         {
             if (copy.SealedEnd is not null || epoch <= copy.OpenEpoch || epoch < copy.Promised)
             {
-                return new SealAnswer(epoch < copy.Promised ? SealFate.Outbid : SealFate.NotSealing, copy.Base, copy.Promised);
+                return new SealAnswer(epoch < copy.Promised ? SealFate.Fenced : SealFate.NotSealing, copy.Base, copy.Promised);
             }
 
             copy.Promise(epoch);
@@ -210,7 +210,7 @@ public sealed partial class SegmentHost
 
         // The only copy vouches for itself: the schedule allowed the loss, and nobody else could know better. A lost disk is no schedule's: then the coordinator says aloud that it goes by doubtful copies.
         SealFate fate = !copy.IsDoubted ? SealFate.Sealed
-            : _options.ReplacesStore || FindSegment(copy.Id)?.Replicas.Count != 1 ? SealFate.CannotVouch
+            : _options.ReplacesStore || FindSegment(copy.Id)?.Replicas.Count != 1 ? SealFate.MaybeTruncated
             : Volatile.Read(ref _known).Level == FormatLevel.First ? SealFate.Sealed : SealFate.SealedAsLeft;
         return new SealAnswer(fate, log.End, epoch);
     }
@@ -221,7 +221,7 @@ public sealed partial class SegmentHost
         {
             if (copy.SealedEnd is not null || copy.Promised != epoch || !copy.IsPromiseDurable)
             {
-                return new SealAnswer(copy.Promised > epoch ? SealFate.Outbid : SealFate.NotSealing, copy.Base, copy.Promised);
+                return new SealAnswer(copy.Promised > epoch ? SealFate.Fenced : SealFate.NotSealing, copy.Base, copy.Promised);
             }
         }
 

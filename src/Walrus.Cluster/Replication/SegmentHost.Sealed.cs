@@ -54,10 +54,10 @@ public sealed partial class SegmentHost : ISealedCopies
     }
 
     /// <inheritdoc/>
-    public void Condemn(SegmentId segment, StorageException damage)
+    public void MarkDamaged(SegmentId segment, StorageException damage)
     {
         ArgumentNullException.ThrowIfNull(damage);
-        if (damage is not StoreCorruptException || FindCopy(segment) is not { SealedEnd: not null } copy || !copy.TryCondemn(damage))
+        if (damage is not StoreCorruptException || FindCopy(segment) is not { SealedEnd: not null } copy || !copy.TryMarkDamaged(damage))
         {
             return;
         }

@@ -25,7 +25,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     private readonly ReplicationLog _log;
     private readonly ReplicationMeter _meter;
     private readonly CancellationTokenSource _stop = new();
-    private readonly PokedLoop _ticks;
+    private readonly TriggeredLoop _ticks;
     private Running? _running;
     private Task _ticking = Task.CompletedTask;
     private int _isDisposed;
@@ -42,7 +42,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         _own = own;
         _options = options;
         _log = new ReplicationLog(options.Logging.CreateLogger("Walrus.Cluster.Replication"));
-        _ticks = new PokedLoop(Limits.ReplicationRestInterval, options.Time);
+        _ticks = new TriggeredLoop(Limits.ReplicationRestInterval, options.Time);
         _scrub = new ScrubMeter(own.Node, () => Damaged.Count);
         _meter = new ReplicationMeter(own.Node, Lags, () => _led.Count, () => Volatile.Read(ref _running)?.Copies.Count ?? 0);
     }
@@ -95,7 +95,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         }
 
         CancellationToken stop = _stop.Token;
-        HostParts parts = new(_engine, _own, _options.Fsync.IsEach, _options.Time, _meter, _log)
+        HostContext parts = new(_engine, _own, _options.Fsync.IsEach, _options.Time, _meter, _log)
         {
             Senders = new PeerSenders(network, _log, stop),
             Ticks = _ticks,
@@ -222,5 +222,5 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     }
 
     /// <summary>What there is from the start on.</summary>
-    private sealed record Running(HostParts Parts, CopyTable Copies, SegmentWork Work);
+    private sealed record Running(HostContext Parts, CopyTable Copies, SegmentWork Work);
 }

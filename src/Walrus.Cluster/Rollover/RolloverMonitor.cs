@@ -13,7 +13,7 @@ public sealed partial class RolloverMonitor
     private readonly IClusterView _view;
     private readonly IMetadataProposer _proposer;
     private readonly ILedSegments _led;
-    private readonly PokedLoop _loop;
+    private readonly TriggeredLoop _loop;
     private readonly TimeSpan _interval;
     private readonly TimeSpan _pause;
     private readonly TimeProvider _time;
@@ -29,7 +29,7 @@ public sealed partial class RolloverMonitor
         _led = led;
         _time = time;
         _interval = interval;
-        _loop = new PokedLoop(interval, time);
+        _loop = new TriggeredLoop(interval, time);
         _pause = interval < Limits.LeaseInterval ? interval : Limits.LeaseInterval;
         _log = log;
     }
@@ -43,7 +43,7 @@ public sealed partial class RolloverMonitor
     /// <summary>
     /// A node may have come, or a disk may be full: looks at once. What it is needed for as a replica has fewer copies than it should, and would be out of reach if its only node died before the next look.
     /// </summary>
-    public void Poke() => _loop.Poke();
+    public void Trigger() => _loop.Trigger();
 
     /// <summary>Looks at once when the nodes in the metadata have changed. One caller at a time.</summary>
     public void Reconcile(ClusterMetadata state)
@@ -52,7 +52,7 @@ public sealed partial class RolloverMonitor
         if (!ReferenceEquals(_nodes, state.Nodes))
         {
             _nodes = state.Nodes;
-            Poke();
+            Trigger();
         }
     }
 

@@ -10,7 +10,7 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
     /// <param name="run">See <see cref="AppendRequestHeader"/>.</param>
     /// <param name="timeout">How long the answer is waited for.</param>
     /// <exception cref="OperationCanceledException">The node stops; it may be carried out.</exception>
-    public async Task<Obstacle?> AskAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append, long run, TimeSpan timeout)
+    public async Task<RetryReason?> AskAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append, long run, TimeSpan timeout)
     {
         NodeId leader = open.Leader.Node;
         bool mayOvertake = append.MayOvertake;
@@ -19,9 +19,9 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
         switch (answer.Fate)
         {
             case NodeAnswerFate.Unlinked:
-                return new Obstacle(state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader);
+                return new RetryReason(state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader);
             case NodeAnswerFate.NotTaken:
-                return new Obstacle(state, $"node {leader}, which leads segment {open.Number}, rejected the append: {answer.Text}");
+                return new RetryReason(state, $"node {leader}, which leads segment {open.Number}, rejected the append: {answer.Text}");
             case NodeAnswerFate.Lost:
                 append.Complete(new RoutedAppend(RouteFate.Unknown, default, $"node {leader} was asked: {answer.Text}; the entry may be stored"));
                 return null;
@@ -36,7 +36,7 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
 
         if (FindRefusal(leader, open.Number, read) is { } reason)
         {
-            return new Obstacle(state, reason);
+            return new RetryReason(state, reason);
         }
 
         if (PartitionRouter.FindOvertaken(state, append, mayOvertake, read.Fate) is { } overtaken)

@@ -147,7 +147,7 @@ public sealed class PartitionRouter : IAsyncDisposable
     }
 
     /// <summary>One attempt, see <see cref="RoutedCall.TryAsync"/>.</summary>
-    internal async Task<Obstacle?> TryAsync(PendingCall append, TimeSpan timeout)
+    internal async Task<RetryReason?> TryAsync(PendingCall append, TimeSpan timeout)
     {
         ClusterMetadata state = _view.State;
         if (state.FindPartition(append.Partition) is not { Last: { } open })
@@ -158,7 +158,7 @@ public sealed class PartitionRouter : IAsyncDisposable
 
         if (open.Status != SegmentStatus.Open)
         {
-            return new Obstacle(state, $"segment {open.Number} of {state.NameOf(append.Partition)} is being sealed");
+            return new RetryReason(state, $"segment {open.Number} of {state.NameOf(append.Partition)} is being sealed");
         }
 
         try
@@ -180,7 +180,7 @@ public sealed class PartitionRouter : IAsyncDisposable
         return null;
     }
 
-    private static Obstacle Here(ClusterMetadata state, AppendFate fate) => new(state, fate switch
+    private static RetryReason Here(ClusterMetadata state, AppendFate fate) => new(state, fate switch
     {
         AppendFate.RollingOver => "this node is rolling the segment over",
         AppendFate.Busy => "too few followers of this node answer or have disk space, or their backlog is too large",
@@ -189,9 +189,9 @@ public sealed class PartitionRouter : IAsyncDisposable
     });
 
     /// <summary>What is in the way of a batch that was refused for its number while the one before it was on its way; null when the refusal holds.</summary>
-    internal static Obstacle? FindOvertaken(ClusterMetadata state, PendingCall append, bool mayOvertake, AppendFate fate) =>
+    internal static RetryReason? FindOvertaken(ClusterMetadata state, PendingCall append, bool mayOvertake, AppendFate fate) =>
         mayOvertake && fate is (AppendFate.OutOfOrder or AppendFate.UnknownProducer)
-            ? new Obstacle(state, "earlier batches of the producer have not reached a leader yet") { Before = append.Before }
+            ? new RetryReason(state, "earlier batches of the producer have not reached a leader yet") { Before = append.Before }
             : null;
 
     private ValueTask<RoutedAppend> Submit(PendingAppend append)
@@ -200,7 +200,7 @@ public sealed class PartitionRouter : IAsyncDisposable
         return new ValueTask<RoutedAppend>(append.End);
     }
 
-    private async Task<Obstacle?> TryHereAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append)
+    private async Task<RetryReason?> TryHereAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append)
     {
         AppendRun? before = append.HasOwnOrder ? null : _runs.FindBefore(append.Partition, open.Epoch);
         if (before is not null || IsOvertaking(append))
@@ -224,13 +224,13 @@ public sealed class PartitionRouter : IAsyncDisposable
         return null;
     }
 
-    private static Obstacle Behind(ClusterMetadata state, AppendRun? run) =>
+    private static RetryReason Behind(ClusterMetadata state, AppendRun? run) =>
         new(state, "earlier entries have not reached a leader yet") { Before = run?.Over };
 
     /// <summary>Whether one that was handed in before has come back and waits since this entry was found free to go. To be asked when no run is in the way any more.</summary>
     private bool IsOvertaking(PendingCall append) => !append.HasOwnOrder && _gates.IsBehind(append.Partition, append);
 
-    private async Task<Obstacle?> TryThereAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append, TimeSpan timeout)
+    private async Task<RetryReason?> TryThereAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append, TimeSpan timeout)
     {
         if (append.HasOwnOrder)
         {
@@ -248,7 +248,7 @@ public sealed class PartitionRouter : IAsyncDisposable
             return Behind(state, run: null);
         }
 
-        Obstacle? obstacle = null;
+        RetryReason? obstacle = null;
         try
         {
             obstacle = await _leaders.AskAsync(state, open, append, run.Number, timeout);

@@ -59,7 +59,7 @@ internal abstract class PendingCall : RoutedCall
         return new PeerPayload(_request.AsMemory(0, _length));
     }
 
-    public override Task<Obstacle?> TryAsync(TimeSpan timeout) => _router.TryAsync(this, timeout);
+    public override Task<RetryReason?> TryAsync(TimeSpan timeout) => _router.TryAsync(this, timeout);
 
     public override void GiveUp(string reason) => Complete(new RoutedAppend(RouteFate.Unavailable, default, reason));
 

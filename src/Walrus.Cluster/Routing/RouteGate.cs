@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 internal sealed class RouteGate<TKey>(TKey key)
 {
     private readonly LinkedList<RoutedCall> _waiting = [];
-    private Obstacle? _obstacle;
+    private RetryReason? _obstacle;
 
     /// <summary>The place.</summary>
     public TKey Key => key;
@@ -22,7 +22,7 @@ internal sealed class RouteGate<TKey>(TKey key)
     public RoutedCall? Head => _waiting.First?.Value;
 
     /// <summary>Takes a call in at its place.</summary>
-    public void Add(RoutedCall call, Obstacle? obstacle)
+    public void Add(RoutedCall call, RetryReason? obstacle)
     {
         _obstacle = obstacle ?? _obstacle;
         LinkedListNode<RoutedCall>? after = _waiting.Last;
@@ -45,9 +45,9 @@ internal sealed class RouteGate<TKey>(TKey key)
     public void RemoveHead() => _waiting.RemoveFirst();
 
     /// <summary>What is in the way, once.</summary>
-    public Obstacle? TakeObstacle()
+    public RetryReason? TakeObstacle()
     {
-        Obstacle? obstacle = _obstacle;
+        RetryReason? obstacle = _obstacle;
         _obstacle = null;
         return obstacle;
     }

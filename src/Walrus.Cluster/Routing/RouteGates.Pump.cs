@@ -32,7 +32,7 @@ internal sealed partial class RouteGates<TKey>
 
     private async Task TryAllAsync(RouteGate<TKey> gate)
     {
-        Obstacle? last = null;
+        RetryReason? last = null;
         for (int round = 0; !_waiting.IsGone(gate); round++)
         {
             last = _waiting.TakeObstacle(gate) ?? last;
@@ -42,7 +42,7 @@ internal sealed partial class RouteGates<TKey>
                 return;
             }
 
-            Task<Obstacle?> attempt = first.TryAsync(first.AnswerTime(_time));
+            Task<RetryReason?> attempt = first.TryAsync(first.AnswerTime(_time));
             if (!await SettlesAsync(attempt))
             {
                 _ = WatchAsync(gate.Key, first, attempt);
@@ -61,7 +61,7 @@ internal sealed partial class RouteGates<TKey>
     }
 
     /// <summary>Waits until there is a reason to try again.</summary>
-    private async Task WaitAsync(Obstacle? obstacle, int round)
+    private async Task WaitAsync(RetryReason? obstacle, int round)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
         TimeSpan pause = Limits.RoutePauseMin * (1 << Math.Min(round, 10));
@@ -74,7 +74,7 @@ internal sealed partial class RouteGates<TKey>
     }
 
     /// <summary>Waits until an attempt ends, but not longer than a refusal takes to come back: who is late was taken in.</summary>
-    private async Task<bool> SettlesAsync(Task<Obstacle?> attempt)
+    private async Task<bool> SettlesAsync(Task<RetryReason?> attempt)
     {
         if (!attempt.IsCompleted)
         {
@@ -87,7 +87,7 @@ internal sealed partial class RouteGates<TKey>
     }
 
     /// <summary>Sends the others as fast as they can be sent, until one of them comes back.</summary>
-    private async Task FollowAsync(RouteGate<TKey> gate, Obstacle? last)
+    private async Task FollowAsync(RouteGate<TKey> gate, RetryReason? last)
     {
         while (!_waiting.IsBlocked(gate) && TakeNext(gate, last) is { } next)
         {
@@ -100,7 +100,7 @@ internal sealed partial class RouteGates<TKey>
     }
 
     /// <summary>The next that is still worth trying. When there is none the gate is gone: whoever comes then is tried at once. Throws when the node stops.</summary>
-    private RoutedCall? TakeNext(RouteGate<TKey> gate, Obstacle? last)
+    private RoutedCall? TakeNext(RouteGate<TKey> gate, RetryReason? last)
     {
         while (true)
         {

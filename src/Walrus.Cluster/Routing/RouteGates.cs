@@ -61,7 +61,7 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
     }
 
     /// <summary>Takes in a new call whose first attempt did nothing.</summary>
-    public void SubmitRefused(TKey key, RoutedCall call, Obstacle obstacle)
+    public void SubmitRefused(TKey key, RoutedCall call, RetryReason obstacle)
     {
         Admit(call);
         TryWait(key, call, obstacle);
@@ -93,7 +93,7 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
     }
 
     /// <summary>Sees to a call that is on its way: it waits again when the attempt did nothing.</summary>
-    private async Task WatchAsync(TKey key, RoutedCall call, Task<Obstacle?> attempt)
+    private async Task WatchAsync(TKey key, RoutedCall call, Task<RetryReason?> attempt)
     {
         if (await attempt is { } obstacle)
         {
@@ -102,7 +102,7 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
     }
 
     /// <summary>False when the call need not wait, because nobody does and there is no obstacle. Otherwise it waits, or has ended.</summary>
-    private bool TryWait(TKey key, RoutedCall call, Obstacle? obstacle)
+    private bool TryWait(TKey key, RoutedCall call, RetryReason? obstacle)
     {
         RouteGate<TKey>? opened = null;
         string? end = FindEnd(call, obstacle);
@@ -125,7 +125,7 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
     }
 
     /// <summary>Why a call is not worth another attempt; null while it is.</summary>
-    private string? FindEnd(RoutedCall call, Obstacle? last)
+    private string? FindEnd(RoutedCall call, RetryReason? last)
     {
         if (call.IsAbandoned)
         {

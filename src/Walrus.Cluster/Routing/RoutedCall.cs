@@ -36,7 +36,7 @@ internal abstract class RoutedCall
     /// done, and it may be tried again. Throws nothing.
     /// </summary>
     /// <param name="timeout">How long another node's answer is waited for.</param>
-    public abstract Task<Obstacle?> TryAsync(TimeSpan timeout);
+    public abstract Task<RetryReason?> TryAsync(TimeSpan timeout);
 
     /// <summary>Completes it as not done.</summary>
     public abstract void GiveUp(string reason);

@@ -47,7 +47,7 @@ internal sealed class WaitingCalls<TKey>
     /// <param name="obstacle">Why an attempt did nothing; null when it was not tried.</param>
     /// <param name="opened">The gate, when this is the first that waits there.</param>
     /// <param name="refusal">Why it cannot wait; null when it does.</param>
-    public bool TryAdd(TKey key, RoutedCall call, Obstacle? obstacle, out RouteGate<TKey>? opened, out string? refusal)
+    public bool TryAdd(TKey key, RoutedCall call, RetryReason? obstacle, out RouteGate<TKey>? opened, out string? refusal)
     {
         opened = null;
         refusal = null;
@@ -90,7 +90,7 @@ internal sealed class WaitingCalls<TKey>
     }
 
     /// <summary>See <see cref="RouteGate{TKey}.TakeObstacle"/>.</summary>
-    public Obstacle? TakeObstacle(RouteGate<TKey> gate)
+    public RetryReason? TakeObstacle(RouteGate<TKey> gate)
     {
         lock (_lock)
         {

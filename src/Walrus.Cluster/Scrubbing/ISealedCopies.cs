@@ -15,8 +15,8 @@ public interface ISealedCopies
     /// <exception cref="StorageException">It cannot be read; <see cref="StoreCorruptException"/>: it is damaged.</exception>
     SealedPiece Check(SegmentId segment, Offset? from, int bytesMax);
 
-    /// <inheritdoc cref="ISegmentReplicas.Condemn"/>
-    void Condemn(SegmentId segment, StorageException damage);
+    /// <inheritdoc cref="ISegmentReplicas.MarkDamaged"/>
+    void MarkDamaged(SegmentId segment, StorageException damage);
 
     /// <summary>Begins or goes on with a copy that is to take the place of a damaged one; null when there is none to replace any more.</summary>
     /// <exception cref="StorageException">It cannot be made.</exception>

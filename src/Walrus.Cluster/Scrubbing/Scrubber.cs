@@ -5,7 +5,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads this node's sealed copies against their checksums, all of them again and again, no faster than it is allowed to. What is damaged is condemned (<see cref="ISealedCopies.Condemn"/>);
+/// Reads this node's sealed copies against their checksums, all of them again and again, no faster than it is allowed to. What is damaged is condemned (<see cref="ISealedCopies.MarkDamaged"/>);
 /// <see cref="GapFiller"/> replaces it.
 /// </summary>
 public sealed partial class Scrubber : IDisposable
@@ -116,7 +116,7 @@ public sealed partial class Scrubber : IDisposable
             }
             catch (StoreCorruptException damage)
             {
-                _copies.Condemn(segment, damage);
+                _copies.MarkDamaged(segment, damage);
                 return;
             }
             catch (StorageException failure)

@@ -118,10 +118,10 @@ internal sealed class SealCoordinator
     {
         switch (answer)
         {
-            case { Fate: SealFate.Outbid } outbid when outbid.Promised > _epoch:
+            case { Fate: SealFate.Fenced } outbid when outbid.Promised > _epoch:
                 Finish(new GiveUp($"node {replica.Node} has promised epoch {outbid.Promised}"));
                 break;
-            case { Fate: SealFate.CannotVouch } doubted:
+            case { Fate: SealFate.MaybeTruncated } doubted:
                 replica.Lose(doubted.Promised == _epoch ? doubted.End : null);
                 break;
             case { Fate: SealFate.Sealed or SealFate.SealedAsLeft } promised when promised.Promised == _epoch:
@@ -203,7 +203,7 @@ internal sealed class SealCoordinator
     {
         foreach (SealReplica replica in _replicas)
         {
-            if (replica.End is not null || replica.CannotVouch || replica.IsBusy)
+            if (replica.End is not null || replica.MaybeTruncated || replica.IsBusy)
             {
                 continue;
             }

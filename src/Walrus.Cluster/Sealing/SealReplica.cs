@@ -11,7 +11,7 @@ internal sealed class SealReplica(NodeId node)
     public Offset? End { get; private set; }
 
     /// <summary>It lost or cannot read its copy. Nothing that it says counts any more in this attempt, late answers from before the loss included.</summary>
-    public bool CannotVouch { get; private set; }
+    public bool MaybeTruncated { get; private set; }
 
     /// <summary>What it holds now, having promised, though it cannot vouch that it is all it ever had. Counts only when nobody is left who could know better.</summary>
     public Offset? Doubtful { get; private set; }
@@ -38,7 +38,7 @@ internal sealed class SealReplica(NodeId node)
     {
         IsBusy = false;
         IsHeard = true;
-        if (CannotVouch || end <= End)
+        if (MaybeTruncated || end <= End)
         {
             return false;
         }
@@ -53,7 +53,7 @@ internal sealed class SealReplica(NodeId node)
     {
         IsBusy = false;
         IsHeard = true;
-        CannotVouch = true;
+        MaybeTruncated = true;
         End = null;
         Doubtful = doubtful;
     }

@@ -34,7 +34,7 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, ReadLog log, TimeProv
         catch (StorageException failure)
         {
             log.Unreadable(request.Segment, from, failure);
-            replicas.Condemn(request.Segment, failure);
+            replicas.MarkDamaged(request.Segment, failure);
             return SegmentPiece.Without(CopyFate.Unreadable, extent, failure.Message);
         }
 
@@ -118,7 +118,7 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, ReadLog log, TimeProv
         catch (StorageException failure)
         {
             log.Unreadable(request.Segment, extent.Base, failure);
-            replicas.Condemn(request.Segment, failure);
+            replicas.MarkDamaged(request.Segment, failure);
             return null;
         }
     }

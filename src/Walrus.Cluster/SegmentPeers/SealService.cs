@@ -34,7 +34,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
 
             if (request.Kind == SegmentMessages.Stand && StandRequest.TryDecode(payload.Span, out StandRequest stand))
             {
-                return PeerReply.Answer(StandRequest.EncodeAnswer(StandsBy(stand)));
+                return PeerReply.Answer(StandRequest.EncodeAnswer(AcceptsLeader(stand)));
             }
 
             if (request.Kind == SegmentMessages.Content && ContentRequest.TryDecode(payload.Span, out ContentRequest content))
@@ -59,7 +59,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         try
         {
             SealAnswer answer = await replicas.SealAsync(request.Segment, request.Epoch, cancellationToken);
-            if (answer.Fate == SealFate.CannotVouch)
+            if (answer.Fate == SealFate.MaybeTruncated)
             {
                 LogCannotVouch(_log, request.Segment, request.Epoch);
             }
@@ -74,7 +74,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     }
 
     /// <summary>Whether the copy here still stands by its leader.</summary>
-    public bool StandsBy(StandRequest request) => replicas.StandsBy(request.Segment, request.Epoch);
+    public bool AcceptsLeader(StandRequest request) => replicas.AcceptsLeader(request.Segment, request.Epoch);
 
     /// <summary>What is known of the content of the copy here.</summary>
     public CopyContent? Describe(ContentRequest request) => replicas.Describe(request.Segment);

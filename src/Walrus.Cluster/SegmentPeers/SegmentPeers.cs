@@ -169,7 +169,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     {
         if (node == _own)
         {
-            return _seals.StandsBy(request);
+            return _seals.AcceptsLeader(request);
         }
 
         using PeerAnswer? answer = await AskAsync(

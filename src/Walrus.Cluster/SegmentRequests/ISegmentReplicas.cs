@@ -37,7 +37,7 @@ public interface ISegmentReplicas
     /// when there is no copy; when an earlier start of this node leads it; before this start has seen metadata that knows it; and when an earlier store of this node may have promised what this one does not
     /// know.
     /// </summary>
-    bool StandsBy(SegmentId segment, SegmentEpoch epoch);
+    bool AcceptsLeader(SegmentId segment, SegmentEpoch epoch);
 
     /// <summary>Appends what a sealed copy lacks, from the coordinator that sealed it with <paramref name="epoch"/>; durable before this answers.</summary>
     /// <exception cref="StorageException">The batches could not be stored.</exception>
@@ -58,7 +58,7 @@ public interface ISegmentReplicas
     /// A sealed copy was found damaged: it is read no more, until it is replaced or it turns out that there is no other (<see cref="ISealedCopies"/>). Nothing for a copy that is not sealed, for an
     /// open one's leader and coordinator deal with that. Any thread, never waits.
     /// </summary>
-    void Condemn(SegmentId segment, StorageException damage);
+    void MarkDamaged(SegmentId segment, StorageException damage);
 
     /// <summary>
     /// Appends what a copy of a sealed segment lacks, or nothing; all of the copy is durable before this answers. Returns the copy's end by then: another one than <paramref name="expected"/>
@@ -108,10 +108,10 @@ public enum SealFate
     Sealed = 0,
 
     /// <summary>Another coordinator has a promise for <see cref="SealAnswer.Promised"/>, which is higher.</summary>
-    Outbid = 1,
+    Fenced = 1,
 
     /// <summary>It cannot say how much it had: its data was lost, damaged, or not durable when it was acknowledged. It has promised all the same; <see cref="SealAnswer.End"/> is what it holds now.</summary>
-    CannotVouch = 2,
+    MaybeTruncated = 2,
 
     /// <summary>It does not know the segment yet, or its metadata says that the segment is sealed: look at the metadata.</summary>
     NotSealing = 3,

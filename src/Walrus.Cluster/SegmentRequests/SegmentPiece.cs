@@ -21,7 +21,7 @@ internal sealed class SegmentPiece(CopyHeader header, ReadOnlyMemory<byte> batch
     }
 
     /// <summary>Passes the memory on, after which <see cref="Dispose"/> returns nothing. Null when it is nobody's.</summary>
-    public LentValues? Lend()
+    public PooledValues? Lend()
     {
         if (_owner is not { } owner)
         {
@@ -29,7 +29,7 @@ internal sealed class SegmentPiece(CopyHeader header, ReadOnlyMemory<byte> batch
         }
 
         _owner = null;
-        return new LentValues(owner, MemoryMarshal.TryGetArray(Batches, out ArraySegment<byte> part) ? part.Array!.Length : Batches.Length);
+        return new PooledValues(owner, MemoryMarshal.TryGetArray(Batches, out ArraySegment<byte> part) ? part.Array!.Length : Batches.Length);
     }
 
     /// <summary>What is wrong with a copy here, for people; null for copies of other nodes, which log it themselves.</summary>

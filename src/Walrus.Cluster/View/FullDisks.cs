@@ -18,7 +18,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     private readonly LogEngine _engine;
     private readonly NodeId _own;
     private readonly TimeProvider _time;
-    private readonly PokedLoop _loop;
+    private readonly TriggeredLoop _loop;
     private ImmutableDictionary<NodeId, Incarnation> _others = ImmutableDictionary<NodeId, Incarnation>.Empty;
     private PeerNetwork? _network;
     private volatile bool _hasBeenFull;
@@ -31,7 +31,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
         _engine = engine;
         _own = own;
         _time = time;
-        _loop = new PokedLoop(Limits.FullDiskNoticeInterval, time);
+        _loop = new TriggeredLoop(Limits.FullDiskNoticeInterval, time);
         engine.DiskFullChanged += (_, _) => OnOwn();
         _hasBeenFull = engine.IsDiskFull;
     }
@@ -62,7 +62,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     {
         if (lane == ClusterChannels.Notices.Lane && _hasBeenFull)
         {
-            _loop.Poke();
+            _loop.Trigger();
         }
     }
 
@@ -92,7 +92,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     {
         _hasBeenFull = true;
         Volatile.Write(ref _hasRoomSince, _time.GetTimestamp());
-        _loop.Poke();
+        _loop.Trigger();
         Changed?.Invoke(this, EventArgs.Empty);
     }
 

@@ -35,7 +35,7 @@ internal readonly record struct ForwardAnswer(ForwardEnd End, LogPosition Positi
         new LogPosition(answer.Index, Term.Zero),
         answer.Leader);
 
-    /// <summary>As the end of a proposal. Only for ends that <see cref="Course"/> ends with.</summary>
+    /// <summary>As the end of a proposal. Only for ends that <see cref="LeaderRedirect"/> ends with.</summary>
     public ProposalAnswer ToProposalAnswer() => new(
         End switch
         {

@@ -118,7 +118,7 @@ public sealed class RaftClient
     private async ValueTask<ForwardAnswer> RunAsync(
         PeerNetwork network, RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
-        Course course = new(host.Status.Id, isRepeatable: kind == ReadKind);
+        LeaderRedirect course = new(host.Status.Id, isRepeatable: kind == ReadKind);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -127,8 +127,8 @@ public sealed class RaftClient
             ForwardAnswer answer = to == host.Status.Id
                 ? await AskHereAsync(host, kind, command, cancellationToken)
                 : await AskAsync(network, to, kind, command, cancellationToken);
-            CourseStep step = course.After(to, answer);
-            if (step == CourseStep.End)
+            RedirectStep step = course.After(to, answer);
+            if (step == RedirectStep.End)
             {
                 return answer;
             }
@@ -138,7 +138,7 @@ public sealed class RaftClient
                 return new ForwardAnswer(ForwardEnd.Stopped);
             }
 
-            if (step == CourseStep.Pause)
+            if (step == RedirectStep.Pause)
             {
                 await PauseAsync(news, cancellationToken);
             }

@@ -7,7 +7,7 @@ internal static class CoreOpening
 {
     /// <summary>The core, with the machine at its snapshot.</summary>
     /// <exception cref="StorageException">The store cannot be read for a reason that may pass: that is no loss.</exception>
-    public static async ValueTask<RaftNode> OpenAsync(HostParts parts)
+    public static async ValueTask<RaftNode> OpenAsync(HostContext parts)
     {
         if (TryOpen(parts, out RaftNode? core) is { } broken)
         {
@@ -29,7 +29,7 @@ internal static class CoreOpening
     }
 
     /// <summary>What is broken, or null.</summary>
-    private static string? TryOpen(HostParts parts, out RaftNode? core)
+    private static string? TryOpen(HostContext parts, out RaftNode? core)
     {
         core = null;
         IRaftStore store = parts.Store;

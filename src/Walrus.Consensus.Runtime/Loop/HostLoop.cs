@@ -8,17 +8,17 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 internal sealed class HostLoop
 {
-    private readonly HostParts _parts;
+    private readonly HostContext _parts;
     private readonly RaftNode _core;
-    private readonly Desk _desk;
+    private readonly PendingRequests _requests;
     private readonly Snapshotter _snapshots;
     private readonly Action<RaftStatus> _roleChanged;
 
-    public HostLoop(HostParts parts, RaftNode core, Action<RaftStatus> roleChanged)
+    public HostLoop(HostContext parts, RaftNode core, Action<RaftStatus> roleChanged)
     {
         _parts = parts;
         _core = core;
-        _desk = new Desk(parts, core);
+        _requests = new PendingRequests(parts, core);
         _snapshots = new Snapshotter(parts, core);
         _roleChanged = roleChanged;
         PublishStatus();
@@ -71,7 +71,7 @@ internal sealed class HostLoop
         for (int i = 0; i < ticks; i++)
         {
             _core.Tick();
-            _desk.Tick();
+            _requests.Tick();
         }
 
         NodeId[] unreachable = inbox.TakeUnreachable();
@@ -83,7 +83,7 @@ internal sealed class HostLoop
         while (taken < Limits.RaftInputsAtOnceMax && inbox.TryTake(out HostRequest? request))
         {
             taken++;
-            _desk.Take(request);
+            _requests.Take(request);
         }
 
         return taken + ticks + unreachable.Length > 0;
@@ -112,21 +112,21 @@ internal sealed class HostLoop
         Send(ready.Messages);
         if (ready.Committed.Count > 0)
         {
-            _desk.Applied(ready.Committed, _parts.Machine.Apply(ready.Committed));
+            _requests.Applied(ready.Committed, _parts.Machine.Apply(ready.Committed));
         }
 
-        _desk.Concluded(ready.Reads);
+        _requests.Concluded(ready.Reads);
         bool isRoleNews = ready.SoftState is not null;
         Snapshot? install = ready.Install;
         _core.Advance();
         if (install is not null)
         {
             await _snapshots.InstallAsync(install);
-            _desk.Skipped(_parts.Machine.Applied.Index);
+            _requests.Skipped(_parts.Machine.Applied.Index);
         }
 
-        _desk.Reached(_parts.Machine.Applied.Index);
-        _desk.Watch(_core.Role == Role.Leader);
+        _requests.Reached(_parts.Machine.Applied.Index);
+        _requests.Watch(_core.Role == Role.Leader);
         PublishStatus();
         if (isRoleNews)
         {
@@ -201,7 +201,7 @@ internal sealed class HostLoop
             request.Stopped();
         }
 
-        _desk.Close();
+        _requests.Close();
         _parts.Applied.Close();
         RaftStatus last = _parts.Status;
         _parts.Status = last with { Role = Role.Follower, Leader = NodeId.None, Followers = [] };

@@ -6,7 +6,7 @@ namespace Walrus.Consensus.Runtime;
 /// Takes snapshots of the machine when the policy says so and compacts the log behind them; installs those that the leader sends. Taking one holds the
 /// loop only while the machine writes its state to memory: the bytes go to the disk beside it.
 /// </summary>
-internal sealed class Snapshotter(HostParts parts, RaftNode core)
+internal sealed class Snapshotter(HostContext parts, RaftNode core)
 {
     private LogIndex _lastTried = parts.Store.Snapshot?.Position.Index ?? LogIndex.Zero;
     private Task<IWrittenSnapshot>? _writing;

@@ -19,7 +19,7 @@ public enum ProposalEnd
     ChangePending = 4,
 
     /// <summary>Nothing was done: the membership change makes no sense with the members as they are.</summary>
-    Senseless = 5,
+    Invalid = 5,
 
     /// <summary>Nothing was done: the learner lacks too much to become a voter. Try again later.</summary>
     NotCaughtUp = 6,

@@ -10,7 +10,7 @@ public enum TransferAnswer
     NotLeader = 1,
 
     /// <summary>The other is no voter, or is this node.</summary>
-    Senseless = 2,
+    Invalid = 2,
 
     /// <summary>This node's host has stopped.</summary>
     Stopped = 3,

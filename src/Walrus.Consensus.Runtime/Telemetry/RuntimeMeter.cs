@@ -65,7 +65,7 @@ internal sealed class RuntimeMeter : IDisposable
         ProposalEnd.Busy => "busy",
         ProposalEnd.TooLarge => "too_large",
         ProposalEnd.ChangePending => "change_pending",
-        ProposalEnd.Senseless => "senseless",
+        ProposalEnd.Invalid => "senseless",
         ProposalEnd.NotCaughtUp => "not_caught_up",
         ProposalEnd.Replaced => "replaced",
         ProposalEnd.Stopped => "stopped",

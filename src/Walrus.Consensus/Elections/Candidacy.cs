@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>The candidate's side of an election: first the question whether it would be elected (thesis 9.6), then the election (paper, section 5.2).</summary>
-internal sealed class Candidacy(NodeParts parts)
+internal sealed class Candidacy(NodeContext parts)
 {
     private readonly Ballot _ballot = new(parts.Rules);
     private bool _isTransfer;

@@ -10,5 +10,5 @@ public enum TransferOutcome
     NotLeader = 1,
 
     /// <summary>The other is no voter, or is this node.</summary>
-    Senseless = 2,
+    Invalid = 2,
 }

@@ -4,7 +4,7 @@ namespace Walrus.Consensus;
 /// The voter's side of an election. A node answers candidates whatever its own membership says: it may not have learned yet that it is a voter now
 /// (thesis 4.1), and the candidate counts only those who are.
 /// </summary>
-internal sealed class Voting(NodeParts parts)
+internal sealed class Voting(NodeContext parts)
 {
     /// <summary>True when <paramref name="request"/> is not even considered: the present leader is alive, and did not ask for this election.</summary>
     public bool Ignores(VoteRequest request) => !parts.Options.MayVote || (parts.Standing.HoldsToLeader && !request.IsTransfer);

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>The follower's side of replication (paper, section 5.3). The term has been checked: it is the node's own.</summary>
-internal sealed class AppendHandler(NodeParts parts)
+internal sealed class AppendHandler(NodeContext parts)
 {
     /// <summary>Takes entries from the leader, and answers.</summary>
     public StepOutcome OnAppend(AppendRequest request)

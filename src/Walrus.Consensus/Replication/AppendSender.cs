@@ -3,7 +3,7 @@ namespace Walrus.Consensus;
 /// <summary>
 /// Fills each follower's window: called once per <see cref="Ready"/>, so that proposals, answers and commits that came in between travel together.
 /// </summary>
-internal sealed class AppendSender(NodeParts parts)
+internal sealed class AppendSender(NodeContext parts)
 {
     private readonly List<LogEntry> _piece = [];
 

@@ -3,7 +3,7 @@ namespace Walrus.Consensus;
 /// <summary>What a node does while it leads; made anew for every term that it leads.</summary>
 internal sealed class Leadership
 {
-    private readonly NodeParts _parts;
+    private readonly NodeContext _parts;
     private readonly AppendSender _sender;
     private readonly ProgressTable _table;
     private readonly LogIndex _firstOfTerm;
@@ -15,7 +15,7 @@ internal sealed class Leadership
     /// Begins to lead: appends the empty entry that makes earlier terms' entries committable (paper, sections 8 and 5.4.2). The very first leader of a
     /// cluster appends the founding membership instead, so that whoever has any entry knows the members at it.
     /// </summary>
-    public Leadership(NodeParts parts)
+    public Leadership(NodeContext parts)
     {
         _parts = parts;
         _sender = new AppendSender(parts);

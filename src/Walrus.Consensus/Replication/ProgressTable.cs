@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Walrus.Consensus;
 
 /// <summary>The progress of every other member, by id. Follows the membership in force.</summary>
-internal sealed class ProgressTable(NodeParts parts)
+internal sealed class ProgressTable(NodeContext parts)
 {
     private readonly List<Progress> _others = [];
 

@@ -22,7 +22,7 @@ public enum ProposalOutcome
     ChangePending = 4,
 
     /// <summary>The membership change makes no sense with the membership in force. Nothing was done.</summary>
-    Senseless = 5,
+    Invalid = 5,
 
     /// <summary>The learner lacks more than <see cref="Limits.PromotionLagEntriesMax"/> entries, or has acknowledged none yet. Nothing was done; try again later.</summary>
     NotCaughtUp = 6,

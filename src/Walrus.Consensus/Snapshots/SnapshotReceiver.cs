@@ -4,7 +4,7 @@ namespace Walrus.Consensus;
 /// The follower's side of a snapshot (paper, section 7): pieces are taken in order and put beside the log; when all are there the owner checks and
 /// installs the whole, and reports. Until then nothing else changes the log or the machine.
 /// </summary>
-internal sealed class SnapshotReceiver(NodeParts parts)
+internal sealed class SnapshotReceiver(NodeContext parts)
 {
     private readonly List<SnapshotWrite> _writes = [];
     private Snapshot? _receiving;

@@ -211,7 +211,7 @@ internal sealed class FrameConnection : IDisposable
         }
 
         _settings.Meter.Received(_lane, frames, bytes - buffer.Length);
-        return (Rubbish.ReasonOf(status), buffer.Start, !buffer.IsEmpty);
+        return (ProtocolViolations.ReasonOf(status), buffer.Start, !buffer.IsEmpty);
     }
 
     private async Task WriteAsync()

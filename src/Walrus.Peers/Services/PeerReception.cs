@@ -113,9 +113,9 @@ internal sealed partial class PeerReception(
 
     private void LogEnd(Introduction hello, LinkEndReason reason, string? rejection)
     {
-        if (Rubbish.IsRubbish(reason))
+        if (ProtocolViolations.IsViolation(reason))
         {
-            Log.Rubbish(log, hello.Identity.Node.Value, hello.Identity.Advertised, hello.Lane, reason);
+            Log.ProtocolViolations(log, hello.Identity.Node.Value, hello.Identity.Advertised, hello.Lane, reason);
         }
         else
         {
@@ -126,7 +126,7 @@ internal sealed partial class PeerReception(
     private static partial class Log
     {
         [LoggerMessage(3201, LogLevel.Warning, "Node {Peer} at {Address}, {Lane}, was disconnected: {Reason}")]
-        public static partial void Rubbish(ILogger logger, long peer, PeerAddress address, PeerLane lane, LinkEndReason reason);
+        public static partial void ProtocolViolations(ILogger logger, long peer, PeerAddress address, PeerLane lane, LinkEndReason reason);
 
         [LoggerMessage(EventId = 3202, Message = "The connection of node {Peer}, {Lane}, ended: {Reason} {Rejection}")]
         public static partial void Ended(ILogger logger, LogLevel level, long peer, PeerLane lane, LinkEndReason reason, string rejection);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Walrus.Storage;
@@ -15,7 +16,11 @@ public sealed record ConsistencyMode
     /// The move past an entry is recorded before the entry is handed out: none comes twice. Of those handed out last, a crash may lose some
     /// to their reader: they were recorded as read, and it was not done with them.
     /// </summary>
-    public static ConsistencyMode StrictlyAtOnce { get; } = new(0);
+    public static ConsistencyMode AtMostOnce { get; } = new(0);
+
+    /// <summary>The same as <see cref="AtMostOnce"/>, under the name that Walrus gives it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static ConsistencyMode StrictlyAtOnce => AtMostOnce;
 
     /// <summary>
     /// Entries are handed out first and recorded later, so that a record and its flush are shared by many: after a crash at most
@@ -24,7 +29,7 @@ public sealed record ConsistencyMode
     /// </summary>
     public int PersistEvery { get; }
 
-    /// <summary>True for <see cref="StrictlyAtOnce"/>.</summary>
+    /// <summary>True for <see cref="AtMostOnce"/>.</summary>
     public bool IsStrict => PersistEvery == 0;
 
     /// <inheritdoc cref="PersistEvery"/>

@@ -62,10 +62,10 @@ public sealed class BatchIntake : IDisposable
     private const short ControlBits = 0b110_0000;
 
     private readonly Codecs _codecs = new();
-    private readonly BatchInflater _inflater;
+    private readonly BatchDecompressor _inflater;
 
     /// <summary>An intake with the codecs of this machine.</summary>
-    public BatchIntake() => _inflater = new BatchInflater(_codecs);
+    public BatchIntake() => _inflater = new BatchDecompressor(_codecs);
 
     /// <summary>Checks <paramref name="bytes"/>. A good batch borrows them, compressed or not, unless something had to be changed in its header.</summary>
     public IntakeResult Take(ReadOnlyMemory<byte> bytes, in IntakeRules rules)

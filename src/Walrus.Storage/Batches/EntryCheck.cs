@@ -8,7 +8,7 @@ namespace Walrus.Storage.Batches;
 /// </summary>
 internal sealed class EntryCheck(Codecs codecs)
 {
-    private readonly BatchInflater _inflater = new(codecs);
+    private readonly BatchDecompressor _inflater = new(codecs);
 
     /// <summary>Total: any bytes give an answer.</summary>
     public BatchFault Verify(ReadOnlySpan<byte> batch)

@@ -175,7 +175,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
                 Catalog = catalog,
                 EntryCache = new EntryCache(),
                 ReadAhead = new PackReadAhead(files.WantsReadAhead(_folders.Root)),
-                Inflater = new BatchInflater(codecs),
+                Inflater = new BatchDecompressor(codecs),
                 Events = events,
                 Salt = outcome.Identity.Salt,
                 Consistency = options.Consistency,

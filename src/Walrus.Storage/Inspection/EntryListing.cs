@@ -19,7 +19,7 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
         }
 
         using Codecs codecs = new();
-        var inflater = new BatchInflater(codecs);
+        var inflater = new BatchDecompressor(codecs);
         using var reader = new PieceReader(survey.Files, identity.Salt, inflater, cancellation);
         var pieces = survey.State.Pieces.ToDictionary(found => found.Id);
         IEnumerable<TopicCreatedBody> topics = only is null
@@ -43,7 +43,7 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
         }
     }
 
-    private static IReadOnlyList<Entry> Entries(in FoundBatch batch, Take take, TopicName topic, BatchInflater inflater)
+    private static IReadOnlyList<Entry> Entries(in FoundBatch batch, Take take, TopicName topic, BatchDecompressor inflater)
     {
         if (!batch.Header.IsCompressed)
         {

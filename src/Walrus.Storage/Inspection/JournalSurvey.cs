@@ -7,9 +7,9 @@ namespace Walrus.Storage.Inspection;
 
 /// <summary>
 /// Walks the journal files that count, oldest first: once to judge how each ends, as opening would, and once to gather what they say in a
-/// <see cref="StateFold"/>.
+/// <see cref="TolerantReplay"/>.
 /// </summary>
-internal sealed class JournalSurvey(IFileSystem files, StateFold fold, FrameSalt salt, EntryCheck? entries, CancellationToken cancellation)
+internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, FrameSalt salt, EntryCheck? entries, CancellationToken cancellation)
 {
     private readonly List<FoundDamage> _damages = [];
 

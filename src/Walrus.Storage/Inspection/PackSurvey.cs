@@ -7,9 +7,9 @@ namespace Walrus.Storage.Inspection;
 
 /// <summary>
 /// Looks at one pack: its frame (header, footer, trailer) as opening does, and, when asked or when the footer is of no use, every batch. Where
-/// the batches lie goes into the <see cref="StateFold"/>.
+/// the batches lie goes into the <see cref="TolerantReplay"/>.
 /// </summary>
-internal sealed class PackSurvey(IFileSystem files, StateFold fold, StoreIdentity identity, EntryCheck entries, CancellationToken cancellation)
+internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreIdentity identity, EntryCheck entries, CancellationToken cancellation)
 {
     private readonly List<FoundDamage> _damages = [];
 

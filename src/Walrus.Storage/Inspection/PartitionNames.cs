@@ -7,7 +7,7 @@ internal sealed class PartitionNames
 {
     private readonly Dictionary<PartitionId, (TopicName Topic, int Number)> _names = [];
 
-    public PartitionNames(StateFold state)
+    public PartitionNames(TolerantReplay state)
     {
         foreach (TopicCreatedBody created in state.Store.Topics)
         {

@@ -12,7 +12,7 @@ namespace Walrus.Storage.Inspection;
 internal readonly record struct FoundBatch(BatchHeader Header, ReadOnlyMemory<byte> Bytes, long Position, Offset Next);
 
 /// <summary>Reads batches from where the survey found them, one after another. Keeps the last file open until disposed.</summary>
-internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchInflater inflater, CancellationToken cancellation) : IDisposable
+internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecompressor inflater, CancellationToken cancellation) : IDisposable
 {
     private IFile? _file;
     private byte[] _record = [];

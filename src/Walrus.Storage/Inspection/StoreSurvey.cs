@@ -38,7 +38,7 @@ internal sealed class StoreSurvey
 
     public IReadOnlyList<SurveyedPack> Packs => _packs;
 
-    public StateFold State { get; } = new();
+    public TolerantReplay State { get; } = new();
 
     public IReadOnlyList<FoundDamage> Damages => _damages;
 

@@ -15,11 +15,11 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
     public static int JoinedBytesMax(bool compresses) => compresses ? Limits.PackJoinedBytesMax : Limits.PackJoinedPlainBytesMax;
 
     /// <summary>What compresses the batches of one pack; null when packs are not compressed. The caller disposes it.</summary>
-    public BatchDeflater? NewDeflater() => codecs.Find(choice.Code) is { } codec ? new BatchDeflater(codec, choice.Level) : null;
+    public BatchCompressor? NewDeflater() => codecs.Find(choice.Code) is { } codec ? new BatchCompressor(codec, choice.Level) : null;
 
     /// <summary>What a compressed batch claims to have as a plain one.</summary>
     public int PlainBytes(ReadOnlySpan<byte> batch, in BatchHeader header) =>
-        new BatchInflater(codecs).ClaimedBytes(batch, header);
+        new BatchDecompressor(codecs).ClaimedBytes(batch, header);
 
     /// <summary>The entries of an intact batch that lie below <paramref name="end"/>, as a plain batch; there is one at least.</summary>
     /// <exception cref="StoreCorruptException">Its entries cannot be read.</exception>
@@ -28,7 +28,7 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
         using RecordBuffer records = new();
         if (header.IsCompressed)
         {
-            InflateFault fault = new BatchInflater(codecs).TryInflate(batch, header, records);
+            InflateFault fault = new BatchDecompressor(codecs).TryInflate(batch, header, records);
             if (fault != InflateFault.None)
             {
                 throw PackInflation.Fault(fault, at, header);

@@ -10,7 +10,7 @@ namespace Walrus.Storage.Packs;
 internal sealed class PackFeed(PackWriter writer, PackEncoding encoding) : IDisposable
 {
     private readonly BatchJoiner _joiner = new();
-    private readonly BatchDeflater? _deflater = encoding.NewDeflater();
+    private readonly BatchCompressor? _deflater = encoding.NewDeflater();
     private PartitionId _partition;
     private int _joinedBytesMax;
     private bool _compresses;

@@ -32,7 +32,7 @@ internal static class PackInflation
     /// <param name="from">The offset that the reader wants.</param>
     /// <param name="bytesMax">The reader's budget.</param>
     /// <exception cref="StoreCorruptException">The first of them does not inflate to what it says.</exception>
-    public static PlainRecords Inflate(BatchInflater inflater, in PackBatches read, in PackedPlace at, Offset from, int bytesMax)
+    public static PlainRecords Inflate(BatchDecompressor inflater, in PackBatches read, in PackedPlace at, Offset from, int bytesMax)
     {
         using RecordBuffer records = new();
         long position = at.Position;
@@ -66,10 +66,10 @@ internal static class PackInflation
         return new PlainRecords(records.Detach(), bytes, next, position);
     }
 
-    private static bool Fits(BatchInflater inflater, ReadOnlySpan<byte> batch, in BatchHeader header, int bytesLeft) =>
+    private static bool Fits(BatchDecompressor inflater, ReadOnlySpan<byte> batch, in BatchHeader header, int bytesLeft) =>
         RecordFrame.PaddedBytes(RecordFrame.Bytes + (header.IsCompressed ? inflater.ClaimedBytes(batch, header) : batch.Length)) <= bytesLeft;
 
-    private static InflateFault Add(BatchInflater inflater, ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer records)
+    private static InflateFault Add(BatchDecompressor inflater, ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer records)
     {
         if (header.IsCompressed)
         {

@@ -15,7 +15,7 @@ namespace Walrus.Storage.Repair;
 /// </summary>
 internal sealed class RepairPlanner
 {
-    private readonly StateFold _state;
+    private readonly TolerantReplay _state;
     private readonly RepairKeep _keep;
     private readonly Func<Take, Offset, Take> _tighten;
     private readonly Dictionary<PartitionId, PartitionPieces> _pieces;
@@ -24,7 +24,7 @@ internal sealed class RepairPlanner
     private PartitionId _next;
 
     /// <summary>A planner for what <paramref name="state"/> found; <paramref name="tighten"/> shortens a take to whole batches, given the partition's start.</summary>
-    public RepairPlanner(StateFold state, RepairKeep keep, Func<Take, Offset, Take> tighten)
+    public RepairPlanner(TolerantReplay state, RepairKeep keep, Func<Take, Offset, Take> tighten)
     {
         _state = state;
         _keep = keep;

@@ -23,7 +23,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         }
 
         using Codecs codecs = new();
-        var inflater = new BatchInflater(codecs);
+        var inflater = new BatchDecompressor(codecs);
         using var reader = new PieceReader(survey.Files, identity.Salt, inflater, cancellation);
         RepairPlan plan = new RepairPlanner(survey.State, options.Keep, reader.Tighten).Plan();
         files.CreateDirectory(_to.Root);

@@ -13,7 +13,7 @@ namespace Walrus.Storage.Topics;
 /// When a check fails because the file was packed and recycled meanwhile, the layout has changed and the read starts again; when it has
 /// not, the data is corrupt.
 /// </summary>
-internal sealed partial class PartitionReader(PartitionIndex index, TopicName topic, FrameSalt salt, EntryCache cache, BatchInflater inflater, PackReadAhead ahead)
+internal sealed partial class PartitionReader(PartitionIndex index, TopicName topic, FrameSalt salt, EntryCache cache, BatchDecompressor inflater, PackReadAhead ahead)
 {
     /// <summary>Reads what is there. <paramref name="mayBeCompressed"/> leaves whole batches as they are stored; their entries cannot be looked at then.</summary>
     public ReadResult Read(Offset from, int bytesMax, Visibility visibility, bool mayBeCompressed = false)

@@ -125,7 +125,7 @@ public static class RecordBatches
 
         using Codecs codecs = new();
         using RecordBuffer plain = new();
-        return new BatchInflater(codecs).TryInflate(batches[..header.TotalBytes], header, plain) == InflateFault.None
+        return new BatchDecompressor(codecs).TryInflate(batches[..header.TotalBytes], header, plain) == InflateFault.None
             ? BatchSlicer.TrySlice(plain.Records[RecordFrame.Bytes..], Offset.Zero, until)
             : null;
     }

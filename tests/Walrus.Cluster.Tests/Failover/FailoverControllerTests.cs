@@ -38,7 +38,7 @@ public sealed class FailoverControllerTests
         FakeCluster cluster = new(scene);
         await using TestNodes nodes = await TestNodes.StartAsync(cluster, 3);
         SegmentId id = new(Logs, Segment(1));
-        nodes[1].Replicas.Make(id, Offset.Zero, new Offset(2)).CannotVouch = true;
+        nodes[1].Replicas.Make(id, Offset.Zero, new Offset(2)).MaybeTruncated = true;
         nodes[2].Replicas.Make(id, Offset.Zero, new Offset(3000));
         nodes[3].Replicas.Make(id, Offset.Zero, new Offset(7));
         cluster.Do(Register(1, incarnation: 2));
@@ -71,7 +71,7 @@ public sealed class FailoverControllerTests
         cluster.Do(Register(1, incarnation: 2));
         // Its clock stands still: all begins at the first look, and is placed from one count of the nodes' load.
         FailoverController controller = new(cluster.ViewOf(2), cluster, new InstantPeers(), () => true, new ManualTime(), NullLoggerFactory.Instance);
-        controller.Poke();
+        controller.Trigger();
         await RunUntilAsync(controller, () => cluster.State.Partitions().All(item => item.Partition.Last.Number == Segment(2)));
         int[] led = [.. cluster.State.Partitions().CountBy(item => item.Partition.Last.Leader.Node).Select(item => item.Value)];
         led.Length.ShouldBe(4);
@@ -121,7 +121,7 @@ public sealed class FailoverControllerTests
         Task running = first.RunAsync(stop.Token);
         await Wait.Until(() => Chain(cluster).First.Status == SegmentStatus.Sealing);
         Volatile.Write(ref leads, false);
-        first.Poke();
+        first.Trigger();
 
         FailoverController second = new(cluster.ViewOf(3), cluster, new InstantPeers(), () => true, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(second, () => Chain(cluster).First.IsSealed);

@@ -11,7 +11,7 @@ public sealed class ClusterCommandTests
     {
         Scene scene = new();
         scene.Does(new FoundCluster(Home, Other)).ShouldBe([new ClusterFounded(Home)]);
-        scene.IsAlreadySo(new FoundCluster(Home, ClusterConfiguration.Default));
+        scene.IsAlreadyApplied(new FoundCluster(Home, ClusterConfiguration.Default));
         scene.State.Configuration.ShouldBe(Other);
         scene.Refuses(new FoundCluster(new ClusterId(new Guid(1, 0, 0, new byte[8])), Other), MetadataRefusal.WrongCluster);
     }
@@ -38,7 +38,7 @@ public sealed class ClusterCommandTests
     {
         Scene scene = Scene.Of(1);
         scene.Does(new SetClusterConfiguration(ConfigurationVersion.First, Other)).ShouldHaveSingleItem().ShouldBeOfType<ClusterConfigured>();
-        scene.IsAlreadySo(new SetClusterConfiguration(ConfigurationVersion.First, Other)).Version.ShouldBe(new ConfigurationVersion(2));
+        scene.IsAlreadyApplied(new SetClusterConfiguration(ConfigurationVersion.First, Other)).Version.ShouldBe(new ConfigurationVersion(2));
         scene.Refuses(new SetClusterConfiguration(ConfigurationVersion.First, ClusterConfiguration.Default), MetadataRefusal.ConfigurationChanged)
             .Version.ShouldBe(new ConfigurationVersion(2));
         scene.Refuses(

@@ -17,7 +17,7 @@ public sealed class ContinuedSegmentTests
         SegmentMetadata open = _scene.Chain(1).Segments.ShouldHaveSingleItem();
         (open.Number, open.Status, open.Epoch, open.Leader, open.LeaderEpoch).ShouldBe((Segment(1), SegmentStatus.Open, Epoch(3), Life(1, 2), new LeaderEpoch(2)));
         events.ShouldBe([new SegmentOpened(Partition(1), open)]);
-        _scene.IsAlreadySo(Proposal);
+        _scene.IsAlreadyApplied(Proposal);
         _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 0, On(2)), MetadataRefusal.WrongEpoch);
         _scene.Does(Complete(Partition(1), 1, 3, Life(1, 2), 7, new SegmentAssignment(Life(1, 2), Nodes(1))));
         _scene.Chain(1).Last.Number.ShouldBe(Segment(2));

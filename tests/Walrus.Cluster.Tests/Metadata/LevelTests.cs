@@ -13,8 +13,8 @@ public sealed class LevelTests
         scene.State.Level.ShouldBe(FormatLevel.First);
 
         scene.Does(new RaiseLevel(new FormatLevel(1), Seed)).ShouldBe([new LevelRaised(new FormatLevel(1))]);
-        scene.IsAlreadySo(new RaiseLevel(new FormatLevel(1), Guid.Empty));
-        scene.IsAlreadySo(new RaiseLevel(new FormatLevel(1), Seed));
+        scene.IsAlreadyApplied(new RaiseLevel(new FormatLevel(1), Guid.Empty));
+        scene.IsAlreadyApplied(new RaiseLevel(new FormatLevel(1), Seed));
 
         ClusterMetadata restored = SnapshotCodec.Read(scene.Snapshot()).ShouldNotBeNull();
         (restored.Level, restored.Seed).ShouldBe((new FormatLevel(1), Seed));

@@ -13,8 +13,8 @@ public sealed class NodeCommandTests
         (registered.IsNew, registered.HasNewStore, registered.Node.Status).ShouldBe((true, false, NodeStatus.Joining));
         scene.State.NextNode.ShouldBe(new NodeId(4));
         scene.Does(new ActivateNode(Life(3))).ShouldBe([new NodeActivated(new NodeId(3))]);
-        scene.IsAlreadySo(new ActivateNode(Life(3)));
-        scene.IsAlreadySo(Register(3)).Node.ShouldBe(Life(3));
+        scene.IsAlreadyApplied(new ActivateNode(Life(3)));
+        scene.IsAlreadyApplied(Register(3)).Node.ShouldBe(Life(3));
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class NodeCommandTests
         Scene scene = Scene.Of(2);
         RegisterNode nameless = Register(0, store: 77);
         scene.Do(nameless).Node.ShouldBe(Life(3));
-        scene.IsAlreadySo(nameless).Node.ShouldBe(Life(3));
+        scene.IsAlreadyApplied(nameless).Node.ShouldBe(Life(3));
         scene.Do(nameless with { Incarnation = new Incarnation(2) }).Node.ShouldBe(Life(3, 2));
     }
 
@@ -59,7 +59,7 @@ public sealed class NodeCommandTests
         NodeMetadata node = scene.State.FindNode(new NodeId(2)).ShouldNotBeNull();
         (node.Status, node.StoreNumber, node.Store).ShouldBe((NodeStatus.Joining, 1, Store(50)));
 
-        scene.IsAlreadySo(replaced);
+        scene.IsAlreadyApplied(replaced);
         scene.Does(Register(2, incarnation: 3, store: 50));
         scene.State.FindNode(new NodeId(2))!.StoreNumber.ShouldBe(1, "a start is not a loss");
         scene.Refuses(Register(2, incarnation: 9), MetadataRefusal.NodeIdTaken).Node.ShouldBe(Life(2, 3));
@@ -122,8 +122,8 @@ public sealed class NodeCommandTests
     {
         Scene scene = Scene.Of(2);
         scene.Does(new DrainNode(new NodeId(2), true)).ShouldBe([new NodeDrainChanged(new NodeId(2), true)]);
-        scene.IsAlreadySo(new DrainNode(new NodeId(2), true));
-        scene.IsAlreadySo(new ActivateNode(Life(2)));
+        scene.IsAlreadyApplied(new DrainNode(new NodeId(2), true));
+        scene.IsAlreadyApplied(new ActivateNode(Life(2)));
         scene.State.FindNode(new NodeId(2))!.Status.ShouldBe(NodeStatus.Draining);
         scene.Does(new DrainNode(new NodeId(2), false));
         scene.Does(Register(3));
@@ -138,7 +138,7 @@ public sealed class NodeCommandTests
         scene.Does(Create("logs", On(1, 2), On(2, 3)));
         scene.Refuses(new RemoveNode(new NodeId(2), false), MetadataRefusal.NodeInUse).Count.ShouldBe(2);
         scene.Does(new RemoveNode(new NodeId(2), true)).ShouldBe([new NodeRemoved(new NodeId(2))]);
-        scene.IsAlreadySo(new RemoveNode(new NodeId(2), false));
+        scene.IsAlreadyApplied(new RemoveNode(new NodeId(2), false));
         scene.Refuses(Register(2, incarnation: 9), MetadataRefusal.NodeRemoved);
         scene.Refuses(new ActivateNode(Life(2)), MetadataRefusal.NodeRemoved);
         scene.Refuses(new DrainNode(new NodeId(2), true), MetadataRefusal.NodeRemoved);

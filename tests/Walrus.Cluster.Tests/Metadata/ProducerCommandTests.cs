@@ -32,7 +32,7 @@ public sealed class ProducerCommandTests
         _scene.Does(Create("logs", On(1, 2)));
         MarkSequenced mark = new(Partition(1), Segment(1), Epoch(1), Life(1));
         _scene.Does(mark).ShouldBe([new SegmentMarkedSequenced(Partition(1), Segment(1))]);
-        _scene.IsAlreadySo(mark);
+        _scene.IsAlreadyApplied(mark);
         _scene.Does(Complete(Partition(1), 1, 1, Life(1), 10, On(2, 3)));
         _scene.Does(new SetReplicas(Partition(1), Segment(1), Nodes(1, 2), Nodes(1, 3)));
         SnapshotCodec.Read(_scene.Snapshot())!.FindPartition(Partition(1))!.Segments.Select(segment => segment.IsSequenced).ShouldBe([true, false]);

@@ -24,7 +24,7 @@ public sealed class SealTests
     {
         CompleteSeal proposal = Complete(Partition(1), 1, 1, Life(1), 10, On(2, 3));
         _scene.Does(proposal);
-        MetadataResult again = _scene.IsAlreadySo(proposal);
+        MetadataResult again = _scene.IsAlreadyApplied(proposal);
         (again.Segment!.SealedLength, again.Open!.Number).ShouldBe((10, Segment(2)));
     }
 
@@ -87,7 +87,7 @@ public sealed class SealTests
     {
         BeginSeal first = new(Partition(1), Segment(1), Epoch(1), Life(2));
         _scene.Does(first);
-        _scene.IsAlreadySo(first).Segment!.Epoch.ShouldBe(Epoch(2));
+        _scene.IsAlreadyApplied(first).Segment!.Epoch.ShouldBe(Epoch(2));
         _scene.Refuses(first with { Coordinator = Life(3) }, MetadataRefusal.WrongEpoch).Segment!.Coordinator.ShouldBe(Life(2));
         _scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(2), Life(3)));
         _scene.Refuses(Complete(Partition(1), 1, 2, Life(2), 8, On(2)), MetadataRefusal.WrongEpoch);

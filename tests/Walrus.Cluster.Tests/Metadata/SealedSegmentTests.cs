@@ -19,7 +19,7 @@ public sealed class SealedSegmentTests
     {
         SetReplicas repair = new(Partition(1), Segment(1), Nodes(1, 2), Nodes(2, 4));
         _scene.Does(repair).ShouldBe([new ReplicasChanged(Partition(1), Segment(1), Nodes(1, 2), Nodes(2, 4))]);
-        _scene.IsAlreadySo(repair);
+        _scene.IsAlreadyApplied(repair);
         _scene.Chain(1).First.Leader.ShouldBe(Life(1));
         _scene.Refuses(repair with { Replicas = Nodes(1) }, MetadataRefusal.ReplicasChanged).Segment!.Replicas.ShouldBe(Nodes(2, 4));
     }
@@ -38,7 +38,7 @@ public sealed class SealedSegmentTests
     public void TrimSegments_OfSealedOnes_TakesThemFromTheFront()
     {
         _scene.Does(new TrimSegments(Partition(1), Segment(2))).ShouldBe([new SegmentsTrimmed(Partition(1), Segment(1), Segment(2), new Offset(10))]);
-        _scene.IsAlreadySo(new TrimSegments(Partition(1), Segment(1)));
+        _scene.IsAlreadyApplied(new TrimSegments(Partition(1), Segment(1)));
         _scene.State.SegmentCount.ShouldBe(2);
         _scene.Refuses(new TrimSegments(Partition(1), Segment(4)), MetadataRefusal.SegmentNotSealed);
         _scene.Refuses(new TrimSegments(Partition(1), Segment(5)), MetadataRefusal.UnknownSegment);

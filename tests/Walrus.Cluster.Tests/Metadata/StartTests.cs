@@ -23,8 +23,8 @@ public sealed class StartTests
         chain.At(new Offset(11)).ShouldBeNull();
         chain.At(new Offset(12))!.Number.ShouldBe(Segment(2));
 
-        _scene.IsAlreadySo(To(12));
-        _scene.IsAlreadySo(To(3));
+        _scene.IsAlreadyApplied(To(12));
+        _scene.IsAlreadyApplied(To(3));
         SnapshotCodec.Read(_scene.Snapshot())!.FindPartition(Partition(1))!.Start.ShouldBe(new Offset(12));
     }
 
@@ -38,7 +38,7 @@ public sealed class StartTests
         _scene.Do(many).Count.ShouldBe(2);
         _scene.Chain(1).Segments.Count.ShouldBe(1);
         _scene.Chain(1, 1).Start.ShouldBe(new Offset(7));
-        _scene.IsAlreadySo(many);
+        _scene.IsAlreadyApplied(many);
     }
 
     [Theory]

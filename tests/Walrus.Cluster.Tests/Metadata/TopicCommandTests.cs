@@ -35,9 +35,9 @@ public sealed class TopicCommandTests
     {
         Scene scene = Scene.Of(1);
         scene.Does(Create("logs", On(1), On(1)));
-        scene.IsAlreadySo(Create("logs", On(1), On(1))).Topic.ShouldBe(new TopicId(1));
+        scene.IsAlreadyApplied(Create("logs", On(1), On(1))).Topic.ShouldBe(new TopicId(1));
         scene.Refuses(Create("logs", On(1)), MetadataRefusal.PartitionCountDiffers).Count.ShouldBe(2);
-        scene.IsAlreadySo(Create("logs", On(1)) with { AcceptsAnyCount = true }).Topic.ShouldBe(new TopicId(1));
+        scene.IsAlreadyApplied(Create("logs", On(1)) with { AcceptsAnyCount = true }).Topic.ShouldBe(new TopicId(1));
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class TopicCommandTests
         scene.Does(Create("logs", On(1)));
         scene.Does(new DeleteTopic(new TopicId(1))).ShouldBe([new TopicDeleted(new TopicId(1), new TopicName("logs"))]);
         scene.Does(Create("logs", On(1)));
-        scene.IsAlreadySo(new DeleteTopic(new TopicId(1)));
+        scene.IsAlreadyApplied(new DeleteTopic(new TopicId(1)));
         scene.State.FindTopic(new TopicName("logs"))!.Id.ShouldBe(new TopicId(2));
         scene.Refuses(new DeleteTopic(new TopicId(3)), MetadataRefusal.UnknownTopic);
         scene.State.SegmentCount.ShouldBe(1);
@@ -95,7 +95,7 @@ public sealed class TopicCommandTests
         scene.Does(Create("logs", On(1)));
         TopicConfiguration wanted = new() { SegmentEntriesMax = 10 };
         scene.Does(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, wanted)).ShouldBe([new TopicConfigured(new TopicId(1), new ConfigurationVersion(2), wanted)]);
-        scene.IsAlreadySo(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, wanted));
+        scene.IsAlreadyApplied(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, wanted));
         scene.Refuses(new ConfigureTopic(new TopicId(1), ConfigurationVersion.First, new TopicConfiguration()), MetadataRefusal.ConfigurationChanged)
             .Version.ShouldBe(new ConfigurationVersion(2));
         scene.Refuses(new ConfigureTopic(new TopicId(2), ConfigurationVersion.First, wanted), MetadataRefusal.UnknownTopic);

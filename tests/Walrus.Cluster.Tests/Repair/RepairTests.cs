@@ -45,7 +45,7 @@ public sealed class RepairTests
         int reads = 0;
         await RunUntilAsync(filler.RunAsync, () =>
         {
-            filler.Poke();
+            filler.Trigger();
             if (!cluster.Full.IsNone && nodes[3].Replicas.Looks > 5)
             {
                 reads = nodes[1].Replicas.Reads;
@@ -68,7 +68,7 @@ public sealed class RepairTests
         nodes[1].Replicas.Make(Id, Offset.Zero).Append(new Offset(60), bytes: 50_000);
         nodes[2].Replicas.Make(Id, Offset.Zero, new Offset(60)).IsDamaged = true;
         nodes[3].Replicas.Make(Id, Offset.Zero, new Offset(60)).IsDamaged = true;
-        nodes[3].Replicas.Condemn(Id, new StoreCorruptException("packs/1", 0, "a test damaged it"));
+        nodes[3].Replicas.MarkDamaged(Id, new StoreCorruptException("packs/1", 0, "a test damaged it"));
         using GapFiller filler = new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
 
         await RunUntilAsync(filler.RunAsync, () => nodes[3].Replicas.Damaged.Count == 0);
@@ -87,7 +87,7 @@ public sealed class RepairTests
         await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 3);
         nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60)).IsDamaged = true;
         nodes[3].Replicas.Make(Id, Offset.Zero, new Offset(60)).IsDamaged = true;
-        nodes[3].Replicas.Condemn(Id, new StoreCorruptException("packs/1", 0, "a test damaged it"));
+        nodes[3].Replicas.MarkDamaged(Id, new StoreCorruptException("packs/1", 0, "a test damaged it"));
         using GapFiller filler = new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
 
         await RunUntilAsync(filler.RunAsync, () => nodes[3].Replicas.LastResorts.ContainsKey(Id));

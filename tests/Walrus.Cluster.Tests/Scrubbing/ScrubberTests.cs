@@ -72,7 +72,7 @@ public sealed class ScrubberTests
             return new SealedPiece(new Offset(at + 1), bytesMax, IsLast: at == 2);
         }
 
-        public void Condemn(SegmentId segment, StorageException damage) => Condemned.TrySetResult(segment);
+        public void MarkDamaged(SegmentId segment, StorageException damage) => Condemned.TrySetResult(segment);
 
         public ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken) => throw new NotSupportedException();
 

@@ -59,7 +59,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
     /// <summary>What was condemned, with why.</summary>
     public ConcurrentDictionary<SegmentId, StorageException> Condemned { get; } = new();
 
-    public void Condemn(SegmentId segment, StorageException damage) => Condemned.TryAdd(segment, damage);
+    public void MarkDamaged(SegmentId segment, StorageException damage) => Condemned.TryAdd(segment, damage);
 
     public SealedPiece Check(SegmentId segment, Offset? from, int bytesMax) => SealedPiece.Gone;
 
@@ -169,7 +169,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
         }
     }
 
-    public bool StandsBy(SegmentId segment, SegmentEpoch epoch)
+    public bool AcceptsLeader(SegmentId segment, SegmentEpoch epoch)
     {
         lock (_gate)
         {
@@ -181,14 +181,14 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
     {
         lock (_gate)
         {
-            if (!_copies.TryGetValue(segment, out Copy? copy) || copy.CannotVouch)
+            if (!_copies.TryGetValue(segment, out Copy? copy) || copy.MaybeTruncated)
             {
-                return new(new SealAnswer(copy is null ? SealFate.NotSealing : SealFate.CannotVouch, Offset.Zero, default));
+                return new(new SealAnswer(copy is null ? SealFate.NotSealing : SealFate.MaybeTruncated, Offset.Zero, default));
             }
 
             if (epoch < copy.Promised)
             {
-                return new(new SealAnswer(SealFate.Outbid, Offset.Zero, copy.Promised));
+                return new(new SealAnswer(SealFate.Fenced, Offset.Zero, copy.Promised));
             }
 
             copy.Promised = epoch;
@@ -204,7 +204,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
             Copy copy = _copies[segment];
             if (copy.Promised != epoch)
             {
-                return new(new SealAnswer(SealFate.Outbid, Offset.Zero, copy.Promised));
+                return new(new SealAnswer(SealFate.Fenced, Offset.Zero, copy.Promised));
             }
 
             copy.Log.AppendReplica(expected, batches.Span);
@@ -266,7 +266,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
 
         public bool IsDamaged { get; set; }
 
-        public bool CannotVouch { get; set; }
+        public bool MaybeTruncated { get; set; }
 
         /// <summary>Of a leader: lets no appends in, because it is being rolled over.</summary>
         public bool IsClosed { get; set; }

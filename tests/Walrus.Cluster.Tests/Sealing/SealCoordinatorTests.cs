@@ -150,7 +150,7 @@ public sealed class SealCoordinatorTests
         SealCoordinator coordinator = new(Scene.Nodes(1, 2, 3), Scene.Epoch(2), TimeSpan.Zero);
         coordinator.Tick(TimeSpan.Zero);
         coordinator.TakeEffects().ShouldBe([new AskSeal(new NodeId(1)), new AskSeal(new NodeId(2)), new AskSeal(new NodeId(3))]);
-        coordinator.Sealed(new NodeId(2), new SealAnswer(SealFate.Outbid, Offset.Zero, Scene.Epoch(3)), TimeSpan.Zero);
+        coordinator.Sealed(new NodeId(2), new SealAnswer(SealFate.Fenced, Offset.Zero, Scene.Epoch(3)), TimeSpan.Zero);
         coordinator.TakeEffects().ShouldHaveSingleItem().ShouldBeOfType<GiveUp>();
         coordinator.IsDone.ShouldBeTrue();
         coordinator.End.ShouldBeNull();

@@ -265,13 +265,13 @@ internal sealed class SealScene
         {
             if (epoch.Value < Promised)
             {
-                return new SealAnswer(SealFate.Outbid, Offset.Zero, new SegmentEpoch(Promised));
+                return new SealAnswer(SealFate.Fenced, Offset.Zero, new SegmentEpoch(Promised));
             }
 
             Promised = epoch.Value;
             if (IsLost)
             {
-                return new SealAnswer(SealFate.CannotVouch, new Offset(End), epoch);
+                return new SealAnswer(SealFate.MaybeTruncated, new Offset(End), epoch);
             }
 
             return new SealAnswer(SealFate.Sealed, new Offset(End), epoch);
@@ -281,7 +281,7 @@ internal sealed class SealScene
         {
             if (epoch.Value != Promised)
             {
-                return new SealAnswer(SealFate.Outbid, Offset.Zero, new SegmentEpoch(Promised));
+                return new SealAnswer(SealFate.Fenced, Offset.Zero, new SegmentEpoch(Promised));
             }
 
             End = End == from ? next : End;

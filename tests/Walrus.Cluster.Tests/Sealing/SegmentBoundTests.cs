@@ -70,7 +70,7 @@ public sealed class SegmentBoundTests
             Interlocked.Increment(ref asked);
             return answer.Task;
         });
-        LongQuestions questions = new(peers);
+        TailLongPolls questions = new(peers);
         WaitRequest request = new(Id, new Offset(5), Limits.SegmentWaitMax);
         Task<bool> first = questions.AskAsync(new NodeId(1), request);
         questions.AskAsync(new NodeId(1), request).ShouldBeSameAs(first);

@@ -26,7 +26,7 @@ public sealed class SegmentRequestTests
         (SegmentSize.Encode(new SegmentSize(1 << 30, new EntryTimestamp(1_735_344_000_000))), static bytes => SegmentSize.TryDecode(bytes, out SegmentSize? it) ? SegmentSize.Encode(it) : null),
         (new SealRequest(Id, Epoch(4)).Encode(), static bytes => SealRequest.TryDecode(bytes, out SealRequest it) ? it.Encode() : null),
         (new CompleteHeader(Id, Epoch(4), new Offset(100)).Encode(), static bytes => CompleteHeader.TryDecode([.. bytes, 1], out CompleteHeader it) ? it.Encode() : null),
-        (SealAnswerCodec.Encode(new SealAnswer(SealFate.Outbid, Offset.Zero, Epoch(5))), static bytes => SealAnswerCodec.TryDecode(bytes, out SealAnswer it) ? SealAnswerCodec.Encode(it) : null),
+        (SealAnswerCodec.Encode(new SealAnswer(SealFate.Fenced, Offset.Zero, Epoch(5))), static bytes => SealAnswerCodec.TryDecode(bytes, out SealAnswer it) ? SealAnswerCodec.Encode(it) : null),
         (new CopyRequest(Id, new NodeId(2), new Offset(300)).Encode(), static bytes => CopyRequest.TryDecode(bytes, out CopyRequest it) ? it.Encode() : null),
         (new CopyAnswer(CopyProgress.UnderWay, new Offset(200)).Encode(), static bytes => CopyAnswer.TryDecode(bytes, out CopyAnswer it) ? it.Encode() : null),
         (new StandRequest(Id, Epoch(4)).Encode(), static bytes => StandRequest.TryDecode(bytes, out StandRequest it) ? it.Encode() : null),

@@ -44,7 +44,7 @@ internal sealed class WorldNode : IAsyncDisposable
         Router.RegisterWith(services);
         _peers.RegisterWith(services);
         _failover.RegisterWith(services);
-        liveness.Changed += (_, _) => _failover.Poke();
+        liveness.Changed += (_, _) => _failover.Trigger();
         PeerIdentity identity = new(Scene.Home, own.Node, own.Incarnation, WorldNetwork.Address(node));
         _network = new PeerNetwork(new PeerOptions { Identity = identity }, services, _wires.Of(node), new System.Random(plan.Draw()), Clock, logs);
     }
@@ -78,7 +78,7 @@ internal sealed class WorldNode : IAsyncDisposable
 
         node._network.Start();
         plan.Metadata.Add(node.View);
-        Reconciler reconciler = new(node.View, [node.Segments.Reconcile, node._rollover.Reconcile, _ => node._failover.Poke()], node.Clock, NullLogger<Reconciler>.Instance);
+        Reconciler reconciler = new(node.View, [node.Segments.Reconcile, node._rollover.Reconcile, _ => node._failover.Trigger()], node.Clock, NullLogger<Reconciler>.Instance);
         CancellationToken stop = node._stop.Token;
         node._running = Task.WhenAll(
             Task.Run(() => reconciler.RunAsync(stop), CancellationToken.None),

@@ -138,13 +138,13 @@ public sealed class ProposalTests
     public async Task ChangeMembership_SenselessOrTooEarly_SaysSo()
     {
         await using SoloHost solo = await StartLeaderAsync();
-        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.Promote, Node(7))).Within()).End.ShouldBe(ProposalEnd.Senseless);
+        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.Promote, Node(7))).Within()).End.ShouldBe(ProposalEnd.Invalid);
         (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(2))).Within()).End.ShouldBe(ProposalEnd.Applied);
         solo.Host.Status.Members.IsLearner(Node(2)).ShouldBeTrue();
         await using SoloHost three = await StartAsync(3);
         await ElectAsync(three);
         (await three.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(4))).Within()).End.ShouldBe(ProposalEnd.ChangePending);
-        (await three.Host.TransferLeadershipAsync(Node(9)).Within()).ShouldBe(TransferAnswer.Senseless);
+        (await three.Host.TransferLeadershipAsync(Node(9)).Within()).ShouldBe(TransferAnswer.Invalid);
         (await three.Host.TransferLeadershipAsync(Node(2)).Within()).ShouldBe(TransferAnswer.Begun);
     }
 

@@ -172,7 +172,7 @@ public sealed class Section6MembershipTests
     public void Change_ThatMakesNoSense_IsRefused(MembershipChangeKind kind, int node)
     {
         TestCluster cluster = new TestCluster(1).WithLeader(1);
-        cluster.Change(1, kind, node).ShouldBe(ProposalOutcome.Senseless);
+        cluster.Change(1, kind, node).ShouldBe(ProposalOutcome.Invalid);
     }
 
     [Fact]

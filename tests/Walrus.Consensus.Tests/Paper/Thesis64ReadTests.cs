@@ -141,9 +141,9 @@ public sealed class Thesis64ReadTests
         TestCluster cluster = new TestCluster(2, joiners: 1).WithLeader(1);
         cluster.Change(1, MembershipChangeKind.AddLearner, 3);
         cluster.Settle();
-        cluster.Core(1).TransferLeadership(Node(3)).ShouldBe(TransferOutcome.Senseless);
-        cluster.Core(1).TransferLeadership(Node(1)).ShouldBe(TransferOutcome.Senseless);
-        cluster.Core(1).TransferLeadership(Node(9)).ShouldBe(TransferOutcome.Senseless);
+        cluster.Core(1).TransferLeadership(Node(3)).ShouldBe(TransferOutcome.Invalid);
+        cluster.Core(1).TransferLeadership(Node(1)).ShouldBe(TransferOutcome.Invalid);
+        cluster.Core(1).TransferLeadership(Node(9)).ShouldBe(TransferOutcome.Invalid);
         cluster.Core(2).TransferLeadership(Node(1)).ShouldBe(TransferOutcome.NotLeader);
     }
 }

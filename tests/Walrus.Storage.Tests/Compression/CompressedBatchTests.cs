@@ -30,7 +30,7 @@ public sealed class CompressedBatchTests : IDisposable
         Skip.If(_codecs.Find(header.Compression) is null, $"{name} is not installed here");
         Inflate(golden, out byte[] plain).ShouldBe(InflateFault.None);
         plain.ShouldBe(GoldenFile.Load("kafka-batch.hex"));
-        new BatchInflater(_codecs).ClaimedBytes(golden, header).ShouldBe(Math.Max(plain.Length, golden.Length));
+        new BatchDecompressor(_codecs).ClaimedBytes(golden, header).ShouldBe(Math.Max(plain.Length, golden.Length));
     }
 
     [SkippableTheory]
@@ -41,7 +41,7 @@ public sealed class CompressedBatchTests : IDisposable
     public void Deflate_Batch_InflatesToTheSameBatch(string name)
     {
         byte[] plain = Batch(1000, 50, i => TestBytes(i, 300));
-        using BatchDeflater deflater = new(Find(name), 1);
+        using BatchCompressor deflater = new(Find(name), 1);
         deflater.TryDeflate(plain, out ReadOnlySpan<byte> compressed).ShouldBe(DeflateStatus.Done);
         compressed.Length.ShouldBeLessThan(plain.Length / 2);
         BatchCheck.Verify(compressed).ShouldBe(BatchFault.None);
@@ -57,7 +57,7 @@ public sealed class CompressedBatchTests : IDisposable
     {
         byte[] noise = new byte[50_000];
         new Random(3).NextBytes(noise);
-        using BatchDeflater deflater = new(new GzipCodec(), 1);
+        using BatchCompressor deflater = new(new GzipCodec(), 1);
         deflater.TryDeflate(Samples.Batch(Offset.Zero, Samples.Time, noise), out _).ShouldBe(DeflateStatus.NotWorthIt);
     }
 
@@ -67,7 +67,7 @@ public sealed class CompressedBatchTests : IDisposable
         byte[] plain = Batch(0, 50, i => TestBytes(i, 300));
         foreach (LyingCodec.Lie lie in Enum.GetValues<LyingCodec.Lie>())
         {
-            using BatchDeflater deflater = new(new LyingCodec(lie), 1);
+            using BatchCompressor deflater = new(new LyingCodec(lie), 1);
             deflater.TryDeflate(plain, out ReadOnlySpan<byte> made).ShouldBe(DeflateStatus.Distrusted, lie.ToString());
             made.IsEmpty.ShouldBeTrue();
         }
@@ -144,7 +144,7 @@ public sealed class CompressedBatchTests : IDisposable
     public void Inflate_EveryFlippedBitOfACompressedBatch_IsFoundOrHarmless()
     {
         byte[] plain = Batch(0, 20, i => TestBytes(i, 50));
-        using BatchDeflater deflater = new(_codecs.Find(CompressionCode.Zstd) ?? new GzipCodec(), 1);
+        using BatchCompressor deflater = new(_codecs.Find(CompressionCode.Zstd) ?? new GzipCodec(), 1);
         deflater.TryDeflate(plain, out ReadOnlySpan<byte> made).ShouldBe(DeflateStatus.Done);
         byte[] batch = made.ToArray();
         for (int bit = BatchHeader.Bytes * 8; bit < batch.Length * 8; bit++)
@@ -186,7 +186,7 @@ public sealed class CompressedBatchTests : IDisposable
     {
         using RecordBuffer records = new();
         BatchHeader.TryRead(batch, out BatchHeader header).ShouldBeTrue();
-        InflateFault fault = new BatchInflater(_codecs).TryInflate(batch, header, records);
+        InflateFault fault = new BatchDecompressor(_codecs).TryInflate(batch, header, records);
         plain = records.Bytes == 0 ? [] : records.Records[RecordFrame.Bytes..RecordFrame.LengthOf(records.Records)].ToArray();
         return fault;
     }

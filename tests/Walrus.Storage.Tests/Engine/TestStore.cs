@@ -36,7 +36,7 @@ internal sealed class TestStore(Place place, IFileSystem? files = null) : IDispo
 
     public bool RaisesLevel { get; set; } = true;
 
-    public ConsistencyMode Consistency { get; set; } = ConsistencyMode.StrictlyAtOnce;
+    public ConsistencyMode Consistency { get; set; } = ConsistencyMode.AtMostOnce;
 
     public static StoreIdentity DrawIdentity() => EngineOpener.DrawIdentity();
 

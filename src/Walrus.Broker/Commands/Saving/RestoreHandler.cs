@@ -62,7 +62,7 @@ internal sealed class RestoreHandler(TopicLookup topics, IClusterView view, Data
                 AcceptsAnyCount = true,
                 Configuration = configuration,
             };
-            return await changes.ChangeAsync(command, result => result.Outcome == MetadataOutcome.AlreadySo ? Reply.Error(SavingErrors.TopicIsThere(name)) : Reply.Ok);
+            return await changes.ChangeAsync(command, result => result.Outcome == MetadataOutcome.AlreadyApplied ? Reply.Error(SavingErrors.TopicIsThere(name)) : Reply.Ok);
         }
         finally
         {

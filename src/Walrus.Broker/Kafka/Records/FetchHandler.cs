@@ -61,7 +61,7 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
 /// <param name="areStored">The client knows all codecs: batches stay compressed as their producers did it.</param>
 internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool areStored) : IDisposable
 {
-    private readonly List<LentValues> _lent = [];
+    private readonly List<PooledValues> _lent = [];
     private readonly List<(PartitionId, Offset)> _waiting = [];
     private readonly List<FetchedTopic> _topics = [];
     private long _bytes;

@@ -156,7 +156,7 @@ internal sealed class TopicCreation(KafkaContext context, TopicPlacer placer)
         if (!onlyChecks)
         {
             (MetadataResult? result, KafkaError error) = await context.ProposeAsync(new CreateTopic { Uuid = uuid, Name = name, Partitions = places, Configuration = configuration });
-            if (error != KafkaError.None || result!.Outcome == MetadataOutcome.AlreadySo)
+            if (error != KafkaError.None || result!.Outcome == MetadataOutcome.AlreadyApplied)
             {
                 return Refuse(topic, error == KafkaError.None ? KafkaError.TopicAlreadyExists : error, result is null ? "the cluster has no leader at the moment" : RefusalTexts.Describe(result));
             }

@@ -172,7 +172,7 @@ public sealed class ConsumerGroups : IAsyncDisposable
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 
     /// <summary>One attempt, see <see cref="RoutedCall.TryAsync"/>.</summary>
-    internal async Task<Obstacle?> TryAsync(GroupCall call, TimeSpan timeout)
+    internal async Task<RetryReason?> TryAsync(GroupCall call, TimeSpan timeout)
     {
         ClusterMetadata state = _view.State;
         if (_waits.AreOver)
@@ -189,19 +189,19 @@ public sealed class ConsumerGroups : IAsyncDisposable
 
         if (state.FindTopic(CursorTopic.Name) is not { } topic)
         {
-            return new Obstacle(state, "the cursor topic has not been created yet");
+            return new RetryReason(state, "the cursor topic has not been created yet");
         }
 
         PartitionNumber number = question.Verb == GroupVerb.List ? question.Share : question.Key.ShareOf(topic.Partitions.Length);
         SegmentMetadata open = topic.Partitions[number.Value].Last;
         if (open.Status != SegmentStatus.Open)
         {
-            return new Obstacle(state, $"segment {open.Number} of cursor partition {number} is being sealed");
+            return new RetryReason(state, $"segment {open.Number} of cursor partition {number} is being sealed");
         }
 
         NodeId owner = open.Leader.Node;
         long asked = _time.GetTimestamp();
-        (GroupAnswer? answer, Obstacle? unsent) = await AskAsync(state, owner, call, timeout + question.Wait);
+        (GroupAnswer? answer, RetryReason? unsent) = await AskAsync(state, owner, call, timeout + question.Wait);
         if (answer is null)
         {
             return unsent;
@@ -220,10 +220,10 @@ public sealed class ConsumerGroups : IAsyncDisposable
             call.Lost(answer.Reason ?? "the answer was lost");
         }
 
-        return new Obstacle(state, $"node {owner}, which owns group {question.Key}: {answer.Reason}");
+        return new RetryReason(state, $"node {owner}, which owns group {question.Key}: {answer.Reason}");
     }
 
-    private async Task<(GroupAnswer? Answer, Obstacle? Unsent)> AskAsync(ClusterMetadata state, NodeId owner, GroupCall call, TimeSpan timeout)
+    private async Task<(GroupAnswer? Answer, RetryReason? Unsent)> AskAsync(ClusterMetadata state, NodeId owner, GroupCall call, TimeSpan timeout)
     {
         try
         {
@@ -256,7 +256,7 @@ public sealed class ConsumerGroups : IAsyncDisposable
         }
     }
 
-    private async Task<(GroupAnswer? Answer, Obstacle? Unsent)> AskThereAsync(ClusterMetadata state, NodeId owner, GroupCall call, TimeSpan timeout)
+    private async Task<(GroupAnswer? Answer, RetryReason? Unsent)> AskThereAsync(ClusterMetadata state, NodeId owner, GroupCall call, TimeSpan timeout)
     {
         GroupQuestion question = call.Question;
         bool waits = question.Wait > TimeSpan.Zero;
@@ -273,9 +273,9 @@ public sealed class ConsumerGroups : IAsyncDisposable
             switch (answer.Fate)
             {
                 case NodeAnswerFate.Unlinked:
-                    return (null, new Obstacle(state, $"node {owner}, which owns the group, cannot be reached: {answer.Text}", owner));
+                    return (null, new RetryReason(state, $"node {owner}, which owns the group, cannot be reached: {answer.Text}", owner));
                 case NodeAnswerFate.NotTaken:
-                    return (null, new Obstacle(state, $"node {owner}, which owns the group, rejected the call: {answer.Text}"));
+                    return (null, new RetryReason(state, $"node {owner}, which owns the group, rejected the call: {answer.Text}"));
                 case NodeAnswerFate.Lost:
                     return (GroupAnswer.Unknown($"node {owner} was asked: {answer.Text}; the call may have taken effect"), null);
             }

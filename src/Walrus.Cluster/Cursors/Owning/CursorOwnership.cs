@@ -17,7 +17,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     private volatile bool _isOver;
 
     /// <summary>An owner of what <paramref name="table"/> says, whose snapshot is acknowledged in <paramref name="segment"/>.</summary>
-    public CursorOwnership(OwnedSegment segment, CursorTable table, OwnerParts parts)
+    public CursorOwnership(OwnedSegment segment, CursorTable table, OwnerContext parts)
     {
         _segment = segment;
         _table = table;
@@ -31,7 +31,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     public GroupOwnership Groups { get; }
 
     /// <summary>What its cursors work with.</summary>
-    public OwnerParts Parts { get; }
+    public OwnerContext Parts { get; }
 
     /// <summary>Counts what they read ahead.</summary>
     public ReadAheadShare ReadAhead { get; }

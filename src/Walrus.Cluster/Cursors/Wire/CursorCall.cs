@@ -17,7 +17,7 @@ internal sealed class CursorCall(SharedCursors cursors, CursorQuestion question,
 
     public override bool IsAbandoned => cancellation.IsCancellationRequested;
 
-    public override Task<Obstacle?> TryAsync(TimeSpan timeout) => cursors.TryAsync(this, timeout);
+    public override Task<RetryReason?> TryAsync(TimeSpan timeout) => cursors.TryAsync(this, timeout);
 
     public override void GiveUp(string reason) => Complete(CursorAnswer.Unmoved(reason));
 

@@ -7,7 +7,7 @@ public enum MetadataOutcome
     Done = 0,
 
     /// <summary>What it asks for holds already: a retry, or a rival who asked for the same. A success.</summary>
-    AlreadySo = 1,
+    AlreadyApplied = 1,
 
     /// <summary>Nothing changed; <see cref="MetadataResult.Refusal"/> says why.</summary>
     Refused = 2,

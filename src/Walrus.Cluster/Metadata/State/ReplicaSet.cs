@@ -35,7 +35,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     public bool Contains(NodeId node) => Nodes.BinarySearch(node) >= 0;
 
     /// <summary>True when some node is in both sets.</summary>
-    public bool Meets(ReplicaSet other)
+    public bool Overlaps(ReplicaSet other)
     {
         foreach (NodeId node in Nodes)
         {

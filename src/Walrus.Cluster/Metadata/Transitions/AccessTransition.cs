@@ -10,7 +10,7 @@ internal static class AccessTransition
         (AccessTable after, AccessRefusal refusal) = AccessChanges.Apply(state.Access, command.Expected, command.Changes);
         return refusal switch
         {
-            AccessRefusal.None when ReferenceEquals(after, state.Access) => MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadySo) { Count = after.Version }),
+            AccessRefusal.None when ReferenceEquals(after, state.Access) => MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Count = after.Version }),
             AccessRefusal.None => MetadataTransition.Done(state with { Access = after }, new MetadataResult(MetadataOutcome.Done) { Count = after.Version }),
             AccessRefusal.Changed => MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataRefusal.AccessChanged) with { Count = state.Access.Version }),
             AccessRefusal.NoAdministrator => MetadataTransition.Refused(state, MetadataRefusal.NoAdministrator),

@@ -13,7 +13,7 @@ internal static class ClusterTransitions
         if (state.Cluster != ClusterId.None)
         {
             return state.Cluster == command.Cluster
-                ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadySo, state))
+                ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, state))
                 : MetadataTransition.Refused(state, MetadataRefusal.WrongCluster);
         }
 
@@ -36,7 +36,7 @@ internal static class ClusterTransitions
 
         if (state.Configuration == command.Configuration)
         {
-            return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadySo, state));
+            return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, state));
         }
 
         if (state.ConfigurationVersion != command.Expected)

@@ -7,7 +7,7 @@ internal static class LevelTransition
 {
     public static MetadataTransition Raise(ClusterMetadata state, RaiseLevel command)
     {
-        MetadataResult answer = new(MetadataOutcome.AlreadySo) { Version = state.ConfigurationVersion };
+        MetadataResult answer = new(MetadataOutcome.AlreadyApplied) { Version = state.ConfigurationVersion };
         return command.Level <= state.Level
             ? MetadataTransition.Unchanged(state, answer)
             : MetadataTransition.Done(Raise(state, command.Level, command.Seed), answer with { Outcome = MetadataOutcome.Done }, new LevelRaised(command.Level));

@@ -21,7 +21,7 @@ internal static class NodeTransitions
         }
 
         return node.Status != NodeStatus.Joining
-            ? AlreadySo(state, node)
+            ? AlreadyApplied(state, node)
             : Change(state, node, NodeStatus.Alive, new NodeActivated(node.Id));
     }
 
@@ -37,7 +37,7 @@ internal static class NodeTransitions
         {
             NodeStatus.Removed => Refuse(state, MetadataRefusal.NodeRemoved, node),
             NodeStatus.Joining => Refuse(state, MetadataRefusal.NodeNotActive, node),
-            _ when node.Status == wanted => AlreadySo(state, node),
+            _ when node.Status == wanted => AlreadyApplied(state, node),
             _ => Change(state, node, wanted, new NodeDrainChanged(node.Id, command.IsDraining)),
         };
     }
@@ -51,7 +51,7 @@ internal static class NodeTransitions
 
         if (node.Status == NodeStatus.Removed)
         {
-            return AlreadySo(state, node);
+            return AlreadyApplied(state, node);
         }
 
         if (!state.Nodes.Values.Any(other => other.Id != node.Id && other.Status is NodeStatus.Alive or NodeStatus.Draining))
@@ -68,8 +68,8 @@ internal static class NodeTransitions
     private static MetadataTransition Change(ClusterMetadata state, NodeMetadata node, NodeStatus status, MetadataEvent happened) =>
         MetadataTransition.Done(state.With(node with { Status = status }), new MetadataResult(MetadataOutcome.Done) { Node = node.Life }, happened);
 
-    private static MetadataTransition AlreadySo(ClusterMetadata state, NodeMetadata node) =>
-        MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadySo) { Node = node.Life });
+    private static MetadataTransition AlreadyApplied(ClusterMetadata state, NodeMetadata node) =>
+        MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Node = node.Life });
 
     private static MetadataTransition Unknown(ClusterMetadata state, NodeId node) =>
         MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataRefusal.UnknownNode) with { Node = new NodeLife(node, default) });

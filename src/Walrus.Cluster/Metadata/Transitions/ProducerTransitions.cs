@@ -36,7 +36,7 @@ internal static class ProducerTransitions
 
         if (segment.IsSequenced)
         {
-            return MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadySo) { Segment = segment });
+            return MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Segment = segment });
         }
 
         SegmentMetadata marked = segment with { IsSequenced = true };

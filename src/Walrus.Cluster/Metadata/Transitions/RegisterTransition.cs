@@ -63,7 +63,7 @@ internal static class RegisterTransition
         NodeMetadata node = Describe(known.Id, status, hasNewStore ? known.StoreNumber + 1 : known.StoreNumber, command);
         if (node == known)
         {
-            return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadySo, known));
+            return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, known));
         }
 
         return command.Incarnation <= known.Incarnation

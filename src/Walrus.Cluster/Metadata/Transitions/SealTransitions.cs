@@ -31,7 +31,7 @@ internal static class SealTransitions
 
         if (segment.Status == SegmentStatus.Sealing && segment.Coordinator == command.Coordinator && segment.Epoch == command.Expected.Next)
         {
-            return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadySo, segment, segment));
+            return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, segment));
         }
 
         if (segment.Epoch != command.Expected)
@@ -64,7 +64,7 @@ internal static class SealTransitions
         {
             // An epoch has one proposer, so the same epoch and end are the same proposal.
             return segment.Epoch == command.Epoch && segment.SealedEnd == command.End
-                ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadySo, segment, partition.Last))
+                ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, partition.Last))
                 : Refuse(state, MetadataRefusal.SegmentSealed, partition, segment);
         }
 
@@ -92,7 +92,7 @@ internal static class SealTransitions
 
         if (segment.Status == SegmentStatus.Open && segment.Leader == command.Leader && segment.Epoch == command.Epoch.Next)
         {
-            return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadySo, segment, segment));
+            return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, segment));
         }
 
         MetadataRefusal refusal = segment.IsSealed ? MetadataRefusal.SegmentSealed

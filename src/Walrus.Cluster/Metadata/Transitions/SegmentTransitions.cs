@@ -19,7 +19,7 @@ internal static class SegmentTransitions
 
         if (segment.Replicas.Equals(command.Replicas))
         {
-            return MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadySo) { Segment = segment });
+            return MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Segment = segment });
         }
 
         if (AssignmentRules.CheckReplicas(state, command.Replicas) is { } misfit)
@@ -50,7 +50,7 @@ internal static class SegmentTransitions
 
         if (command.Through.Value < first.Value)
         {
-            return MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadySo) { Segment = partition.First });
+            return MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Segment = partition.First });
         }
 
         if (command.Through == partition.Last.Number)
@@ -85,6 +85,6 @@ internal static class SegmentTransitions
             return MetadataRefusal.ReplicasChanged;
         }
 
-        return command.Replicas.Meets(command.Expected) ? MetadataRefusal.None : MetadataRefusal.ReplicasDisjoint;
+        return command.Replicas.Overlaps(command.Expected) ? MetadataRefusal.None : MetadataRefusal.ReplicasDisjoint;
     }
 }

@@ -35,7 +35,7 @@ internal static class StartTransition
         }
 
         return moved == 0
-            ? MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadySo))
+            ? MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied))
             : new MetadataTransition(
                 after with { SegmentCount = state.SegmentCount - events.OfType<SegmentsTrimmed>().Sum(gone => gone.Through.Value - gone.First.Value + 1L) },
                 new MetadataResult(MetadataOutcome.Done) { Count = moved },

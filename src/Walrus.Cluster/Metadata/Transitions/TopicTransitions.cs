@@ -11,7 +11,7 @@ internal static class TopicTransitions
         {
             bool isSame = command.AcceptsAnyCount || known.Partitions.Length == command.Partitions.Length;
             MetadataResult answer = isSame
-                ? new MetadataResult(MetadataOutcome.AlreadySo)
+                ? new MetadataResult(MetadataOutcome.AlreadyApplied)
                 : MetadataResult.Refuse(MetadataRefusal.PartitionCountDiffers) with { Count = known.Partitions.Length };
             return MetadataTransition.Unchanged(state, answer with { Topic = known.Id });
         }
@@ -27,7 +27,7 @@ internal static class TopicTransitions
             // An id that was given out and is not there any more was deleted before.
             bool wasThere = command.Topic >= TopicId.First && command.Topic < state.NextTopic;
             return wasThere
-                ? MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadySo) { Topic = command.Topic })
+                ? MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Topic = command.Topic })
                 : MetadataTransition.Refused(state, MetadataRefusal.UnknownTopic);
         }
 
@@ -52,7 +52,7 @@ internal static class TopicTransitions
             return MetadataTransition.Refused(state, MetadataRefusal.UnknownTopic);
         }
 
-        MetadataResult answer = new(MetadataOutcome.AlreadySo) { Topic = topic.Id, Version = topic.ConfigurationVersion };
+        MetadataResult answer = new(MetadataOutcome.AlreadyApplied) { Topic = topic.Id, Version = topic.ConfigurationVersion };
         if (!command.Configuration.IsValid)
         {
             return MetadataTransition.Unchanged(state, answer with { Outcome = MetadataOutcome.Refused, Refusal = MetadataRefusal.InvalidConfiguration });

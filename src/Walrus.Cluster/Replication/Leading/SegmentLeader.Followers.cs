@@ -53,7 +53,7 @@ internal sealed partial class SegmentLeader
         Finish(done, hasMoved, wanted);
         if (pauses)
         {
-            _parts.Ticks.Poke();
+            _parts.Ticks.Trigger();
         }
 
         if (_fence.IsClosed)
@@ -250,7 +250,7 @@ internal sealed partial class SegmentLeader
             _step!.Pause(follower, _parts.Now);
         }
 
-        _parts.Ticks.Poke();
+        _parts.Ticks.Trigger();
         _parts.Log.NotReadable(Segment, _lanes[follower].Node, from, reason);
         return null;
     }

@@ -15,7 +15,7 @@ internal sealed partial class SegmentLeader
     private readonly Lock _gate = new();
     private readonly Lock _openGate = new();
     private readonly SegmentCopy _copy;
-    private readonly HostParts _parts;
+    private readonly HostContext _parts;
     private readonly LeaderReplica? _step;
     private readonly FollowerLane[] _lanes;
     private readonly PriorityQueue<AppendWaiter, long> _waiting = new();
@@ -29,7 +29,7 @@ internal sealed partial class SegmentLeader
     private bool _isOver;
     private int _pending;
 
-    public SegmentLeader(SegmentCopy copy, Lease lease, AckPolicy policy, HostParts parts)
+    public SegmentLeader(SegmentCopy copy, Lease lease, AckPolicy policy, HostContext parts)
     {
         _copy = copy;
         _parts = parts;

@@ -4,12 +4,12 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>All copies that this node has, found in the store at start and made and deleted as the metadata says. Thread-safe.</summary>
-internal sealed class CopyTable(HostParts parts, SegmentWork work, CancellationToken stop)
+internal sealed class CopyTable(HostContext parts, SegmentWork work, CancellationToken stop)
 {
     private readonly ConcurrentDictionary<SegmentId, SegmentCopy> _copies = new();
     private readonly Lock _gate = new();
     private readonly Dictionary<SegmentId, Task> _deletions = [];
-    private CopyNotes? _notes;
+    private PromiseLog? _notes;
 
     /// <summary>The copies. No order.</summary>
     public IEnumerable<SegmentCopy> All => _copies.Select(pair => pair.Value);
@@ -18,7 +18,7 @@ internal sealed class CopyTable(HostParts parts, SegmentWork work, CancellationT
     public int Count => _copies.Count;
 
     /// <summary>The notes; there from <see cref="LoadAsync"/> on.</summary>
-    public CopyNotes Notes => _notes ?? throw new InvalidOperationException("The copies are not loaded.");
+    public PromiseLog Notes => _notes ?? throw new InvalidOperationException("The copies are not loaded.");
 
     /// <summary>Finds what the store has, and what must be known of it: promises and doubts. Durable before it completes.</summary>
     /// <exception cref="StorageException">The store cannot be read or written.</exception>
@@ -34,7 +34,7 @@ internal sealed class CopyTable(HostParts parts, SegmentWork work, CancellationT
         }
 
         List<SegmentId> orphans = [];
-        _notes = await CopyNotes.OpenAsync(parts.Engine, note => Recall(note, orphans), cancellationToken);
+        _notes = await PromiseLog.OpenAsync(parts.Engine, note => Recall(note, orphans), cancellationToken);
         orphans.ForEach(id => _ = _notes.Forget(id));
         BootMark? before = BootMark.TryDecode(parts.Engine.FindValue(BootMark.Name));
         if (!BootMark.Vouches(before, parts.Engine.Recovery.WasClean, now.BootId))

@@ -7,7 +7,7 @@ internal enum FollowerFate : byte
     Taken = 0,
 
     /// <summary>It does not begin where the follower's log ends.</summary>
-    Elsewhere = 1,
+    OffsetMismatch = 1,
 
     /// <summary>Refused for good: a seal is promised, or the segment is sealed.</summary>
     Sealed = 2,

@@ -99,7 +99,7 @@ internal sealed class FollowerReplica
 
         if (message.Base != Expected)
         {
-            return Owe(FollowerFate.Elsewhere, message.Attempt);
+            return Owe(FollowerFate.OffsetMismatch, message.Attempt);
         }
 
         _attempt = Math.Max(_attempt, message.Attempt);

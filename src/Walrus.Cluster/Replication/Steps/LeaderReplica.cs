@@ -143,7 +143,7 @@ internal sealed class LeaderReplica
             progress.BeginLife(life, _start);
         }
 
-        if (answer.Fate is FollowerFate.Taken or FollowerFate.Elsewhere)
+        if (answer.Fate is FollowerFate.Taken or FollowerFate.OffsetMismatch)
         {
             progress.Hold(answer.Durable);
         }
@@ -240,7 +240,7 @@ internal sealed class LeaderReplica
         switch (answer.Fate)
         {
             case FollowerFate.Taken when progress.State == FollowerState.Probing:
-            case FollowerFate.Elsewhere when progress.State is FollowerState.Probing or FollowerState.Streaming:
+            case FollowerFate.OffsetMismatch when progress.State is FollowerState.Probing or FollowerState.Streaming:
                 progress.MoveTo(Offset.Max(answer.Expected, progress.Durable));
                 break;
             case FollowerFate.Unknown:

@@ -70,11 +70,11 @@ public sealed partial class Cursor
 
     /// <summary>
     /// The entry at the position, or null when none is visible. With <paramref name="checkpoint"/> the cursor moves past the entry; under
-    /// <see cref="ConsistencyMode.StrictlyAtOnce"/> it has, as durably as the fsync schedule says, before this completes, so an entry is handed
+    /// <see cref="ConsistencyMode.AtMostOnce"/> it has, as durably as the fsync schedule says, before this completes, so an entry is handed
     /// out at most once, whatever crashes. Without, the cursor stays (a peek).
     /// </summary>
     /// <remarks>
-    /// Under <see cref="ConsistencyMode.StrictlyAtOnce"/> the entry is claimed before this returns its task: calls made one after another get
+    /// Under <see cref="ConsistencyMode.AtMostOnce"/> the entry is claimed before this returns its task: calls made one after another get
     /// entries in order, and share a flush. Cancelling stops only the wait: the cursor has moved.
     /// </remarks>
     /// <exception cref="StorageException">The move was not recorded, or the entry could not be read.</exception>

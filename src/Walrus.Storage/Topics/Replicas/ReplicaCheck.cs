@@ -20,7 +20,7 @@ internal static class ReplicaCheck
     /// <param name="inflater">Looks at the entries of compressed batches; null when the other node has done that.</param>
     /// <param name="recordBytes">What they take in the journal, frames and padding included; at most <see cref="int.MaxValue"/>.</param>
     /// <param name="position">Where the wrong batch begins.</param>
-    public static string? Fault(ReadOnlySpan<byte> batches, in ReplicaRules rules, BatchInflater? inflater, out int recordBytes, out int position)
+    public static string? Fault(ReadOnlySpan<byte> batches, in ReplicaRules rules, BatchDecompressor? inflater, out int recordBytes, out int position)
     {
         recordBytes = 0;
         position = 0;
@@ -75,7 +75,7 @@ internal static class ReplicaCheck
         return null;
     }
 
-    private static bool Inflates(BatchInflater inflater, ReadOnlySpan<byte> batch, in BatchHeader header)
+    private static bool Inflates(BatchDecompressor inflater, ReadOnlySpan<byte> batch, in BatchHeader header)
     {
         using RecordBuffer room = new();
         return inflater.TryInflate(batch, header, room) == InflateFault.None;

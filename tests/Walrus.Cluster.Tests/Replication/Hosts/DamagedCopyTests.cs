@@ -16,7 +16,7 @@ public sealed class DamagedCopyTests
         SegmentHost host = cluster[3].Host;
         host.Sealed.ShouldBe([segment]);
 
-        host.Condemn(segment, Damage);
+        host.MarkDamaged(segment, Damage);
 
         host.Find(segment).ShouldBeNull();
         host.Read(segment, Offset.Zero, new Offset(6), 1 << 20).ShouldBeNull();
@@ -43,7 +43,7 @@ public sealed class DamagedCopyTests
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         SegmentId segment = await SealedAsync(cluster);
-        cluster[3].Host.Condemn(segment, Damage);
+        cluster[3].Host.MarkDamaged(segment, Damage);
         SealedReplacement? begun = await cluster.EndAsync(cluster[3].Host.BeginReplacementAsync(segment, CancellationToken.None), "the beginning");
         begun.ShouldBe(new SealedReplacement(Offset.Zero, new Offset(6)));
 
@@ -53,7 +53,7 @@ public sealed class DamagedCopyTests
 
         cluster.Extent(3, segment).End.ShouldBe(new Offset(6));
         await cluster.UntilAsync(() => cluster[3].Engine.FindTopic(new TopicName("__seg.1.0.1.1")) is null, "the leftover to go");
-        cluster[3].Host.Condemn(segment, Damage);
+        cluster[3].Host.MarkDamaged(segment, Damage);
         await HealAsync(cluster, segment);
         cluster.Extent(3, segment).End.ShouldBe(new Offset(6));
     }
@@ -63,7 +63,7 @@ public sealed class DamagedCopyTests
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         SegmentId segment = await SealedAsync(cluster);
-        cluster[3].Host.Condemn(segment, Damage);
+        cluster[3].Host.MarkDamaged(segment, Damage);
 
         cluster[3].Host.ServeDamaged(segment).ShouldBeTrue();
 
@@ -83,7 +83,7 @@ public sealed class DamagedCopyTests
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), 6, On(1)));
         cluster.Publish();
 
-        cluster[1].Host.Condemn(segment, Damage);
+        cluster[1].Host.MarkDamaged(segment, Damage);
 
         cluster.Extent(1, segment).End.ShouldBe(new Offset(6));
         cluster[1].Host.Damaged.ShouldBe([segment]);
@@ -96,8 +96,8 @@ public sealed class DamagedCopyTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         SegmentId segment = await SealedAsync(cluster);
         SegmentId open = segment with { Number = segment.Number.Next };
-        cluster[3].Host.Condemn(open, Damage);
-        cluster[3].Host.Condemn(segment, new TopicDeletedException(new TopicName("gone")));
+        cluster[3].Host.MarkDamaged(open, Damage);
+        cluster[3].Host.MarkDamaged(segment, new TopicDeletedException(new TopicName("gone")));
         cluster[3].Host.Damaged.ShouldBeEmpty();
     }
 

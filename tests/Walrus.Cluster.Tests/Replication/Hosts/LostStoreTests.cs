@@ -26,13 +26,13 @@ public sealed class LostStoreTests
         cluster.Publish();
         await cluster.UntilAsync(() => cluster[3].Host.Settled.IsCompleted, "the doubts");
         cluster.Publish();
-        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealFate.CannotVouch);
+        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealFate.MaybeTruncated);
 
         await cluster[3].CrashAsync();
         await cluster.StartNodeAsync(3, disk.CrashLosingUnflushed(), incarnation: 3, replacesStore: true);
         cluster.Scene.Does(Register(3, incarnation: 3, store: 50));
         cluster.Publish();
-        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealFate.CannotVouch, "it remembers that it does not know");
+        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealFate.MaybeTruncated, "it remembers that it does not know");
     }
 
     [Fact]
@@ -132,8 +132,8 @@ public sealed class LostStoreTests
         await cluster.UntilAsync(() => cluster[3].Host.Settled.IsCompleted, "the doubts");
         cluster.Publish(3);
 
-        (await SealAsync(cluster, 3, new SegmentId(Partition(1, many - 1), SegmentNumber.First))).Fate.ShouldBe(SealFate.CannotVouch);
-        (await SealAsync(cluster, 3, new SegmentId(Partition(1), SegmentNumber.First))).Fate.ShouldBe(SealFate.CannotVouch);
+        (await SealAsync(cluster, 3, new SegmentId(Partition(1, many - 1), SegmentNumber.First))).Fate.ShouldBe(SealFate.MaybeTruncated);
+        (await SealAsync(cluster, 3, new SegmentId(Partition(1), SegmentNumber.First))).Fate.ShouldBe(SealFate.MaybeTruncated);
     }
 
     /// <summary>The node ends, and starts again with an empty disk, as a life that the metadata knows. Gives the new disk.</summary>

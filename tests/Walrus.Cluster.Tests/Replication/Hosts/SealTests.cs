@@ -49,19 +49,19 @@ public sealed class SealTests
         await cluster.UntilAsync(() => cluster[2].Host.Find(segment) is not null && cluster[3].Host.Find(segment) is not null, "the copies");
         foreach (int node in new[] { 1, 2, 3 })
         {
-            cluster[node].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeTrue($"node {node}");
-            cluster[node].Host.StandsBy(new SegmentId(partition, new SegmentNumber(2)), SegmentEpoch.First).ShouldBeFalse($"node {node} has no such segment");
+            cluster[node].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeTrue($"node {node}");
+            cluster[node].Host.AcceptsLeader(new SegmentId(partition, new SegmentNumber(2)), SegmentEpoch.First).ShouldBeFalse($"node {node} has no such segment");
         }
 
-        cluster[1].Host.StandsBy(segment, Two).ShouldBeFalse("it leads in another epoch");
+        cluster[1].Host.AcceptsLeader(segment, Two).ShouldBeFalse("it leads in another epoch");
         await cluster.EndAsync(cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None), "the drain");
-        cluster[1].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeFalse("it is rolling over");
+        cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("it is rolling over");
         cluster[1].Host.Reopen(segment);
-        cluster[1].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeTrue();
+        cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeTrue();
         await cluster.EndAsync(cluster[2].Host.SealAsync(segment, Two, CancellationToken.None), "the promise");
-        cluster[2].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeFalse();
+        cluster[2].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse();
         await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the leader's own promise");
-        cluster[1].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeFalse();
+        cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse();
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class SealTests
         await cluster.StartNodeAsync(3, await cluster[3].CrashAsync(), incarnation: 2);
         cluster.Scene.Does(Register(3, incarnation: 2));
         cluster.Publish();
-        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the refusal")).Fate.ShouldBe(SealFate.Outbid);
+        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the refusal")).Fate.ShouldBe(SealFate.Fenced);
         (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, new SegmentEpoch(3), CancellationToken.None), "the same again")).ShouldBe(first);
         await cluster.FillAsync(1, partition, 5, 7);
         cluster.Time.Advance(TimeSpan.FromSeconds(5));
@@ -106,7 +106,7 @@ public sealed class SealTests
         await cluster.FillAsync(1, partition, 9);
         (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the promise")).End.ShouldBe(Offset.Zero);
         using BatchReadResult batches = cluster[1].Host.Read(segment, Offset.Zero, new Offset(9), 1 << 20).ShouldNotBeNull();
-        (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, SegmentEpoch.First, Offset.Zero, batches.Batches, CancellationToken.None), "a lower epoch")).Fate.ShouldBe(SealFate.Outbid);
+        (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, SegmentEpoch.First, Offset.Zero, batches.Batches, CancellationToken.None), "a lower epoch")).Fate.ShouldBe(SealFate.Fenced);
         (await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, new SegmentEpoch(5), Offset.Zero, batches.Batches, CancellationToken.None), "an epoch without a promise")).Fate.ShouldBe(SealFate.NotSealing);
         SealAnswer done = await cluster.EndAsync(cluster[3].Host.CompleteAsync(segment, Two, Offset.Zero, batches.Batches, CancellationToken.None), "the copy");
         done.ShouldBe(new SealAnswer(SealFate.Sealed, batches.Next, Two));
@@ -116,7 +116,7 @@ public sealed class SealTests
 
     [Theory]
     [InlineData("boot-1", false, SealFate.Sealed)]
-    [InlineData("boot-2", true, SealFate.CannotVouch)]
+    [InlineData("boot-2", true, SealFate.MaybeTruncated)]
     public async Task Seal_AfterARestartWithoutFsync_IsVouchedForWithinTheSameBootOnly(string boot, bool isPowerCut, SealFate expected)
     {
         await using HostCluster cluster = await HostCluster.StartAsync(3, FsyncSchedule.NoFsync);

@@ -16,14 +16,14 @@ public sealed class StandingTests
         (_, SegmentId segment) = await FilledAsync(cluster);
         await cluster.StartNodeAsync(1, await cluster[1].CrashAsync(isPowerCut: false), incarnation: 2);
 
-        cluster[1].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeFalse("it knows no metadata yet");
+        cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("it knows no metadata yet");
         cluster.Publish();
         cluster.Extent(1, segment).ShouldBe(new ReplicaExtent(Offset.Zero, new Offset(5), Offset.Zero), "it does not know what was committed");
-        cluster[1].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeFalse("by metadata from before its start it leads");
+        cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("by metadata from before its start it leads");
         cluster.Scene.Does(Register(1, incarnation: 2));
         cluster.Publish();
-        cluster[1].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeFalse("its earlier life led, and what that one acknowledged is not known here");
-        cluster[2].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeTrue();
+        cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("its earlier life led, and what that one acknowledged is not known here");
+        cluster[2].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeTrue();
     }
 
     /// <summary>It had promised, and the next segment had begun; both are forgotten in the metadata that it sees first.</summary>
@@ -44,8 +44,8 @@ public sealed class StandingTests
         await cluster.StartNodeAsync(2, await cluster[2].CrashAsync(isPowerCut: false), incarnation: 2);
         cluster[2].Host.Reconcile(older);
 
-        cluster[1].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeTrue("the old leader has heard of nothing");
-        cluster[2].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeFalse("together they would deny what the next segment holds");
+        cluster[1].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeTrue("the old leader has heard of nothing");
+        cluster[2].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("together they would deny what the next segment holds");
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class StandingTests
         cluster.Scene.Does(Register(2, incarnation: 2));
         cluster.Publish();
 
-        cluster[2].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeTrue();
+        cluster[2].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeTrue();
     }
 
     [Fact]
@@ -72,14 +72,14 @@ public sealed class StandingTests
         cluster.Publish();
         await cluster.UntilAsync(() => cluster[3].Host.Settled.IsCompleted, "the doubts");
         cluster.Publish();
-        cluster[3].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeFalse("the lost store may have promised");
+        cluster[3].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("the lost store may have promised");
 
         await cluster[3].CrashAsync();
         await cluster.StartNodeAsync(3, disk.CrashLosingUnflushed(), incarnation: 3, replacesStore: true);
         cluster.Scene.Does(Register(3, incarnation: 3, store: 50));
         cluster.Publish();
 
-        cluster[3].Host.StandsBy(segment, SegmentEpoch.First).ShouldBeFalse("and nobody has learnt more since");
+        cluster[3].Host.AcceptsLeader(segment, SegmentEpoch.First).ShouldBeFalse("and nobody has learnt more since");
     }
 
     /// <summary>Five entries that all three nodes hold, led by node 1.</summary>

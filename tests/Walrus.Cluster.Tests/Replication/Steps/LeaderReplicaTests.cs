@@ -63,7 +63,7 @@ public sealed class LeaderReplicaTests
         probe.IsEmpty.ShouldBeTrue();
         probe.From.ShouldBe(Offset.Zero);
         leader.Plan(0).ShouldBeNull("one question at a time");
-        leader.Answered(0, First, new FollowerAnswer(FollowerFate.Elsewhere, probe.Attempt, new Offset(0), new Offset(1), default), TimeSpan.Zero, out _);
+        leader.Answered(0, First, new FollowerAnswer(FollowerFate.OffsetMismatch, probe.Attempt, new Offset(0), new Offset(1), default), TimeSpan.Zero, out _);
         leader.Plan(0).ShouldNotBeNull().From.ShouldBe(new Offset(1), "what it has taken in need not be sent again");
     }
 
@@ -177,7 +177,7 @@ public sealed class LeaderReplicaTests
         follower.Take(Message(0, 3)).ShouldBe(TakeOutcome.Answer);
         follower.TakeAnswer().Fate.ShouldBe(FollowerFate.Taken, "it is there already");
         follower.Take(Message(4, 7)).ShouldBe(TakeOutcome.Answer);
-        follower.TakeAnswer().ShouldBe(new FollowerAnswer(FollowerFate.Elsewhere, 1, new Offset(5), new Offset(5), default));
+        follower.TakeAnswer().ShouldBe(new FollowerAnswer(FollowerFate.OffsetMismatch, 1, new Offset(5), new Offset(5), default));
         follower.Take(Message(5, 7)).ShouldBe(TakeOutcome.Append);
         follower.Take(Message(7, 9)).ShouldBe(TakeOutcome.Append);
         follower.OwesAnswer.ShouldBeFalse();

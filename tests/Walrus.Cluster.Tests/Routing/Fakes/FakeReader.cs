@@ -55,7 +55,7 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
 
         Lent++;
         Entry[] lent = [.. read.Entries.Select(entry => entry with { Value = entry.Value.ToArray() })];
-        return read with { Entries = lent, Lent = new LentValues(new SpoiledMemory(lent.Select(entry => entry.Value), () => Lent--), lent.Sum(entry => entry.Value.Length)) };
+        return read with { Entries = lent, Lent = new PooledValues(new SpoiledMemory(lent.Select(entry => entry.Value), () => Lent--), lent.Sum(entry => entry.Value.Length)) };
     }
 
     /// <summary>Reads whose memory has not come back.</summary>

@@ -166,7 +166,7 @@ internal sealed partial class ClusterModel
 
         if (copy.SealedEnd >= 0 || asked.Epoch <= copy.OpenEpoch || asked.Epoch < copy.Promised)
         {
-            draft.Send(AnswerOf(asked, new SealAnswer(asked.Epoch < copy.Promised ? SealFate.Outbid : SealFate.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised))));
+            draft.Send(AnswerOf(asked, new SealAnswer(asked.Epoch < copy.Promised ? SealFate.Fenced : SealFate.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised))));
             return true;
         }
 
@@ -195,7 +195,7 @@ internal sealed partial class ClusterModel
     {
         CopyState copy = draft.Copy(node, asked.Segment)!;
         bool vouches = !copy.IsDoubted || _setting.Mistake == Mistake.DoubtfulLengthTold;
-        draft.Send(AnswerOf(asked, new SealAnswer(vouches ? SealFate.Sealed : SealFate.CannotVouch, new Offset(copy.Log.End), new SegmentEpoch(asked.Epoch))));
+        draft.Send(AnswerOf(asked, new SealAnswer(vouches ? SealFate.Sealed : SealFate.MaybeTruncated, new Offset(copy.Log.End), new SegmentEpoch(asked.Epoch))));
     }
 
     private static SealAnswered AnswerOf(SealAsked asked, SealAnswer answer) =>
@@ -238,7 +238,7 @@ internal sealed partial class ClusterModel
 
         if (copy.SealedEnd >= 0 || copy.Promised != sent.Epoch || !copy.IsPromiseDurable)
         {
-            Stored(draft, sent, new SealAnswer(copy.Promised > sent.Epoch ? SealFate.Outbid : SealFate.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised)));
+            Stored(draft, sent, new SealAnswer(copy.Promised > sent.Epoch ? SealFate.Fenced : SealFate.NotSealing, new Offset(copy.Log.Base), new SegmentEpoch(copy.Promised)));
             return true;
         }
 

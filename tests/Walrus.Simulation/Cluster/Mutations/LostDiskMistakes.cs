@@ -24,7 +24,7 @@ internal sealed class VouchesForWhatIsLeft : Mistake
         public override async ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
         {
             SealAnswer answer = await Right.SealAsync(segment, epoch, cancellationToken);
-            return answer.Fate == SealFate.CannotVouch ? answer with { Fate = SealFate.Sealed } : answer;
+            return answer.Fate == SealFate.MaybeTruncated ? answer with { Fate = SealFate.Sealed } : answer;
         }
     }
 }

@@ -10,7 +10,7 @@ internal class SealedCopiesInFront(ISealedCopies right) : ISealedCopies
 
     public virtual SealedPiece Check(SegmentId segment, Offset? from, int bytesMax) => right.Check(segment, from, bytesMax);
 
-    public void Condemn(SegmentId segment, StorageException damage) => right.Condemn(segment, damage);
+    public void MarkDamaged(SegmentId segment, StorageException damage) => right.MarkDamaged(segment, damage);
 
     public virtual ValueTask<SealedReplacement?> BeginReplacementAsync(SegmentId segment, CancellationToken cancellationToken) => right.BeginReplacementAsync(segment, cancellationToken);
 

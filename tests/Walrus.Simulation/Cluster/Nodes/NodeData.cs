@@ -96,14 +96,14 @@ internal sealed class NodeData
         Segments.Reconcile(believed);
         _cursorHost.Reconcile(believed);
         _producers.Reconcile(believed);
-        _failover.Poke();
+        _failover.Trigger();
         _rollover.Reconcile(believed);
     }
 
-    public void Poke()
+    public void Trigger()
     {
-        _failover.Poke();
-        _rollover.Poke();
+        _failover.Trigger();
+        _rollover.Trigger();
     }
 
     /// <summary>The loops that keep segments whole.</summary>

@@ -171,9 +171,9 @@ internal sealed class SimNode
         await _data.StartAsync(_network);
         _links.Start();
         Reconciler reconciler = new(View, [Membership.Reconcile, _data.Reconcile], Clock, Logs.CreateLogger<Reconciler>());
-        _liveness.Changed += (_, _) => _data.Poke();
-        _disks.Changed += (_, _) => _data.Poke();
-        _group.RoleChanged += (_, _) => _data.Poke();
+        _liveness.Changed += (_, _) => _data.Trigger();
+        _disks.Changed += (_, _) => _data.Trigger();
+        _group.RoleChanged += (_, _) => _data.Trigger();
         Watch(reconciler.RunAsync(_stop.Token));
         Watch(_disks.RunAsync(_stop.Token));
         foreach (Task loop in _data.Run(_stop.Token).Concat(Membership.Run(_stop.Token)))

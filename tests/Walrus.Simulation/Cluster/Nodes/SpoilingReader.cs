@@ -9,6 +9,6 @@ internal sealed class SpoilingReader(IPartitionReader right) : ReaderInFront(rig
     public override async ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
     {
         PartitionRead read = await base.LendAsync(partition, from, bytesMax, cancellationToken);
-        return read.Lent is { } lent ? read with { Lent = new LentValues(new SpoiledMemory(read.Entries.Select(entry => entry.Value), lent.LetGo), lent.Bytes) } : read;
+        return read.Lent is { } lent ? read with { Lent = new PooledValues(new SpoiledMemory(read.Entries.Select(entry => entry.Value), lent.LetGo), lent.Bytes) } : read;
     }
 }

@@ -15,7 +15,7 @@ public sealed class AtLeastOnceTests
         ConsistencyMode.AtLeastOnce(Limits.CursorPersistEveryMax).PersistEvery.ShouldBe(Limits.CursorPersistEveryMax);
         ConsistencyMode.AtLeastOnce(5).ShouldBe(ConsistencyMode.AtLeastOnce(5));
         ConsistencyMode.AtLeastOnce(5).IsStrict.ShouldBeFalse();
-        ConsistencyMode.StrictlyAtOnce.IsStrict.ShouldBeTrue();
+        ConsistencyMode.AtMostOnce.IsStrict.ShouldBeTrue();
     }
 
     [Theory]

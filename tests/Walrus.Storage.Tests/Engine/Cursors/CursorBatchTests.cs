@@ -68,7 +68,7 @@ public sealed class CursorBatchTests
     public async Task ReadBatch_ManyCallersOfAllForms_EachEntryGoesToExactlyOne(PlaceKind kind, int persistEvery)
     {
         using TestStore store = new(kind);
-        store.Consistency = persistEvery == 0 ? ConsistencyMode.StrictlyAtOnce : ConsistencyMode.AtLeastOnce(persistEvery);
+        store.Consistency = persistEvery == 0 ? ConsistencyMode.AtMostOnce : ConsistencyMode.AtLeastOnce(persistEvery);
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {

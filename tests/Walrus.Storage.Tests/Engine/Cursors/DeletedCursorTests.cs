@@ -14,7 +14,7 @@ public sealed class DeletedCursorTests
     [MemberData(nameof(Modes))]
     public async Task DeleteCursor_ThatHadMoved_IsGoneForGoodAndItsNameBeginsAtTheStart(string mode)
     {
-        using TestStore store = new(PlaceKind.Simulated) { Consistency = mode == "strict" ? ConsistencyMode.StrictlyAtOnce : ConsistencyMode.AtLeastOnce(10) };
+        using TestStore store = new(PlaceKind.Simulated) { Consistency = mode == "strict" ? ConsistencyMode.AtMostOnce : ConsistencyMode.AtLeastOnce(10) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(20, Length);
         Cursor old = log.GetCursor(Name);

@@ -41,7 +41,7 @@ public sealed class CutReaderTests
     [InlineData(false)]
     public async Task Cursor_WithMovesUnderWay_IsNeverRecordedBeyondTheEnd(bool isStrict)
     {
-        using TestStore store = new(PlaceKind.Simulated) { Consistency = isStrict ? ConsistencyMode.StrictlyAtOnce : ConsistencyMode.AtLeastOnce(50) };
+        using TestStore store = new(PlaceKind.Simulated) { Consistency = isStrict ? ConsistencyMode.AtMostOnce : ConsistencyMode.AtLeastOnce(50) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(30, Length);
         Cursor cursor = log.GetCursor(CursorName.Shared);

@@ -174,7 +174,7 @@ public sealed class FailureTests
     [InlineData(6)]
     public async Task NoRoom_CursorMoves_AreAbandonedAndTheirEntriesGivenAgain(int persistEvery)
     {
-        ConsistencyMode consistency = persistEvery == 0 ? ConsistencyMode.StrictlyAtOnce : ConsistencyMode.AtLeastOnce(persistEvery);
+        ConsistencyMode consistency = persistEvery == 0 ? ConsistencyMode.AtMostOnce : ConsistencyMode.AtLeastOnce(persistEvery);
         (_, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime time) = await OpenAsync(FsyncSchedule.SyncEach, consistency);
         await using (engine)
         {
@@ -253,7 +253,7 @@ public sealed class FailureTests
     {
         Directory = "/store",
         Fsync = fsync,
-        Consistency = consistency ?? ConsistencyMode.StrictlyAtOnce,
+        Consistency = consistency ?? ConsistencyMode.AtMostOnce,
         JournalFileBytes = Limits.JournalFileBytesMin,
         JournalFilesMax = 3,
         Time = time,

@@ -10,7 +10,7 @@ internal sealed partial class LiveGroup
     private readonly List<GroupTurn> _waiting = [];
     private readonly CursorOwnership _owner;
     private readonly GroupKey _key;
-    private readonly GroupBook _book;
+    private readonly GroupDeliveries _book;
     private readonly GroupEntries _entries;
     private readonly GroupMoves _moves;
     private readonly long _began;
@@ -24,7 +24,7 @@ internal sealed partial class LiveGroup
     {
         _owner = owner;
         _key = key;
-        _book = new GroupBook(state);
+        _book = new GroupDeliveries(state);
         _entries = new GroupEntries(owner, key.Topic);
         _moves = new GroupMoves(owner, key);
         _began = owner.Parts.Time.GetTimestamp();

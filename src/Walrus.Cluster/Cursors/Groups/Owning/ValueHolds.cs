@@ -3,13 +3,13 @@ namespace Walrus.Cluster;
 /// <summary>What an answer holds so that its entries keep their values. Filled by one, then disposed by whoever has the answer, any number of times.</summary>
 internal sealed class ValueHolds : IDisposable
 {
-    private List<LentValues>? _held = [];
+    private List<PooledValues>? _held = [];
 
     /// <summary>Memory that is held, about.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Holds <paramref name="values"/>, too; null is nothing to hold.</summary>
-    public void Add(LentValues? values)
+    public void Add(PooledValues? values)
     {
         if (values is not null && _held is { } held && (held.Count == 0 || !ReferenceEquals(held[^1], values)))
         {

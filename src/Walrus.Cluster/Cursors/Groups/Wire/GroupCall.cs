@@ -23,7 +23,7 @@ internal sealed class GroupCall(ConsumerGroups groups, GroupQuestion question, C
 
     public override bool IsAbandoned => cancellation.IsCancellationRequested;
 
-    public override Task<Obstacle?> TryAsync(TimeSpan timeout) => groups.TryAsync(this, timeout);
+    public override Task<RetryReason?> TryAsync(TimeSpan timeout) => groups.TryAsync(this, timeout);
 
     /// <summary>An owner that had taken it answered after <paramref name="time"/> that it is the owner no more: the next one is asked to wait for the rest.</summary>
     public void EndWait(TimeSpan time)

@@ -4,7 +4,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>What the parts of a host share.</summary>
-internal sealed class HostParts(LogEngine engine, NodeLife own, bool isEach, TimeProvider time, ReplicationMeter meter, ReplicationLog log)
+internal sealed class HostContext(LogEngine engine, NodeLife own, bool isEach, TimeProvider time, ReplicationMeter meter, ReplicationLog log)
 {
     public LogEngine Engine { get; } = engine;
 
@@ -25,7 +25,7 @@ internal sealed class HostParts(LogEngine engine, NodeLife own, bool isEach, Tim
     public required PeerSenders Senders { get; init; }
 
     /// <summary>Looks for followers for which something is due; to be poked when one begins to pause.</summary>
-    public required PokedLoop Ticks { get; init; }
+    public required TriggeredLoop Ticks { get; init; }
 
     /// <summary>Who finds out about producers; null while nobody does: then their batches are not taken.</summary>
     public ISequencePreparer? Preparer { get; init; }

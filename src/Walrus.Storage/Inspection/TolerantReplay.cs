@@ -7,7 +7,7 @@ namespace Walrus.Storage.Inspection;
 /// What a damaged store holds, as far as its journal can be believed: the newest whole checkpoint, and every valid record behind it. Built
 /// on the engine's own <see cref="RecoveredStore"/>; where a gap made a record impossible, what it implies is believed instead of refused.
 /// </summary>
-internal sealed class StateFold
+internal sealed class TolerantReplay
 {
     private readonly Dictionary<PartitionId, PartitionPieces> _pieces = [];
     private readonly HashSet<PartitionId> _known = [];

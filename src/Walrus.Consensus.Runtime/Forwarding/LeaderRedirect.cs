@@ -1,7 +1,7 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>What to do after a try.</summary>
-internal enum CourseStep
+internal enum RedirectStep
 {
     /// <summary>Its end is the end of the whole.</summary>
     End = 0,
@@ -18,7 +18,7 @@ internal enum CourseStep
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="isRepeatable">True for what does no harm twice: a read.</param>
-internal sealed class Course(NodeId self, bool isRepeatable)
+internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
 {
     private NodeId _named;
     private int _hops;
@@ -37,23 +37,23 @@ internal sealed class Course(NodeId self, bool isRepeatable)
     }
 
     /// <summary>What to do when <paramref name="asked"/> has answered.</summary>
-    public CourseStep After(NodeId asked, in ForwardAnswer answer)
+    public RedirectStep After(NodeId asked, in ForwardAnswer answer)
     {
         switch (answer.End)
         {
             case ForwardEnd.Done or ForwardEnd.TooLarge:
-                return CourseStep.End;
+                return RedirectStep.End;
             case ForwardEnd.Unknown when !isRepeatable:
-                return CourseStep.End;
+                return RedirectStep.End;
             case ForwardEnd.Stopped when asked == self:
-                return CourseStep.End;
+                return RedirectStep.End;
             case ForwardEnd.NotLeader when !answer.Leader.IsNone && answer.Leader != asked && _hops < Limits.ForwardHopsMax:
                 _named = answer.Leader;
                 _hops++;
-                return CourseStep.Again;
+                return RedirectStep.Again;
             default:
                 _hops = 0;
-                return CourseStep.Pause;
+                return RedirectStep.Pause;
         }
     }
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>What every part of one node shares.</summary>
-internal sealed class NodeParts(RaftOptions options, SafetyRules rules, Standing standing, RaftLog log)
+internal sealed class NodeContext(RaftOptions options, SafetyRules rules, Standing standing, RaftLog log)
 {
     /// <summary>How the node behaves.</summary>
     public RaftOptions Options => options;

@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Replication;
 /// The notes of one store, in a topic of its own: durable whatever the fsync schedule, read back at start, and given up when their segments are sealed or gone.
 /// Thread-safe.
 /// </summary>
-internal sealed class CopyNotes
+internal sealed class PromiseLog
 {
     private readonly Lock _gate = new();
     private readonly LogEngine _engine;
@@ -14,7 +14,7 @@ internal sealed class CopyNotes
     private readonly Dictionary<SegmentId, Offset> _oldest = [];
     private int _adding;
 
-    private CopyNotes(LogEngine engine, PartitionLog log)
+    private PromiseLog(LogEngine engine, PartitionLog log)
     {
         _engine = engine;
         _log = log;
@@ -23,12 +23,12 @@ internal sealed class CopyNotes
     /// <summary>Opens the topic, made when missing, and gives what it says to <paramref name="take"/>, oldest first.</summary>
     /// <exception cref="StorageException">It cannot be made or read.</exception>
     /// <exception cref="InvalidDataException">It holds something that is no note.</exception>
-    public static async Task<CopyNotes> OpenAsync(LogEngine engine, Action<CopyNote> take, CancellationToken cancellationToken)
+    public static async Task<PromiseLog> OpenAsync(LogEngine engine, Action<CopyNote> take, CancellationToken cancellationToken)
     {
         Topic topic = await engine.CreateTopicAsync(SegmentNames.Promises, cancellationToken: cancellationToken);
         PartitionLog log = topic.Partitions[0];
         log.UsesDiskReserve = true; // A segment whose leader is gone is sealed on a full disk, too.
-        CopyNotes notes = new(engine, log);
+        PromiseLog notes = new(engine, log);
         notes.Replay(take);
         return notes;
     }

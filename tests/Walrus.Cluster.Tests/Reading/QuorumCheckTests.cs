@@ -5,7 +5,7 @@ using static Walrus.Cluster.Tests.Scene;
 namespace Walrus.Cluster.Tests.Reading;
 
 /// <summary>When a leader is believed that there is no more.</summary>
-public sealed class EndProofTests
+public sealed class QuorumCheckTests
 {
     private static readonly PartitionId Logs = Partition(1);
 
@@ -13,7 +13,7 @@ public sealed class EndProofTests
     private readonly InstantPeers _peers = new();
     private readonly HashSet<int> _away = [];
 
-    public EndProofTests()
+    public QuorumCheckTests()
     {
         Scene scene = Of(3);
         scene.Does(Create("logs", On(1, 2, 3)));
@@ -41,7 +41,7 @@ public sealed class EndProofTests
     {
         _away.UnionWith([2]);
         _peers.Stand = node => Task.FromResult<bool?>(node.Value != 2);
-        EndProof proof = Proof();
+        QuorumCheck proof = Proof();
         (await HoldsAsync(proof)).ShouldBeTrue();
         _away.UnionWith([3]);
         (await HoldsAsync(proof)).ShouldBeFalse();
@@ -55,7 +55,7 @@ public sealed class EndProofTests
         TaskCompletionSource<bool?>[] answers = [new(TaskCreationOptions.RunContinuationsAsynchronously), new(TaskCreationOptions.RunContinuationsAsynchronously)];
         int asked = 0;
         _peers.Stand = node => node.Value != 1 ? Task.FromResult<bool?>(true) : answers[Interlocked.Increment(ref asked) - 1].Task;
-        EndProof proof = Proof();
+        QuorumCheck proof = Proof();
         Task<bool> first = HoldsAsync(proof);
         Task<bool> second = HoldsAsync(proof);
         Task<bool> third = HoldsAsync(proof);
@@ -74,7 +74,7 @@ public sealed class EndProofTests
     {
         TaskCompletionSource<bool?> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _peers.Stand = _ => answer.Task;
-        EndProof proof = Proof();
+        QuorumCheck proof = Proof();
         using CancellationTokenSource stop = new();
         Task<bool> first = proof.HoldsAsync(Logs, _segment, stop.Token);
         await stop.CancelAsync();
@@ -83,7 +83,7 @@ public sealed class EndProofTests
         await Wait.Until(() => proof.Open == 0);
     }
 
-    private EndProof Proof() => new(_peers, node => !_away.Contains((int)node.Value));
+    private QuorumCheck Proof() => new(_peers, node => !_away.Contains((int)node.Value));
 
-    private Task<bool> HoldsAsync(EndProof proof) => proof.HoldsAsync(Logs, _segment, CancellationToken.None);
+    private Task<bool> HoldsAsync(QuorumCheck proof) => proof.HoldsAsync(Logs, _segment, CancellationToken.None);
 }

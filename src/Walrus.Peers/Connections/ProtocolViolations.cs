@@ -1,7 +1,7 @@
 namespace Walrus.Peers;
 
 /// <summary>Which ends of a connection mean that the other side broke the protocol.</summary>
-internal static class Rubbish
+internal static class ProtocolViolations
 {
     /// <summary>The reason that a frame status stands for.</summary>
     public static LinkEndReason ReasonOf(FrameStatus status) => status switch
@@ -15,6 +15,6 @@ internal static class Rubbish
     };
 
     /// <summary>True for what an honest and healthy peer does not do.</summary>
-    public static bool IsRubbish(LinkEndReason reason) =>
+    public static bool IsViolation(LinkEndReason reason) =>
         reason is LinkEndReason.HalfFrame or (>= LinkEndReason.BadMagic and <= LinkEndReason.WrongState);
 }

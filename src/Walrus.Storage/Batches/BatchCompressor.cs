@@ -3,7 +3,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>How <see cref="BatchDeflater.TryDeflate"/> ended.</summary>
+/// <summary>How <see cref="BatchCompressor.TryDeflate"/> ended.</summary>
 internal enum DeflateStatus
 {
     /// <summary>There is a compressed batch.</summary>
@@ -20,7 +20,7 @@ internal enum DeflateStatus
 /// Makes compressed batches of plain ones, and inflates each again to compare it before it counts: the entries are acknowledged, and their
 /// only other copy is about to go. Not thread-safe. Owns pooled buffers until disposed.
 /// </summary>
-internal sealed class BatchDeflater(ICodec codec, int level) : IDisposable
+internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
 {
     private byte[] _compressed = [];
     private byte[] _inflated = [];

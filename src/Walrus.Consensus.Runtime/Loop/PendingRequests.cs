@@ -1,7 +1,7 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>Takes what callers ask for to the core, remembers who waits for what, and answers. Belongs to the loop.</summary>
-internal sealed class Desk(HostParts parts, RaftNode core)
+internal sealed class PendingRequests(HostContext parts, RaftNode core)
 {
     private readonly PendingProposals<AppendingRequest> _proposals = new();
     private readonly PendingReads<ReadBarrierRequest> _reads = new();
@@ -25,7 +25,7 @@ internal sealed class Desk(HostParts parts, RaftNode core)
                 {
                     TransferOutcome.Begun => TransferAnswer.Begun,
                     TransferOutcome.NotLeader => TransferAnswer.NotLeader,
-                    _ => TransferAnswer.Senseless,
+                    _ => TransferAnswer.Invalid,
                 });
                 break;
             default:
@@ -159,7 +159,7 @@ internal sealed class Desk(HostParts parts, RaftNode core)
         ProposalOutcome.NotLeader => ProposalEnd.NotLeader,
         ProposalOutcome.TooLarge => ProposalEnd.TooLarge,
         ProposalOutcome.ChangePending => ProposalEnd.ChangePending,
-        ProposalOutcome.Senseless => ProposalEnd.Senseless,
+        ProposalOutcome.Invalid => ProposalEnd.Invalid,
         ProposalOutcome.NotCaughtUp => ProposalEnd.NotCaughtUp,
         _ => ProposalEnd.Busy,
     };

@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 /// Questions to leaders whether more is committed, which stay open until it is. Those who wait for the same share one, and there are not too many: they take places of the
 /// link that reads need, too. Thread-safe.
 /// </summary>
-internal sealed class LongQuestions(ISegmentPeers peers)
+internal sealed class TailLongPolls(ISegmentPeers peers)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(SegmentId Segment, Offset Seen), Task<bool>> _open = [];

@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 /// in its log. So an ack quorum of replicas, the leader among them, has to say that none of them has promised the segment to a coordinator: then no seal quorum had when they were asked, nobody else
 /// had acknowledged anything by then, and the leader's word was true. Raft's read index (Ongaro, "Consensus: Bridging Theory and Practice", 6.4), for segments. Thread-safe.
 /// </summary>
-internal sealed class EndProof(ISegmentPeers peers, Func<NodeId, bool> isLive)
+internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<StandRequest, Rounds> _open = [];

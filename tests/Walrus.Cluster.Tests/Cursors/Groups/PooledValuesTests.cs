@@ -6,7 +6,7 @@ using static Walrus.Cluster.Tests.Scene;
 namespace Walrus.Cluster.Tests.Cursors.Groups;
 
 /// <summary>Entries of groups lie where they were read until nobody looks at them any more; the fake reader spoils what is given back.</summary>
-public sealed class LentValuesTests
+public sealed class PooledValuesTests
 {
     private const int Entries = 40;
 
@@ -19,7 +19,7 @@ public sealed class LentValuesTests
     public void LetGo_ByEveryHolder_GivesTheMemoryBackOnce()
     {
         CountedLender lender = new();
-        LentValues values = new(lender, 100);
+        PooledValues values = new(lender, 100);
         using ValueHolds first = new();
         using ValueHolds second = new();
         first.Add(values);

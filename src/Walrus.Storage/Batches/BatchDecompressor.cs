@@ -25,7 +25,7 @@ internal enum InflateFault
 /// Makes the plain batch of a compressed one: the same header but for compression, length and checksum, and the entries, checked. Total, and
 /// bounded: no claim of the bytes makes it take more memory than <see cref="Limits.BatchBytesMax"/>.
 /// </summary>
-internal sealed class BatchInflater(Codecs codecs)
+internal sealed class BatchDecompressor(Codecs codecs)
 {
     private const int EntriesBytesMax = Limits.BatchBytesMax - BatchHeader.Bytes;
     private const int GuessBytesMin = 64 * 1024;

@@ -3,12 +3,12 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>What the parts of one host share.</summary>
-internal sealed class HostParts : IDisposable
+internal sealed class HostContext : IDisposable
 {
     private readonly string? _loss;
     private RaftStatus? _status;
 
-    public HostParts(RaftHostOptions options, IRaftStore store, IStateMachine machine, IRaftTransport transport)
+    public HostContext(RaftHostOptions options, IRaftStore store, IStateMachine machine, IRaftTransport transport)
     {
         Options = options;
         Store = store;

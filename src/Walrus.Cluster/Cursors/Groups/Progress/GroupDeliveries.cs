@@ -3,13 +3,13 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>A whole group at its owner: what is on its way in each partition. Decides only. Pure, not for concurrent use.</summary>
-internal sealed class GroupBook
+internal sealed class GroupDeliveries
 {
     private readonly Dictionary<PartitionNumber, Deliveries> _parts = [];
     private GroupState? _state;
 
     /// <summary>Takes over from what the log says, which nobody else changes any more; null when there is no such group.</summary>
-    public GroupBook(GroupState? state) => _state = state;
+    public GroupDeliveries(GroupState? state) => _state = state;
 
     /// <summary>True when the group is there, or its making is on its way.</summary>
     public bool IsCreated => _state is not null;

@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>What owners of cursors work with.</summary>
-internal sealed record OwnerParts(
+internal sealed record OwnerContext(
     IClusterView View, IPartitionAppender Appender, IPartitionReader Reader, ReadAheadBudget Budget, TimeProvider Time, CursorLog Log)
 {
     /// <summary>Whether the leader of a partition's open segment was still the only one when it was asked.</summary>

@@ -1,9 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>When a segment's leader is believed about where the segment ends: it alone knows what is acknowledged, as long as it leads.</summary>
-internal sealed class LeaderWord(IClusterView view, ISegmentPeers peers, TimeProvider time)
+internal sealed class LeaderTail(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    private readonly EndProof _proof = new(peers, view.IsLive);
+    private readonly QuorumCheck _proof = new(peers, view.IsLive);
 
     /// <summary>Whether the segment takes entries, and the life that leads it is its node's present one, as far as is known here.</summary>
     public bool IsLed(SegmentMetadata segment) =>

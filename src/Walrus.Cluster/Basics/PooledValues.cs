@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 /// The memory that the values of a read lie in. Several may hold it at once; when the last of them has let go, it is used for something else. Who forgets to let go leaves it to the collector; nobody loses it
 /// while holding it. Thread-safe.
 /// </summary>
-public sealed class LentValues
+public sealed class PooledValues
 {
     private readonly IDisposable _lender;
     private int _holders = 1;
@@ -12,7 +12,7 @@ public sealed class LentValues
     /// <summary>Held by the caller.</summary>
     /// <param name="lender">Disposed when nobody holds it any more.</param>
     /// <param name="bytes">See <see cref="Bytes"/>.</param>
-    public LentValues(IDisposable lender, long bytes)
+    public PooledValues(IDisposable lender, long bytes)
     {
         ArgumentNullException.ThrowIfNull(lender);
         _lender = lender;
