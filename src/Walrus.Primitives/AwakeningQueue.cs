@@ -49,3 +49,10 @@ public sealed class AwakeningQueue : IThreadPoolWorkItem
         }
     }
 }
+
+/// <summary>Somebody who waits in an <see cref="AwakeningQueue"/>.</summary>
+public interface IAwakened
+{
+    /// <summary>Runs what the caller does next, on this thread.</summary>
+    void Resume();
+}

@@ -23,3 +23,31 @@ public readonly record struct ProducerId(long Value) : IComparable<ProducerId>
     /// <summary>The plain decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
+
+/// <summary>Which of those that use one <see cref="ProducerId"/> is the present one, 0 to 32767: a lower one is refused (KIP-98, KIP-360).</summary>
+public readonly record struct ProducerEpoch(short Value) : IComparable<ProducerEpoch>
+{
+    /// <inheritdoc cref="CompareTo"/>
+    public static bool operator <(ProducerEpoch left, ProducerEpoch right) => left.Value < right.Value;
+
+    /// <inheritdoc cref="CompareTo"/>
+    public static bool operator >(ProducerEpoch left, ProducerEpoch right) => left.Value > right.Value;
+
+    /// <inheritdoc cref="CompareTo"/>
+    public static bool operator <=(ProducerEpoch left, ProducerEpoch right) => left.Value <= right.Value;
+
+    /// <inheritdoc cref="CompareTo"/>
+    public static bool operator >=(ProducerEpoch left, ProducerEpoch right) => left.Value >= right.Value;
+
+    /// <summary>Older before newer.</summary>
+    public int CompareTo(ProducerEpoch other) => Value.CompareTo(other.Value);
+
+    /// <summary>The plain decimal number.</summary>
+    public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
+}
+
+/// <summary>What a producer writes on a batch, so that a second one like it is recognised (KIP-98).</summary>
+/// <param name="Id">Who.</param>
+/// <param name="Epoch">In which epoch.</param>
+/// <param name="First">Its number of the batch's first entry; the others follow.</param>
+public readonly record struct ProducerStamp(ProducerId Id, ProducerEpoch Epoch, SequenceNumber First);

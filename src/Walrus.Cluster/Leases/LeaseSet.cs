@@ -45,3 +45,20 @@ public sealed class LeaseSet
         return new LeaseDiff(revoked, granted);
     }
 }
+
+/// <summary>A node's right to append to a segment, as the metadata that it has applied gives it. The first check only: the fence is what replicas refuse.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Segment">Its open segment.</param>
+/// <param name="Epoch">The epoch that every append carries.</param>
+/// <param name="Base">The offset of the segment's first entry.</param>
+/// <param name="Replicas">Who holds it.</param>
+public sealed record Lease(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, Offset Base, ReplicaSet Replicas);
+
+/// <summary>How held leases become others: first all of <paramref name="Revoked"/> end, then those of <paramref name="Granted"/> begin.</summary>
+/// <param name="Revoked">Segments that may not be written any more, by partition.</param>
+/// <param name="Granted">Segments that may be written from now on, by partition.</param>
+public sealed record LeaseDiff(ImmutableArray<Lease> Revoked, ImmutableArray<Lease> Granted)
+{
+    /// <summary>True when nothing changes.</summary>
+    public bool IsEmpty => Revoked.IsEmpty && Granted.IsEmpty;
+}

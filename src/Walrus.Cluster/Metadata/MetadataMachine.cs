@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
@@ -60,3 +61,22 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
         listener?.Restored(state);
     }
 }
+
+/// <summary>Hears how the metadata changes: for traces, routing, leases, and those who wait for a version.</summary>
+public interface IMetadataListener
+{
+    /// <summary>A command was applied. <paramref name="events"/> are empty when it changed nothing but the version.</summary>
+    void Applied(ClusterMetadata before, ClusterMetadata after, ImmutableArray<MetadataEvent> events);
+
+    /// <summary>A snapshot replaced the state: anything may have changed, and what happened in between is not told.</summary>
+    void Restored(ClusterMetadata state);
+}
+
+/// <summary>The cluster was raised to a level that this build does not know, so it cannot tell any more what the cluster agrees on: the node stops taking part.</summary>
+public sealed class MetadataLevelException(FormatLevel level) : Exception(
+    $"The cluster is at format level {level}, but this build supports at most level {FormatLevel.Newest}. Start the node with the build that the other nodes run.");
+
+/// <summary>
+/// A snapshot of the metadata cannot be taken on. Nobody may conclude from it that topics are gone: the node stops taking part until it gets another.
+/// </summary>
+public sealed class MetadataSnapshotException(string message) : Exception(message);

@@ -48,3 +48,41 @@ internal readonly record struct ForwardAnswer(ForwardEnd End, LogPosition Positi
         Leader,
         Answer);
 }
+
+/// <summary>How one try of a proposal or a read ended, here or at another node. The numbers are on the wire (docs/formats/raft-forwarding.md).</summary>
+internal enum ForwardEnd : byte
+{
+    /// <summary>Committed and applied at the leader; of a read: confirmed.</summary>
+    Done = 0,
+
+    /// <summary>Nothing was done: who was asked does not lead, or nobody is known to.</summary>
+    NotLeader = 1,
+
+    /// <summary>Nothing was done, and later it may be: too much waits, or there is no way to the leader now.</summary>
+    Busy = 2,
+
+    /// <summary>Nothing was done: the command is too large.</summary>
+    TooLarge = 3,
+
+    /// <summary>It will never be applied: another leader's entry took its place.</summary>
+    Replaced = 4,
+
+    /// <summary>Nothing was done: the host of the node that was asked has stopped.</summary>
+    Stopped = 5,
+
+    /// <summary>Nobody knows.</summary>
+    Unknown = 6,
+}
+
+/// <summary>The state machine's answers as bytes, on their way from the leader to the node that proposed. Called concurrently.</summary>
+public interface IAnswerCodec
+{
+    /// <summary>
+    /// The bytes of an answer, at most <see cref="Limits.ForwardAnswerBytesMax"/>; of null, too, where the machine gives none. If this throws, or gives more,
+    /// the proposer is told that the outcome is unknown.
+    /// </summary>
+    byte[] Encode(object? answer);
+
+    /// <summary>The answer of which another node of the cluster says that these are its bytes. False when they are not; must not throw whatever they hold.</summary>
+    bool TryDecode(ReadOnlySpan<byte> bytes, out object? answer);
+}

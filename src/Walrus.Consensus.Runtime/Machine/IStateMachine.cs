@@ -27,3 +27,12 @@ public interface IStateMachine
     /// </summary>
     void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot);
 }
+
+/// <summary>A command that is committed.</summary>
+/// <param name="Position">Its place in the log; rises from command to command, not always by one.</param>
+/// <param name="Data">What was proposed. Stays valid and unchanged.</param>
+public readonly record struct CommittedCommand(LogPosition Position, ReadOnlyMemory<byte> Data);
+
+/// <summary>The state machine threw, so this node can no longer tell what its state is: the host stops. <see cref="Exception.InnerException"/> is the cause.</summary>
+public sealed class MachineFailedException(string during, Exception cause)
+    : Exception($"The state machine failed during {during}: {cause?.Message} This node has left the metadata group; fix the cause and restart the node.", cause);

@@ -68,3 +68,48 @@ public sealed class PeerServices
         }
     }
 }
+
+/// <summary>What is registered for a channel and kind: one of the two.</summary>
+internal sealed record Registration(
+    IPeerMessageHandler? Message = null, IPeerRequestHandler? Request = null, bool IsForGuests = false);
+
+/// <summary>Takes the one-way messages of one kind.</summary>
+public interface IPeerMessageHandler
+{
+    /// <summary>
+    /// Takes a message. The messages and requests of a channel from one connection come one at a time, in the order in which they were sent; the
+    /// next one waits for this task. An exception is counted and logged, and the next message comes all the same.
+    /// </summary>
+    /// <param name="message">Its payload is valid until the task completes.</param>
+    /// <param name="cancellationToken">Cancelled when the connection has ended.</param>
+    ValueTask HandleAsync(PeerMessage message, CancellationToken cancellationToken);
+}
+
+/// <summary>Answers the requests of one kind.</summary>
+public interface IPeerRequestHandler
+{
+    /// <summary>
+    /// Answers a request. The method is called for the requests of a channel one after another, in the order in which they were sent, and the next call
+    /// comes when this one has returned its task: what it does before its first wait is done in order, what comes after runs beside the others.
+    /// An exception is counted, logged and answered as <see cref="RefusalCode.HandlerFailed"/>.
+    /// </summary>
+    /// <param name="request">Its payload is valid until the task completes.</param>
+    /// <param name="cancellationToken">Cancelled when nobody waits for the answer any more.</param>
+    ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// A request was refused without being handled, because too many are open: for who must not let a later one overtake it. Called before any later request of the connection is handled, perhaps beside earlier
+    /// ones; must not wait.
+    /// </summary>
+    /// <param name="request">Its payload is valid until this returns.</param>
+    void NotTaken(PeerMessage request)
+    {
+    }
+}
+
+/// <summary>What came from a peer. The payload is valid until the handler's task has completed: decode or copy what is to stay.</summary>
+/// <param name="From">The sender, as it introduced itself; of a guest, the node is none.</param>
+/// <param name="Channel">The number of the channel.</param>
+/// <param name="Kind">What it is about.</param>
+/// <param name="Payload">Its bytes.</param>
+public readonly record struct PeerMessage(PeerIdentity From, ushort Channel, MessageKind Kind, ReadOnlyMemory<byte> Payload);

@@ -46,3 +46,11 @@ internal sealed class PipeStream(IDuplexPipe pipes) : Stream
 
     public override void SetLength(long value) => throw new NotSupportedException();
 }
+
+/// <summary>A TLS stream as pipes again.</summary>
+internal sealed class StreamPipes(Stream stream) : IDuplexPipe
+{
+    public PipeReader Input { get; } = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: Limits.PeerSendChunkBytes, leaveOpen: true));
+
+    public PipeWriter Output { get; } = PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: Limits.PeerSendChunkBytes, leaveOpen: true));
+}

@@ -9,3 +9,8 @@ public sealed record Entry(Offset Offset, EntryTimestamp Timestamp, ReadOnlyMemo
     /// <summary>The headers in order; empty when the entry has none.</summary>
     public IReadOnlyList<EntryHeader> Headers { get; init; } = [];
 }
+
+/// <summary>One header of an entry: a UTF-8 name and an optional value.</summary>
+/// <param name="Name">Not unique within an entry.</param>
+/// <param name="Value">Null is different from empty, as in Kafka.</param>
+public readonly record struct EntryHeader(string Name, ReadOnlyMemory<byte>? Value);

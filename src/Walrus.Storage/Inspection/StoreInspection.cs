@@ -48,3 +48,13 @@ public sealed record StoreInspection
 /// <param name="Refusal">Why it would not; null when it would.</param>
 /// <param name="Report">What recovery would report: what was scanned, what is valid, what would be cut; null when it would refuse, and when a store in use was written too fast to tell.</param>
 public sealed record OpeningInspection(bool Opens, string? Refusal, RecoveryReport? Report);
+
+/// <summary>A topic as the store's files tell of it.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Partitions">Its partitions in order.</param>
+public sealed record TopicInspection(TopicName Name, IReadOnlyList<PartitionInspection> Partitions);
+
+/// <summary>A durable value of the store.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Value">Its bytes; never none.</param>
+public sealed record ValueInspection(ValueName Name, ReadOnlyMemory<byte> Value);

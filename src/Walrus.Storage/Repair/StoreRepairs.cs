@@ -31,3 +31,10 @@ public static class StoreRepairs
         return new StoreRepair(files, options, EngineOpener.DrawIdentity, time).Run(cancellationToken);
     }
 }
+
+/// <summary>A repair came to nothing: the damaged store is as it was, and what had been written of the new one was removed.</summary>
+public sealed class RepairFailedException(string reason) : StorageException(reason)
+{
+    /// <inheritdoc/>
+    public override bool IsTransient => false;
+}

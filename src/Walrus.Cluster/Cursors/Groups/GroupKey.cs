@@ -14,3 +14,14 @@ internal readonly record struct GroupKey(TopicId Topic, CursorName Name) : IPeop
     /// <summary>The partition of the cursor topic that the group is in: where a cursor of that name of the topic's first partition is. Fixed for ever.</summary>
     public PartitionNumber ShareOf(int partitions) => CursorTopic.PartitionOf(new PartitionId(Topic, PartitionNumber.First), Name, partitions);
 }
+
+/// <summary>
+/// Where calls to a group keep their order while they wait for its owner. Those for entries are apart: a partition that cannot be read sends them back, and nothing else is to wait for that.
+/// </summary>
+/// <param name="Key">The group.</param>
+/// <param name="IsForEntries">See <see cref="GroupQuestion.IsForEntries"/>.</param>
+internal readonly record struct GroupGate(GroupKey Key, bool IsForEntries)
+{
+    /// <summary>The group's.</summary>
+    public override string ToString() => Key.ToString();
+}

@@ -50,3 +50,23 @@ public sealed record NodeMetadata
     public static bool IsName(string name) =>
         name.Length is > 0 and <= Limits.NodeNameCharsMax && !name.AsSpan().ContainsAnyExceptInRange('!', '~');
 }
+
+/// <summary>A node from one start to the next: what leads a segment, and what coordinates a seal. A restarted node is another life and inherits neither.</summary>
+public readonly record struct NodeLife(NodeId Node, Incarnation Incarnation)
+{
+    /// <summary>Nobody.</summary>
+    public static NodeLife None => default;
+
+    /// <summary>True for <see cref="None"/>.</summary>
+    public bool IsNone => Node.IsNone;
+
+    /// <summary>Node and incarnation with a dot between them.</summary>
+    public override string ToString() => $"{Node}.{Incarnation}";
+}
+
+/// <summary>Names a node's data directory: made once, when the directory is. Tells a restarted node from another one that was given its id by mistake.</summary>
+public readonly record struct StoreId(Guid Value)
+{
+    /// <summary>Hexadecimal digits with hyphens.</summary>
+    public override string ToString() => Value.ToString("D");
+}

@@ -66,3 +66,6 @@ public sealed record SegmentMetadata
     /// <summary>How many entries it holds, once sealed; 0 before.</summary>
     public long SealedEntries => SealedLength - Holes;
 }
+
+/// <summary>Who is to write a new segment and who is to hold it. The leader is one of the replicas.</summary>
+public sealed record SegmentAssignment(NodeLife Leader, ReplicaSet Replicas);

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Walrus.Cluster;
 
 /// <summary>What a topic wants otherwise than the cluster's <see cref="ClusterConfiguration.TopicDefaults"/>; null follows the default as it changes.</summary>
@@ -34,4 +36,68 @@ public sealed record TopicConfiguration
         SegmentEntriesMax ?? defaults.SegmentEntriesMax,
         SegmentBytesMax ?? defaults.SegmentBytesMax,
         Kept.KeepsEverything ? RetentionBounds.Keep : Retention ?? defaults.Retention);
+}
+
+/// <summary>When an append to a topic is acknowledged.</summary>
+public enum AckPolicy
+{
+    /// <summary>Once the leader has taken it in.</summary>
+    None = 0,
+
+    /// <summary>Once it is durable on the leader.</summary>
+    Leader = 1,
+
+    /// <summary>Once it is durable on an ack quorum of the segment's replicas.</summary>
+    Quorum = 2,
+}
+
+/// <summary>What a partition keeps, in whole sealed segments. Bounds that are set hold together; none set keeps everything.</summary>
+/// <param name="AgeMax">Segments go when their youngest entry is older. Whole milliseconds, 1 ms to <see cref="Limits.RetentionAgeMax"/>.</param>
+/// <param name="BytesMax">The oldest segments go while the partition has more. At least 1.</param>
+public sealed record RetentionBounds(TimeSpan? AgeMax, long? BytesMax)
+{
+    /// <summary>Everything stays.</summary>
+    public static RetentionBounds Keep { get; } = new(null, null);
+
+    /// <summary>False when a bound is outside its range.</summary>
+    public bool IsValid =>
+        (AgeMax is not { } age || (age >= TimeSpan.FromMilliseconds(1) && age <= Limits.RetentionAgeMax))
+        && BytesMax is null or (> 0 and <= Limits.MetadataNumberMax);
+}
+
+/// <summary>Counts the changes of a configuration, from 1: who changes one says which it has seen.</summary>
+public readonly record struct ConfigurationVersion(long Value)
+{
+    /// <summary>A configuration that has not changed yet.</summary>
+    public static ConfigurationVersion First => new(1);
+
+    /// <summary>The version after one more change.</summary>
+    public ConfigurationVersion Next => new(Value + 1);
+
+    /// <summary>The plain decimal number.</summary>
+    public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
+}
+
+/// <summary>What holds for the whole cluster.</summary>
+/// <param name="TopicDefaults">What topics follow where they say nothing.</param>
+public sealed record ClusterConfiguration(TopicSettings TopicDefaults)
+{
+    /// <summary>What a new cluster starts with.</summary>
+    public static ClusterConfiguration Default { get; } = new(TopicSettings.Default);
+}
+
+/// <summary>What holds for a topic. See <see cref="TopicConfiguration"/> for the meaning and range of each.</summary>
+public sealed record TopicSettings(int ReplicationFactor, AckPolicy Acks, long SegmentEntriesMax, long SegmentBytesMax, RetentionBounds Retention)
+{
+    /// <summary>What a new cluster starts with.</summary>
+    public static TopicSettings Default { get; } =
+        new(Limits.ReplicationFactorDefault, AckPolicy.Quorum, Limits.SegmentEntriesDefault, Limits.SegmentBytesDefault, RetentionBounds.Keep);
+
+    /// <summary>False when something is outside its range.</summary>
+    public bool IsValid =>
+        ReplicationFactor is > 0 and <= Limits.ReplicationFactorMax
+        && Acks is AckPolicy.None or AckPolicy.Leader or AckPolicy.Quorum
+        && SegmentEntriesMax is > 0 and <= Limits.MetadataNumberMax
+        && SegmentBytesMax is > 0 and <= Limits.MetadataNumberMax
+        && Retention.IsValid;
 }

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Walrus.Cluster;
 
 /// <summary>
@@ -45,4 +47,25 @@ public static class MetadataRules
             _ => MetadataTransition.Refused(state, MetadataRefusal.UnknownCommand),
         };
     }
+}
+
+/// <summary>What a command made of a state.</summary>
+/// <param name="State">The state after it; the same object as before, but for its version, when nothing changed.</param>
+/// <param name="Result">The answer for whoever proposed it.</param>
+/// <param name="Events">What happened, in order.</param>
+public sealed record MetadataTransition(ClusterMetadata State, MetadataResult Result, ImmutableArray<MetadataEvent> Events)
+{
+    internal static MetadataTransition Done(ClusterMetadata state, MetadataResult result, params ReadOnlySpan<MetadataEvent> events) =>
+        new(state, result, [.. events]);
+
+    internal static MetadataTransition Unchanged(ClusterMetadata state, MetadataResult result) => new(state, result, []);
+
+    internal static MetadataTransition Refused(ClusterMetadata state, MetadataRefusal refusal) => Unchanged(state, MetadataResult.Refuse(refusal));
+}
+
+/// <summary>The bounds of the whole state that a test cannot reach in reasonable time. All nodes have the default: otherwise they would disagree.</summary>
+internal sealed record MetadataBounds(int Topics, int Nodes, int SegmentsForRollover, int Segments)
+{
+    public static MetadataBounds Default { get; } =
+        new(Limits.ClusterTopicsMax, Limits.ClusterNodesMax, Limits.ClusterSegmentsRolloverMax, Limits.ClusterSegmentsMax);
 }

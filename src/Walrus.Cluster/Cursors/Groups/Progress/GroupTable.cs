@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Walrus.Cluster;
 
 /// <summary>Where groups are, as the records of one partition of the cursor topic say it, in their order. Pure, not for concurrent use.</summary>
@@ -103,3 +105,25 @@ internal sealed class GroupTable
         return group;
     }
 }
+
+/// <summary>A group in a snapshot, or how far it is in one partition.</summary>
+/// <param name="Key">Which.</param>
+/// <param name="Stamp">When it was made, or when it was put where it began in the partition.</param>
+/// <param name="Part">How far it is; null for the group itself, which comes before its partitions.</param>
+internal readonly record struct GroupItem(GroupKey Key, HandOutStamp Stamp, AckedPart? Part);
+
+/// <summary>There is a group. One that is there already stays as it is.</summary>
+internal sealed record GroupCreated(SegmentNumber Segment, GroupKey Key, HandOutStamp Stamp) : CursorRecord(Segment);
+
+/// <summary>Entries are done with: acknowledged, or handed out for good.</summary>
+internal sealed record GroupAcknowledged(SegmentNumber Segment, GroupKey Key, ImmutableArray<AckedPart> Parts) : CursorRecord(Segment);
+
+/// <summary>Somebody put the group there, in one partition. Makes the group when there is none.</summary>
+internal sealed record GroupPlaced(SegmentNumber Segment, GroupKey Key, PartitionNumber Partition, HandOutStamp Stamp, Offset Position, SegmentNumber Newest)
+    : CursorRecord(Segment);
+
+/// <summary>The group is gone.</summary>
+internal sealed record GroupDropped(SegmentNumber Segment, GroupKey Key) : CursorRecord(Segment);
+
+/// <summary>Some of a snapshot's groups.</summary>
+internal sealed record GroupsPiece(SegmentNumber Segment, long Snapshot, ImmutableArray<GroupItem> Items) : CursorRecord(Segment);

@@ -26,3 +26,19 @@ public sealed record CreateTopic : MetadataCommand
     /// <summary>What it wants otherwise than the defaults.</summary>
     public TopicConfiguration Configuration { get; init; } = TopicConfiguration.Default;
 }
+
+/// <summary>Gives a topic more partitions, behind those that it has. Not when somebody else has done so meanwhile.</summary>
+/// <param name="Topic">The topic.</param>
+/// <param name="Present">How many it has.</param>
+/// <param name="Partitions">Who leads and holds the first segment of each new one; at least 1.</param>
+public sealed record AddPartitions(TopicId Topic, int Present, ImmutableArray<SegmentAssignment> Partitions) : MetadataCommand;
+
+/// <summary>Changes what a topic wants otherwise than the defaults. Segments that are there keep their replicas.</summary>
+/// <param name="Topic">The topic.</param>
+/// <param name="Expected">The version that the proposer has seen; another present one refuses, unless the configuration is already so.</param>
+/// <param name="Configuration">The new one, whole.</param>
+public sealed record ConfigureTopic(TopicId Topic, ConfigurationVersion Expected, TopicConfiguration Configuration) : MetadataCommand;
+
+/// <summary>Deletes a topic and everything in it. Internal topics are refused.</summary>
+/// <param name="Topic">Its id, so that a retry cannot hit a new topic of the same name.</param>
+public sealed record DeleteTopic(TopicId Topic) : MetadataCommand;

@@ -33,3 +33,17 @@ public sealed record RegisterNode : MetadataCommand
     /// <summary>Where other nodes reach it.</summary>
     public required NodeAddress PeerAddress { get; init; }
 }
+
+/// <summary>A joining node has caught up and may lead and hold segments.</summary>
+/// <param name="Life">The node; an older incarnation than the registered one is refused.</param>
+public sealed record ActivateNode(NodeLife Life) : MetadataCommand;
+
+/// <summary>A node is to get nothing new and to hand on what it leads, or no longer so.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="IsDraining">False calls it off.</param>
+public sealed record DrainNode(NodeId Node, bool IsDraining) : MetadataCommand;
+
+/// <summary>A node leaves for ever.</summary>
+/// <param name="Node">The node. Its id is never taken back, so a retry needs to name nothing else.</param>
+/// <param name="IsForced">True removes it even though segments need it: they stay under-replicated until repair, or are lost where it had the only copy.</param>
+public sealed record RemoveNode(NodeId Node, bool IsForced) : MetadataCommand;

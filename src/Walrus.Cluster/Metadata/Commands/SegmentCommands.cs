@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Failover, step 1: from here on the leader and every earlier coordinator have lost (design 6.3). The segment gets a new epoch, which the coordinator
+/// shows to the replicas. A segment that is being sealed already can be taken over by naming its present epoch.
+/// </summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Segment">The segment.</param>
+/// <param name="Expected">The epoch that the coordinator has seen; another present one refuses.</param>
+/// <param name="Coordinator">Who seals; must be registered in this incarnation.</param>
+public sealed record BeginSeal(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Expected, NodeLife Coordinator) : MetadataCommand;
+
+/// <summary>
+/// Fixes a segment's length for ever and opens the next segment, in one step. After failover the coordinator proposes it in its epoch; in a clean
+/// rollover the leader itself, in the open epoch, once it takes no more appends and everything is committed. The first commit wins; the others are
+/// told what is so.
+/// </summary>
+public sealed record CompleteSeal : MetadataCommand
+{
+    /// <summary>The partition.</summary>
+    public required PartitionId Partition { get; init; }
+
+    /// <summary>The segment that is sealed.</summary>
+    public required SegmentNumber Segment { get; init; }
+
+    /// <summary>Its epoch: that of the coordinator, or the open one.</summary>
+    public required SegmentEpoch Epoch { get; init; }
+
+    /// <summary>The coordinator of a segment that is being sealed, the leader of an open one; anybody else is refused.</summary>
+    public required NodeLife Proposer { get; init; }
+
+    /// <summary>The offset after its last entry.</summary>
+    public required Offset End { get; init; }
+
+    /// <summary>Offsets of the segment that have no entry.</summary>
+    public long Holes { get; init; }
+
+    /// <summary>What its replicas know of its content.</summary>
+    public SegmentFacts Facts { get; init; }
+
+    /// <summary>Who leads and holds the segment that is opened. The leader's incarnation must be the registered one.</summary>
+    public required SegmentAssignment Next { get; init; }
+}
+
+/// <summary>
+/// The other end of a seal: a segment of which the only copy never held an entry is not sealed, but goes on with the next life of the node that led it. So a restart of a broker that has nothing to do leaves
+/// nothing behind. Its coordinator proposes it in its epoch.
+/// </summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Segment">The segment.</param>
+/// <param name="Epoch">The coordinator's.</param>
+/// <param name="Coordinator">Who has the copy's promise.</param>
+/// <param name="Leader">Who writes it from here on: the node that holds it.</param>
+public sealed record ContinueSegment(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Coordinator, NodeLife Leader) : MetadataCommand;
+
+/// <summary>Other nodes hold a sealed segment: after a repair, or to free a node. Those that are new must have it already.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Segment">The sealed segment.</param>
+/// <param name="Expected">Who holds it as the proposer has seen; others refuse, unless it is already so.</param>
+/// <param name="Replicas">Who holds it from now on. At least one of the expected stays, since all copies come from them.</param>
+public sealed record SetReplicas(PartitionId Partition, SegmentNumber Segment, ReplicaSet Expected, ReplicaSet Replicas) : MetadataCommand;
+
+/// <summary>Gives up a partition's oldest sealed segments. Only after this may a node delete their data.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Through">The last segment that goes.</param>
+public sealed record TrimSegments(PartitionId Partition, SegmentNumber Through) : MetadataCommand;
+
+/// <summary>
+/// Gives up what partitions have below an exact place, also inside a segment, the open one too. The one door for that: a partition that is gone, or begins there or later already, is left as it is. Only after this may
+/// a node delete the data.
+/// </summary>
+/// <param name="Starts">The new starts, each partition once, in ascending order; 1 to <see cref="Limits.StartsAtOnceMax"/>. Whoever proposes has made sure that each is at most what readers see as the end.</param>
+public sealed record AdvanceStarts(ImmutableArray<PartitionStart> Starts) : MetadataCommand;
+
+/// <summary>Where a partition is to begin.</summary>
+public readonly record struct PartitionStart(PartitionId Partition, Offset Start);
+
+/// <summary>
+/// From here on the open segment may hold entries of producers whose retries are recognised, and what was known of them at its base is on an ack quorum of its replicas: whoever opens a
+/// later segment has to ask for it (docs/decisions/0010-producer-state.md). Only its leader says so.
+/// </summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Segment">The open segment.</param>
+/// <param name="Epoch">Its epoch.</param>
+/// <param name="Leader">Who leads it; anybody else is refused.</param>
+public sealed record MarkSequenced(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Leader) : MetadataCommand;
