@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// One node of a Raft cluster at work: drives the core with a clock, keeps its promises in the engine's journal, applies what is committed to a state
-/// machine, and answers those who propose and read. Thread-safe.
+/// One node of a Raft cluster at work: drives the core with a clock, keeps its promises in the engine's journal, applies what is committed to a state machine, and answers
+/// proposals and reads. Thread-safe.
 /// </summary>
 /// <remarks>
 /// The first failure of the disk or the machine is final: the host stops, <see cref="Stopped"/> gives the cause, and every call from then on is
@@ -35,9 +35,7 @@ public sealed class RaftHost : IAsyncDisposable
         _timer = parts.Options.Time.CreateTimer(_ => parts.Inbox.AddTicks(ticks), null, period, period);
     }
 
-    /// <summary>
-    /// This node's role changed, or who it follows. Raised by the host's loop, which waits: take note and return. What it tells of others may be old.
-    /// </summary>
+    /// <summary>This node's role or leader changed. Raised on the host's loop: handlers must return quickly. What it says of other nodes may be out of date.</summary>
     public event EventHandler<RaftRoleChangedEventArgs>? RoleChanged;
 
     /// <summary>How the node stands.</summary>
@@ -105,7 +103,7 @@ public sealed class RaftHost : IAsyncDisposable
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<bool> WaitAppliedAsync(LogIndex index, CancellationToken cancellationToken) => _parts.Applied.WaitAsync(index, cancellationToken);
 
-    /// <summary>Hands leadership over to <paramref name="to"/>; who leads in the end shows in <see cref="RoleChanged"/>.</summary>
+    /// <summary>Hands leadership over to <paramref name="to"/>; the result shows in <see cref="RoleChanged"/>.</summary>
     public ValueTask<TransferAnswer> TransferLeadershipAsync(NodeId to, CancellationToken cancellationToken = default) =>
         AskAsync(new TransferRequest(to), cancellationToken);
 
@@ -138,7 +136,7 @@ public sealed class RaftHost : IAsyncDisposable
         _parts.Log.Unreadable(from, reason);
     }
 
-    /// <summary>Ends what is being written, answers everybody who waits, and stops. Does not throw what <see cref="Stopped"/> says.</summary>
+    /// <summary>Ends what is being written, answers all pending requests, and stops. Does not throw what <see cref="Stopped"/> says.</summary>
     public async ValueTask DisposeAsync()
     {
         _parts.Inbox.Close();

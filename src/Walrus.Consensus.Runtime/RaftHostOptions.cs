@@ -50,7 +50,9 @@ public enum RaftStart
     /// <summary>Nothing may be missing: an empty store is a loss, and the node may not vote. What every start but the first should say.</summary>
     Resume = 0,
 
-    /// <summary>This is the first start of a founding member; an empty store begins a cluster. An operator's word: who says it with a disk that was lost gives its votes twice.</summary>
+    /// <summary>
+    /// This is the first start of a founding member; an empty store begins a cluster. The operator asserts this: a node that starts so after losing its disk can vote twice.
+    /// </summary>
     Found = 1,
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>The store belongs to another node than the one that is to be started, and nobody said that it may be taken over. Nothing was changed.</summary>
+/// <summary>The store belongs to another node than the one that is to be started, and the options do not allow taking it over. Nothing was changed.</summary>
 public sealed class RaftIdentityException(NodeId found, NodeId wanted)
     : Exception($"This store is node {found}'s, but node {wanted} is to be started with it. Start node {found}; or, if node {wanted} is new to the cluster and "
         + $"node {found} is to be given up, start with {nameof(RaftStart)}.{nameof(RaftStart.Join)}.")

@@ -19,7 +19,7 @@ public static class RaftMember
         return new NodeId((store << NodeBits) | node.Value);
     }
 
-    /// <summary>The node that <paramref name="member"/> is; nobody for nobody.</summary>
+    /// <summary>The node that <paramref name="member"/> is; none for none.</summary>
     public static NodeId NodeOf(NodeId member) => new(member.Value & Limits.NodeIdMax);
 
     /// <summary>Which store of its node <paramref name="member"/> is.</summary>

@@ -5,7 +5,7 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>How a node stands, as of the last thing that its loop did. A snapshot.</summary>
 /// <param name="Id">This node.</param>
 /// <param name="Role">Its role.</param>
-/// <param name="Leader">Who leads, as far as it knows.</param>
+/// <param name="Leader">The leader, as far as it knows.</param>
 /// <param name="Term">The newest term that it saw.</param>
 /// <param name="Last">The end of its log.</param>
 /// <param name="Committed">The last entry that it knows to be committed.</param>
@@ -35,7 +35,7 @@ public sealed record RaftStatus(
 /// <param name="Matched">The last entry known to be on its disk.</param>
 public readonly record struct FollowerStatus(NodeId Id, ProgressState State, LogIndex Matched);
 
-/// <summary>This node's role changed, or who it follows.</summary>
+/// <summary>This node's role or leader changed.</summary>
 /// <param name="status">How it stands now.</param>
 public sealed class RaftRoleChangedEventArgs(RaftStatus status) : EventArgs
 {

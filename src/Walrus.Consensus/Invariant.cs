@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Consensus;
 
-/// <summary>Checks that stay on in Release: going on after one fails would promise what nobody can keep.</summary>
+/// <summary>Checks that stay on in Release: continuing after a violation could break Raft's guarantees.</summary>
 internal static class Invariant
 {
     /// <summary>Nothing when <paramref name="condition"/> holds.</summary>

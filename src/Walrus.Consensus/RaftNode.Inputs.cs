@@ -31,7 +31,7 @@ public sealed partial class RaftNode
         Leave();
     }
 
-    /// <summary>Stands for election without waiting: for the first node of a new cluster, which has nobody to wait for. Nothing when it may not.</summary>
+    /// <summary>Stands for election without waiting: for the first node of a new cluster, which has no leader to expect. Nothing when it may not.</summary>
     public void Campaign()
     {
         Enter();
@@ -43,7 +43,7 @@ public sealed partial class RaftNode
         Leave();
     }
 
-    /// <summary>Proposes a command. Taken by the leader only; forwarding is the owner's business, who knows whether a repetition does harm.</summary>
+    /// <summary>Proposes a command. Taken by the leader only; forwarding is left to the owner, which knows whether a retry is safe.</summary>
     /// <param name="data">The command; not changed by the caller any more.</param>
     public ProposalResult Propose(ReadOnlyMemory<byte> data)
     {

@@ -31,7 +31,7 @@ public sealed partial class RaftNode
             return StepOutcome.Stale;
         }
 
-        // A pre-vote, and the consent to it, speak of a term that nobody has entered yet.
+        // A pre-vote, and its grant, name a term that no node has entered yet.
         bool isOnlyAsked = message is VoteRequest { IsPreVote: true } or VoteReply { IsPreVote: true, IsGranted: true };
         if (message.Term > Term && !isOnlyAsked)
         {

@@ -56,7 +56,7 @@ public sealed partial class RaftNode
     /// <summary>The present role.</summary>
     public Role Role => _parts.Standing.Role;
 
-    /// <summary>Who leads, as far as known.</summary>
+    /// <summary>The leader, if known.</summary>
     public NodeId Leader => _parts.Standing.Leader;
 
     /// <summary>The membership in force: the newest in the log, committed or not.</summary>
@@ -71,7 +71,7 @@ public sealed partial class RaftNode
     /// <summary>The last entry that was handed over to be applied.</summary>
     public LogIndex Applied => _parts.Log.Applied;
 
-    /// <summary>Whom the node voted for in <see cref="Term"/>.</summary>
+    /// <summary>This node's vote in <see cref="Term"/>.</summary>
     internal NodeId Vote => _parts.Standing.Vote;
 
     /// <summary>Where the log was compacted.</summary>
@@ -88,9 +88,9 @@ public sealed partial class RaftNode
         _leadership?.Table.Find(node) is { } progress ? (progress.State, progress.Matched) : null;
 
     /// <summary>
-    /// The owner is about to drop the entries up to <paramref name="through"/>, of which a durable snapshot exists. False, and nothing may be dropped,
-    /// when some are not applied, not covered by the snapshot, or dropped already, or when the snapshot could not be sent to anybody: without members, or
-    /// longer than <see cref="Limits.SnapshotBytesMax"/>.
+    /// The owner is about to drop the entries up to <paramref name="through"/>, of which a durable snapshot exists. False, and nothing may be dropped, when some are not
+    /// applied, not covered by the snapshot, or dropped already, or when the snapshot could not be sent: without members, or longer than
+    /// <see cref="Limits.SnapshotBytesMax"/>.
     /// </summary>
     public bool Compact(LogIndex through)
     {

@@ -25,12 +25,12 @@ internal class SafetyRules
         candidate.Term > own.Term || (candidate.Term == own.Term && candidate.Index >= own.Index);
 
     /// <summary>
-    /// Who cannot vouch for the term it was in promises nothing at all: it may have voted for the next leader and forgotten it, and what it now acknowledged
-    /// to the old one, entries or leadership, would count twice.
+    /// A node that cannot vouch for the term it was in promises nothing at all: it may have voted for the next leader and forgotten it, and what it now acknowledged to the
+    /// old one, entries or leadership, would count twice.
     /// </summary>
     public virtual bool MayPromise(bool mayVote) => mayVote;
 
-    /// <summary>A new term begins without a vote; whom the node voted for in the old one says nothing.</summary>
+    /// <summary>A new term begins without a vote; the vote of the old term does not carry over.</summary>
     public virtual NodeId VoteOnNewTerm(NodeId oldVote) => NodeId.None;
 
     /// <summary>The consistency check: entries are taken only behind an entry that both logs hold (paper, section 5.3).</summary>

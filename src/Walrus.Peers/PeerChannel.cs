@@ -26,7 +26,7 @@ public enum PeerLane
     /// <summary>What clients wait for: replication, forwarded commands.</summary>
     Normal = 1,
 
-    /// <summary>What nobody waits for: catch-up, snapshots, repair.</summary>
+    /// <summary>Background traffic: catch-up, snapshots, repair.</summary>
     Bulk = 2,
 }
 

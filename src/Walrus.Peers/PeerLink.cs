@@ -24,7 +24,7 @@ public sealed class PeerLink
         _lanes = [.. Enum.GetValues<PeerLane>().Select(lane => new LinkLane(node, lane, address, services))];
     }
 
-    /// <summary>Who is at the other end.</summary>
+    /// <summary>The node at the other end.</summary>
     public NodeId Node { get; }
 
     /// <summary>Whether messages are taken on a lane now.</summary>
@@ -90,7 +90,7 @@ public sealed class PeerLink
         return answer;
     }
 
-    /// <summary>Whoever starts a link may hold a lock: nothing of it runs here.</summary>
+    /// <summary>The caller may hold a lock, so nothing of the link runs inline.</summary>
     internal void Start() => _running = Task.WhenAll(_lanes.Select(lane => BackgroundWork.Start(lane.RunAsync)));
 
     internal void Move(PeerAddress address) => ForEach(address, static (lane, to) => lane.Move(to));

@@ -9,7 +9,7 @@ namespace Walrus.Peers;
 /// <remarks>
 /// <para>How a service uses it:</para>
 /// <list type="number">
-/// <item>It has a channel, <c>new PeerChannel(7, PeerLane.Normal)</c>, the same on all nodes, and numbers its message kinds. The lane says with whom it shares a
+/// <item>It has a channel, <c>new PeerChannel(7, PeerLane.Normal)</c>, the same on all nodes, and numbers its message kinds. The lane says with which services it shares a
 /// connection: Raft is on the urgent one, what clients wait for on the normal one, catch-up on the bulk one.</item>
 /// <item>It registers handlers with <see cref="PeerServices"/> before <see cref="Start"/>: <see cref="IPeerMessageHandler"/> for one-way messages,
 /// <see cref="IPeerRequestHandler"/>; and an <see cref="IPeerObserver"/> when it wants to know about losses.</item>
@@ -18,7 +18,7 @@ namespace Walrus.Peers;
 /// <item>It handles the outcomes: a message that was queued may be lost with its connection, and a request that timed out may have been carried out. There are
 /// no retries here: whether something may be repeated only the service knows.</item>
 /// </list>
-/// <para>Who the peers are comes from outside and may change at any time: <see cref="SetPeer(NodeId, PeerAddress)"/>, <see cref="RemovePeer"/>. Where a peer is, its own calls tell too: when it
+/// <para>The set of peers comes from outside and may change at any time: <see cref="SetPeer(NodeId, PeerAddress)"/>, <see cref="RemovePeer"/>. Where a peer is, its own calls tell too: when it
 /// cannot be reached, or has started anew, it is dialled where it says that it is. Nodes that this one was not told of are peers as soon as they call, when they belong to the
 /// cluster: they may have joined while this one was away, and it could not learn of them if it could not answer.</para>
 /// <para>Bad input ends the connection it came from, is counted by reason (meter <c>Walrus.Peers</c>), and does nothing else.</para>
@@ -41,7 +41,7 @@ public sealed class PeerNetwork : IAsyncDisposable
     private Task? _stopping;
 
     /// <summary>A network that does nothing before <see cref="Start"/>.</summary>
-    /// <param name="options">Who this node is, and its bounds.</param>
+    /// <param name="options">This node's identity and bounds.</param>
     /// <param name="services">What it does for others; may be added to until the start.</param>
     /// <param name="connections">Makes connections: <see cref="SocketConnectionFactory"/>, or a test's own. Not disposed.</param>
     /// <param name="jitter">Spreads reconnection; used by one thread at a time.</param>
@@ -82,7 +82,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Who this node is, and its bounds.</summary>
+    /// <summary>This node's identity and bounds.</summary>
     public PeerOptions Options { get; }
 
     /// <summary>What is open or rented now: for tests of leaks.</summary>
@@ -268,8 +268,8 @@ public sealed class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// A call tells where its caller is. Nobody else may be able to: a node that has moved cannot change the metadata before it is reached, and one that joined while this node was away
-    /// is not in the metadata that this node has. Without a way back to it, this node could not answer when it leads Raft.
+    /// A call tells where its caller is. There may be no other source: a node that has moved cannot change the metadata before it is reached, and one that joined while this
+    /// node was away is not in the metadata that this node has. Without a way back to it, this node could not answer when it leads Raft.
     /// </summary>
     private void OnCaller(PeerIdentity caller, bool isNewer)
     {

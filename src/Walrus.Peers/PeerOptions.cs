@@ -1,6 +1,6 @@
 namespace Walrus.Peers;
 
-/// <summary>Who this node is, and the bounds and times of its links.</summary>
+/// <summary>This node's identity, and the bounds and times of its links.</summary>
 public sealed record PeerOptions
 {
     /// <summary>What this node says of itself.</summary>

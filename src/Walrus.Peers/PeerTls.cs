@@ -177,7 +177,7 @@ public sealed class PeerTls : IDisposable
     /// <summary>What a handshake uses.</summary>
     /// <param name="Own">The node's own, with its private key.</param>
     /// <param name="Between">Those that lead from it to an authority.</param>
-    /// <param name="Authorities">Whom it trusts.</param>
+    /// <param name="Authorities">The trusted authorities.</param>
     private sealed record Certificates(X509Certificate2 Own, X509Certificate2Collection Between, X509Certificate2Collection Authorities)
     {
         public SslStreamCertificateContext OwnContext() => SslStreamCertificateContext.Create(Own, [.. Between, .. Authorities], offline: true);

@@ -3,19 +3,19 @@ using System.Collections.Concurrent;
 namespace Walrus;
 
 /// <summary>
-/// Callers whose appends are done, on their way back to their own code. Whoever finds out puts them here; threads of the pool resume them one
-/// after another, so that a group of hundreds costs a few work items and not one each (measured with 512 callers: see docs/engine.md).
+/// Resumes callers whose appends have completed, in batches on the thread pool: a group of hundreds costs a few work items instead of one each (measured with 512 callers:
+/// see docs/engine.md).
 /// </summary>
 /// <remarks>
-/// Before a thread resumes a caller while more are waiting, it makes sure that another is called for. So whoever blocks in a caller's code, and be
-/// it for an append that stands behind it here, delays the rest no more than any blocked thread of the pool does.
+/// A continuation that blocks cannot stall the queue, even if it waits for an append queued after it: while more callers wait, another worker is requested before a
+/// continuation runs.
 /// </remarks>
 public sealed class AwakeningQueue : IThreadPoolWorkItem
 {
     private readonly ConcurrentQueue<IAwakened> _done = new();
     private int _isThreadCalled;
 
-    /// <summary>Adds a caller, who is resumed soon.</summary>
+    /// <summary>Queues a caller to be resumed on the thread pool.</summary>
     public void Add(IAwakened caller)
     {
         _done.Enqueue(caller);
@@ -27,7 +27,7 @@ public sealed class AwakeningQueue : IThreadPoolWorkItem
     {
         Volatile.Write(ref _isThreadCalled, 0);
 
-        // Whoever adds a caller that the look below misses finds the mark cleared, and calls for a thread.
+        // An Add that the loop below misses finds the flag cleared and requests a worker.
         Interlocked.MemoryBarrier();
         while (_done.TryDequeue(out IAwakened? caller))
         {
@@ -50,7 +50,7 @@ public sealed class AwakeningQueue : IThreadPoolWorkItem
     }
 }
 
-/// <summary>Somebody who waits in an <see cref="AwakeningQueue"/>.</summary>
+/// <summary>A continuation that waits in an <see cref="AwakeningQueue"/>.</summary>
 public interface IAwakened
 {
     /// <summary>Runs what the caller does next, on this thread.</summary>

@@ -36,9 +36,7 @@ public static partial class Limits
     /// <summary>Time between two such questions while there is no answer.</summary>
     public static readonly TimeSpan ClientProbeEvery = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// How long a consumer that is stopped waits for the entry that it has asked for: a GET takes milliseconds, a person who pressed Ctrl-C notices more than this.
-    /// </summary>
+    /// <summary>How long a stopping consumer waits for the entry that it has asked for: a GET takes milliseconds, and a longer wait after Ctrl-C is noticeable.</summary>
     public static readonly TimeSpan ClientLastEntryWait = TimeSpan.FromSeconds(2);
 
     /// <summary>The longest timeout or pause that the client's options take: within the range of the runtime's timers (2^32 - 2 ms).</summary>

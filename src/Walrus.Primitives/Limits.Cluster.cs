@@ -68,7 +68,7 @@ public static partial class Limits
     /// <summary>Time after which a rollover is called off whose segment cannot be drained, so that writers are not refused for ever: less than what their requests wait.</summary>
     public static readonly TimeSpan RolloverDrainMax = TimeSpan.FromSeconds(6);
 
-    /// <summary>Time between two proposals of one rollover, when the first was refused or nobody knows what became of it.</summary>
+    /// <summary>Time between two proposals of one rollover, when the first was refused or its outcome is unknown.</summary>
     public static readonly TimeSpan RolloverRetryPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Time between two reconciliations of leases when the metadata does not change (the seeds' lease interval).</summary>
@@ -140,12 +140,12 @@ public static partial class Limits
     /// <summary>Time in which a node that stops gracefully hands over what it leads.</summary>
     public static readonly TimeSpan HandOverMax = TimeSpan.FromSeconds(6);
 
-    /// <summary>Time for which a read waits until somebody can say what a segment holds whose leader is gone: an election and a seal, and less than clients wait.</summary>
+    /// <summary>How long a read waits for the end of a segment whose leader is gone: enough for an election and a seal, and less than clients wait.</summary>
     public static readonly TimeSpan ReadWaitMax = TimeSpan.FromSeconds(6);
 
     /// <summary>
-    /// Time for which a question for a partition's end waits until somebody can tell it: long enough for a failover, and short enough that a producer, who only asks which partitions there are, gets its answer
-    /// although one of them has no leader.
+    /// How long a request for a partition's end waits until the end is known: long enough for a failover, and short enough that a producer that only lists partitions gets
+    /// its answer while one of them has no leader.
     /// </summary>
     public static readonly TimeSpan EndWaitMax = TimeSpan.FromSeconds(3);
 

@@ -12,7 +12,7 @@ public static partial class Limits
     /// <summary>The fewest election ticks: below it one late heartbeat starts an election.</summary>
     public const int ElectionTicksMin = 3;
 
-    /// <summary>The most election ticks: nobody wants to wait longer for a leader.</summary>
+    /// <summary>The most election ticks: a longer wait for a leader is of no use.</summary>
     public const int ElectionTicksMax = 1_000;
 
     /// <summary>Ticks between two heartbeats. Must stay below the election ticks.</summary>

@@ -3,7 +3,7 @@ namespace Walrus;
 /// <content>Bounds of the web console and of the API behind it.</content>
 public static partial class Limits
 {
-    /// <summary>How old what a page shows of the cluster may be: who asks more often gets the same again.</summary>
+    /// <summary>Maximum age of the cluster state that a page shows; more frequent requests get the cached state.</summary>
     public static readonly TimeSpan ConsoleLookInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Time between two looks while no page is open: for the lag of the last hour.</summary>

@@ -12,10 +12,10 @@ public static partial class Limits
     /// <summary>Durable values of one store: each stands in every checkpoint. Together with their bytes they also need room there.</summary>
     public const int ValuesMax = 1_024;
 
-    /// <summary>The latest offset that a new topic may begin with: half of all offsets lie behind it, which nobody ever writes.</summary>
+    /// <summary>The highest offset that a new topic may begin with: it leaves half of all offsets, more than can ever be written.</summary>
     public const long StartOffsetMax = 1L << 62;
 
-    /// <summary>How long the journal waits for a caller who hands over several calls as one group: a mistake in it must not stop the engine.</summary>
+    /// <summary>How long the journal waits for a caller to finish enqueuing a write group: a bug in the caller must not stop the engine.</summary>
     public static readonly TimeSpan WriteGroupPatience = TimeSpan.FromSeconds(1);
 
     /// <summary>Events that wait for one watcher of an engine: some seconds of a busy one, and too few to be felt in memory.</summary>

@@ -41,10 +41,10 @@ public static partial class Limits
     /// <summary>So often a node that stops asks owners to end what its consumers wait for: a question may have been on its way to them the time before.</summary>
     public static readonly TimeSpan GroupEndWaitsPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>The shortest time for which an entry is its consumer's: below it no answer reaches anybody in time.</summary>
+    /// <summary>The shortest visibility time: below it an acknowledgement cannot arrive in time.</summary>
     public static readonly TimeSpan GroupVisibilityMin = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The longest: who works longer extends it.</summary>
+    /// <summary>The longest visibility time; a consumer that needs longer extends it.</summary>
     public static readonly TimeSpan GroupVisibilityMax = TimeSpan.FromHours(12);
 
     /// <summary>After this time without a call, and with nothing in flight, an owner forgets how often entries that came back were handed out.</summary>

@@ -33,7 +33,7 @@ public static partial class Limits
     /// <summary>Bytes of a journal file that the kernel is told to write to the disk at a time, where no flush follows each append.</summary>
     public const int JournalBehindBytes = 2 * 1024 * 1024;
 
-    /// <summary>Bytes of it that may not have reached the disk then before appends wait for them: a flush that somebody asks for behind a burst has no more to write, which takes a disk of 160 MB a second 100 ms.</summary>
+    /// <summary>Bytes of it that may not have reached the disk before appends wait for them. Bounds what a flush after a burst has to write: 100 ms on a disk of 160 MB/s.</summary>
     public const int JournalBehindBytesMax = 16 * 1024 * 1024;
 
     /// <summary>Bytes that wait in the stage before they are copied to the journal file: beyond it a system call's fixed cost no longer shows.</summary>
@@ -78,7 +78,7 @@ public static partial class Limits
     /// <summary>Callers in a group from which on the committer waits a moment for them to come back: fewer share a flush anyway.</summary>
     public const int GatherWaitersMin = 8;
 
-    /// <summary>Looks without anybody coming after which the committer waits no longer; each lets other threads run, so this is some 100 µs.</summary>
+    /// <summary>Polls without a new caller after which the committer stops waiting; each yields the thread, so this is some 100 µs.</summary>
     public const int GatherLooksMax = 100;
 
     /// <summary>Groups that go without waiting at most, after it was in vain again and again.</summary>

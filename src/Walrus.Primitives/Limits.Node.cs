@@ -81,7 +81,7 @@ public static partial class Limits
     /// <summary>How long a stopping node lets connections finish what is in flight before it cuts them.</summary>
     public static readonly TimeSpan ShutdownDrainMax = TimeSpan.FromSeconds(14);
 
-    /// <summary>The same when the store has failed: answers that are ready still go out, and nobody waits longer than that for others to take over what the node leads.</summary>
+    /// <summary>The same when the store has failed: answers that are ready still go out, and the node waits no longer than this for others to take over what the node leads.</summary>
     public static readonly TimeSpan FailedDrainMax = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a stopping node waits for the store to flush and close after that: 30 s in all, the grace period of most supervisors.</summary>

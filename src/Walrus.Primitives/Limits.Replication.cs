@@ -18,7 +18,7 @@ public static partial class Limits
     /// <summary>Messages of one segment that are on their way to one follower and not acknowledged.</summary>
     public const int ReplicationWindowMessages = 64;
 
-    /// <summary>Appends of one segment that wait for its followers. More are turned away: whoever sends more than the followers take has to know.</summary>
+    /// <summary>Appends of one segment that wait for its followers. More are rejected, so that a sender faster than the followers notices.</summary>
     public const int ReplicationWaitersMax = 16_384;
 
     /// <summary>Appends that wait while the log of a new segment is being made, which takes one flush.</summary>

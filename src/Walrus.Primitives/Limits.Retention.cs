@@ -24,7 +24,7 @@ public static partial class Limits
     /// <summary>How far the machine's clock may have moved since the newest entry when a store is opened. Beyond it nothing goes by age for <see cref="ClockDoubt"/>.</summary>
     public static readonly TimeSpan ClockGapMax = TimeSpan.FromDays(1);
 
-    /// <summary>How long whoever looks after a store has to set a wrong clock right.</summary>
+    /// <summary>How long an operator has to correct a wrong clock.</summary>
     public static readonly TimeSpan ClockDoubt = TimeSpan.FromHours(1);
 
     /// <summary>The shortest interval: each look walks all topics that have a bound.</summary>
@@ -78,7 +78,7 @@ public static partial class Limits
     /// <summary>Pack files that are open at a time: most readers come back to the same few, and a process's descriptors are often bounded at 1,024.</summary>
     public const int OpenPackFilesMax = 256;
 
-    /// <summary>How often background work that stands back for packing looks whether it may go on, when nobody tells it earlier.</summary>
+    /// <summary>How often background work that yields to packing checks whether it may continue, unless it is woken earlier.</summary>
     public static readonly TimeSpan TenderPatience = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The longest that background work rests after a look that found little to do: then what became due meanwhile gets its turn.</summary>

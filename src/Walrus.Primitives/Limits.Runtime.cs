@@ -54,7 +54,7 @@ public static partial class Limits
     /// <summary>How long a forwarded proposal or read waits for the leader's answer: a leader that has lost its majority has answered by then, and a dead link is found sooner.</summary>
     public static readonly TimeSpan ForwardTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The pause before a proposal that found no leader, or a busy one, is tried again, unless who leads changes before: a tick by default.</summary>
+    /// <summary>The pause before a proposal that found no leader, or a busy one, is tried again, unless the leader changes first: a tick by default.</summary>
     public static readonly TimeSpan ForwardPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>How often in a row the word of a node that does not lead is followed to another without a pause: two that name each other end here.</summary>

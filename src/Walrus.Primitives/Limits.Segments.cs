@@ -6,13 +6,13 @@ public static partial class Limits
     /// <summary>Bytes of record batches that one node asks another for at once, beyond which only a single larger batch goes: long enough to make a round trip cheap.</summary>
     public const int SegmentPieceBytesMax = 1024 * 1024;
 
-    /// <summary>Bytes that are read for one entry that is asked for by its place: those who ask so mostly go on with the next, and more would cost who does not.</summary>
+    /// <summary>Read size of a lookup by offset: enough for the next few entries, cheap if only one is wanted.</summary>
     public const int EntryLookupReadBytes = 64 * 1024;
 
-    /// <summary>Bytes of entries that a node keeps after such reads, for whoever asks for the next ones.</summary>
+    /// <summary>Bytes of entries that a node caches after such reads, for lookups of the next ones.</summary>
     public const long RecentReadsBytesMax = 16L * 1024 * 1024;
 
-    /// <summary>Bytes that one read leaves there: of a larger batch the rest is read again when somebody comes to it, a few times in all.</summary>
+    /// <summary>The most of one read that is cached; the rest of a larger batch is read again when needed, a few times in all.</summary>
     public const long RecentStretchBytesMax = 2L * 1024 * 1024;
 
     /// <summary>Reads of which entries are kept: readers at so many places do not get into each other's way.</summary>
@@ -60,7 +60,7 @@ public static partial class Limits
     /// <summary>How often the failover controller looks while a node is silent or a segment rests: then something may be due by time alone.</summary>
     public static readonly TimeSpan FailoverInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How often it looks otherwise, when nobody tells it of a change.</summary>
+    /// <summary>How often it checks otherwise, unless a change wakes it.</summary>
     public static readonly TimeSpan FailoverRestInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The shortest time between two looks at all partitions: a look walks them, and thousands of seals change the metadata as often.</summary>
@@ -87,7 +87,8 @@ public static partial class Limits
     public const long ScrubBytesPerSecondMax = 1L << 40;
 
     /// <summary>
-    /// Time from one round of scrubbing to the next, by default: damage that nobody reads is found within days, while the other copies are still there, and a disk is not kept busy for nothing.
+    /// Time from one round of scrubbing to the next, by default: damage in unread data is found within days, while the other copies are still there, and a disk is not kept
+    /// busy for nothing.
     /// </summary>
     public static readonly TimeSpan ScrubEveryDefault = TimeSpan.FromDays(7);
 
@@ -139,7 +140,7 @@ public static partial class Limits
     /// <summary>How long the node that asks waits for such an answer: a turn of waiting for a place, one of copying, and a piece that is slow.</summary>
     public static readonly TimeSpan CopyPatience = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a copy that metadata does not name is kept after the last time that somebody asked for it.</summary>
+    /// <summary>How long a copy that the metadata does not name is kept after the last request for it.</summary>
     public static readonly TimeSpan CopyKeptMax = TimeSpan.FromMinutes(1);
 
     /// <summary>From which size on the copy of an open segment gives back what the cluster has given up of it. Smaller ones keep it until they are sealed.</summary>

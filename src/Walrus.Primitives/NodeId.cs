@@ -8,7 +8,7 @@ namespace Walrus;
 /// </summary>
 public readonly record struct NodeId(long Value) : IComparable<NodeId>
 {
-    /// <summary>No node: nobody was voted for, no leader is known.</summary>
+    /// <summary>No node: no vote was cast, or no leader is known.</summary>
     public static NodeId None => default;
 
     /// <summary>True for <see cref="None"/>.</summary>

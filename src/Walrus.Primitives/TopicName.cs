@@ -36,7 +36,7 @@ public readonly record struct TopicName
     /// <summary>True for 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>: names that are safe for files, that an engine by itself takes, and that a cluster takes at its first level.</summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 
-    /// <summary>False when <paramref name="value"/> is not a topic name. Internal names parse: who refuses them asks <see cref="IsInternal"/>.</summary>
+    /// <summary>False when <paramref name="value"/> is not a topic name. Internal names parse: to reject them, check <see cref="IsInternal"/>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? value, out TopicName name)
     {
         if (value is null || !NameRules.IsName(value))

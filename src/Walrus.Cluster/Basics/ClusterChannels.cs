@@ -29,7 +29,7 @@ public static class ClusterChannels
     /// <summary>What nodes tell each other about themselves unasked.</summary>
     public static PeerChannel Notices { get; } = new(11, PeerLane.Urgent);
 
-    /// <summary>What a node tells of itself for people who look at the cluster.</summary>
+    /// <summary>Figures that a node reports for the console and for operators.</summary>
     public static PeerChannel Figures { get; } = new(12, PeerLane.Bulk);
 
     /// <summary>Joining, and what is asked of a member before one is a node.</summary>

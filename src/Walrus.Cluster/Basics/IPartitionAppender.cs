@@ -44,10 +44,13 @@ public enum AppendFate
     /// <summary>Nothing was appended: this node holds no lease for the partition. Ask the one that does.</summary>
     NotLeader = 1,
 
-    /// <summary>Nothing was appended: the segment is being rolled over. Wait for the next one, which somebody else may lead.</summary>
+    /// <summary>Nothing was appended: the segment is being rolled over. Wait for the next one, which another node may lead.</summary>
     RollingOver = 2,
 
-    /// <summary>It may be in the log, now or later, or never: the segment was sealed by others while it waited, too few followers answered, or the leader's store failed under it, which <see cref="AppendOutcome.Failure"/> tells. May be tried again by who can bear it twice.</summary>
+    /// <summary>
+    /// It may be in the log, now or later, or never: the segment was sealed by a coordinator while it waited, too few followers answered, or the leader's store failed under
+    /// it, which <see cref="AppendOutcome.Failure"/> tells. Retry only if a duplicate is acceptable.
+    /// </summary>
     Unknown = 3,
 
     /// <summary>Nothing was appended: too much waits for the followers, or too few of them answer or have room. Try again later.</summary>
@@ -74,7 +77,7 @@ public enum AppendFate
 
 /// <summary>The end of an append.</summary>
 /// <param name="Fate">How it ended.</param>
-/// <param name="Offset">The entry's offset, when acknowledged; under <see cref="AckPolicy.None"/> nobody waits to know it, and it is 0.</param>
+/// <param name="Offset">The entry's offset, when acknowledged; under <see cref="AckPolicy.None"/> the append does not wait for it, and it is 0.</param>
 /// <param name="Failure">What the store failed with, when that is the cause.</param>
 public readonly record struct AppendOutcome(AppendFate Fate, Offset Offset = default, StorageException? Failure = null)
 {

@@ -11,7 +11,7 @@ public static class PeopleNames
     public static string NameOf(this ClusterMetadata state, SegmentId segment) =>
         state.FindTopic(segment.Partition.Topic) is null ? segment.ToString() : $"{segment.Number} of {state.NameOf(segment.Partition)} ({segment})";
 
-    /// <summary>A node as <c>2 (orders-b)</c>; by its number when nobody gave it a name.</summary>
+    /// <summary>A node as <c>2 (orders-b)</c>; by its number when it has no name.</summary>
     public static string NameOf(this ClusterMetadata state, NodeId node) =>
         state.FindNode(node) is { } known && known.Name != $"node-{node}" ? $"{node} ({known.Name})" : node.ToString();
 

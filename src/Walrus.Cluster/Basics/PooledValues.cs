@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The memory that the values of a read lie in. Several may hold it at once; when the last of them has let go, it is used for something else. Who forgets to let go leaves it to the collector; nobody loses it
-/// while holding it. Thread-safe.
+/// Reference-counted memory that holds the values of a read; it is reused after the last reference is released. A missed release costs a garbage collection, never a use
+/// after free. Thread-safe.
 /// </summary>
 public sealed class PooledValues
 {
@@ -10,7 +10,7 @@ public sealed class PooledValues
     private int _holders = 1;
 
     /// <summary>Held by the caller.</summary>
-    /// <param name="lender">Disposed when nobody holds it any more.</param>
+    /// <param name="lender">Disposed when the last reference is released.</param>
     /// <param name="bytes">See <see cref="Bytes"/>.</param>
     public PooledValues(IDisposable lender, long bytes)
     {
@@ -22,10 +22,10 @@ public sealed class PooledValues
     /// <summary>How much memory it is, with what lies between the values and after them.</summary>
     public long Bytes { get; }
 
-    /// <summary>One more holds it. For who holds it already.</summary>
+    /// <summary>Adds a reference. The caller must already hold one.</summary>
     public void Hold() => Interlocked.Increment(ref _holders);
 
-    /// <summary>Who held it looks at the values no more.</summary>
+    /// <summary>Releases a reference; the caller must not touch the values afterwards.</summary>
     public void LetGo()
     {
         if (Interlocked.Decrement(ref _holders) == 0)

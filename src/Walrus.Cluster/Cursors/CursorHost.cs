@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The cursors that this node owns: those in partitions of the cursor topic whose open segment this life of the node leads (design 6.4). A cursor moves, and its
-/// entry is answered, once the move is acknowledged in that segment, which nobody else may write: so no two nodes hand out one entry.
+/// The cursors that this node owns: those in partitions of the cursor topic whose open segment this incarnation leads (docs/cluster.md, "Cursors and groups"). A cursor
+/// moves, and its entry is answered, once the move is acknowledged in that segment. Only its leader may write the segment, so no two nodes hand out one entry.
 /// </summary>
 public sealed class CursorHost : IAsyncDisposable
 {

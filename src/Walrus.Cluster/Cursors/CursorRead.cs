@@ -11,10 +11,10 @@ public enum CursorFate
     /// <summary>There is no committed entry at the cursor; it did not move.</summary>
     Empty = 1,
 
-    /// <summary>Nothing was moved: within <see cref="Limits.RouteWaitMax"/> nobody could, or the entries could not be read. May be tried again without fear.</summary>
+    /// <summary>Nothing was moved: no owner accepted the call within <see cref="Limits.RouteWaitMax"/>, or the entries could not be read. Safe to retry.</summary>
     Unavailable = 2,
 
-    /// <summary>The cursor may have moved, and with it an entry may have been handed out to nobody: the answer or the acknowledgement of the move was lost.</summary>
+    /// <summary>The cursor may have moved past an entry that no caller received: the answer or the acknowledgement of the move was lost.</summary>
     Unknown = 3,
 
     /// <summary>Nothing was moved, and trying again changes nothing; the reason says why.</summary>
@@ -26,12 +26,12 @@ public enum CursorFate
 
 /// <summary>The end of <see cref="SharedCursors.NextAsync"/>.</summary>
 /// <param name="Fate">How it ended.</param>
-/// <param name="Entry">The entry that the cursor moved past, when done. Nobody else gets it.</param>
-/// <param name="Reason">Who was asked and why it failed, for people; null when done or empty.</param>
+/// <param name="Entry">The entry that the cursor moved past, when done. No other caller gets it.</param>
+/// <param name="Reason">Which node failed and why, as text; null when done or empty.</param>
 public readonly record struct CursorRead(CursorFate Fate, Entry? Entry = null, string? Reason = null);
 
 /// <summary>The end of a call that asks for or sets a cursor's place.</summary>
 /// <param name="Fate">How it ended.</param>
 /// <param name="Position">The next offset that the cursor hands out, when done; null when there is no such cursor (any more).</param>
-/// <param name="Reason">Who was asked and why it failed, for people; null when done.</param>
+/// <param name="Reason">Which node failed and why, as text; null when done.</param>
 public readonly record struct CursorPlace(CursorFate Fate, Offset? Position = null, string? Reason = null);

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Walrus.Cluster;
 
-/// <summary>The internal topic that cursor moves are appended to (design 6.4), and which of its partitions a cursor is in.</summary>
+/// <summary>The internal topic that cursor moves are appended to (docs/cluster.md, "Cursors and groups"), and which of its partitions a cursor is in.</summary>
 public static class CursorTopic
 {
     /// <summary>Its name.</summary>

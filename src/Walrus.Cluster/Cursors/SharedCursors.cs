@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The cursors of the cluster, from any node: calls go to the owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/> while nobody
-/// takes them and nothing was moved. What may have been carried out is never sent again.
+/// The cursors of the cluster, from any node: calls go to the owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/> while no owner accepts them and
+/// nothing was moved. What may have been carried out is never sent again.
 /// </summary>
 /// <remarks>
 /// To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="Join"/>, start the network. Calls to one cursor are carried
@@ -54,10 +54,10 @@ public sealed class SharedCursors : IAsyncDisposable
     public void Join(PeerNetwork network) => ((PeerCalls)_calls).Join(network);
 
     /// <summary>
-    /// The next committed entry at the cursor, which has moved past it for good: nobody else gets it. A cursor that is not there begins at the partition's start, and one whose
-    /// entries were trimmed goes on there. The place in the order is decided before this returns.
+    /// The next committed entry at the cursor, which has moved past it for good: no other caller gets it. A cursor that is not there begins at the partition's start, and one
+    /// whose entries were trimmed goes on there. The place in the order is decided before this returns.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. An entry may have been handed out to nobody.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled. An entry may have been consumed without reaching any caller.</exception>
     public async ValueTask<CursorRead> NextAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken)
     {
         CursorAnswer answer = await CallAsync(new CursorQuestion(CursorVerb.Next, new CursorKey(partition, name)), cancellationToken);
@@ -65,8 +65,9 @@ public sealed class SharedCursors : IAsyncDisposable
     }
 
     /// <summary>
-    /// The next entry of whichever partition has one, looked for from <paramref name="first"/> on. One that cannot be read does not hold up the others. When they have nothing it is tried again for up to
-    /// <see cref="Limits.RouteWaitMax"/>, and then the end is unavailable: who says that there is nothing has asked them all. Calls for several partitions keep no order.
+    /// The next entry of whichever partition has one, looked for from <paramref name="first"/> on. One that cannot be read does not hold up the others. When they have
+    /// nothing it is tried again for up to <see cref="Limits.RouteWaitMax"/>, and then the call ends as unavailable: empty is answered only when every partition is. Calls
+    /// for several partitions keep no order.
     /// </summary>
     public ValueTask<CursorRead> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name)
     {
@@ -196,7 +197,7 @@ public sealed class SharedCursors : IAsyncDisposable
         return await call.End.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Nobody waits for a move for ever: one that is late is unknown, but one whose turn has not come is not made.</summary>
+    /// <summary>Bounds the wait: a late move that has begun ends as unknown; one whose turn has not come is never made.</summary>
     private async Task<CursorAnswer> AskHereAsync(CursorCall call, TimeSpan timeout)
     {
         CursorTurn turn = new(call.Question, call.Cancellation);

@@ -51,7 +51,7 @@ public sealed class LeaseSet
 /// <param name="Segment">Its open segment.</param>
 /// <param name="Epoch">The epoch that every append carries.</param>
 /// <param name="Base">The offset of the segment's first entry.</param>
-/// <param name="Replicas">Who holds it.</param>
+/// <param name="Replicas">The nodes that hold it.</param>
 public sealed record Lease(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, Offset Base, ReplicaSet Replicas);
 
 /// <summary>How held leases become others: first all of <paramref name="Revoked"/> end, then those of <paramref name="Granted"/> begin.</summary>

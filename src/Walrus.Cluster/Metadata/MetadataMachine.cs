@@ -4,8 +4,8 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The metadata of one node, as far as its log is applied. Commands come one at a time, never concurrently; <see cref="State"/> may be read at any
-/// time by anybody, without a lock.
+/// The metadata of one node, as far as its log is applied. Commands come one at a time, never concurrently; <see cref="State"/> may be read at any time from any thread,
+/// without a lock.
 /// </summary>
 /// <param name="listener">Hears of every state in order, on the thread that applies; must not throw and must be quick.</param>
 public sealed class MetadataMachine(IMetadataListener? listener = null)
@@ -62,7 +62,7 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
     }
 }
 
-/// <summary>Hears how the metadata changes: for traces, routing, leases, and those who wait for a version.</summary>
+/// <summary>Observes changes of the metadata: for traces, routing, leases, and waits for a version.</summary>
 public interface IMetadataListener
 {
     /// <summary>A command was applied. <paramref name="events"/> are empty when it changed nothing but the version.</summary>
@@ -76,7 +76,5 @@ public interface IMetadataListener
 public sealed class MetadataLevelException(FormatLevel level) : Exception(
     $"The cluster is at format level {level}, but this build supports at most level {FormatLevel.Newest}. Start the node with the build that the other nodes run.");
 
-/// <summary>
-/// A snapshot of the metadata cannot be taken on. Nobody may conclude from it that topics are gone: the node stops taking part until it gets another.
-/// </summary>
+/// <summary>A snapshot of the metadata cannot be restored. This must not be read as "the topics are gone": the node stops taking part until it gets another.</summary>
 public sealed class MetadataSnapshotException(string message) : Exception(message);

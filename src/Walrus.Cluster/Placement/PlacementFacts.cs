@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>Who may get segments and how loaded each is, counted from one state of the metadata and what is known of who answers.</summary>
+/// <summary>The nodes that may get segments and their load, counted from one state of the metadata and the set of live nodes.</summary>
 public sealed class PlacementFacts
 {
     private PlacementFacts(ImmutableArray<PlacementCandidate> candidates)
@@ -13,7 +13,7 @@ public sealed class PlacementFacts
     /// <summary>The eligible nodes by id.</summary>
     public ImmutableArray<PlacementCandidate> Candidates { get; }
 
-    /// <summary>Those of them that may lead: the ones whose disks have room. All of them when none has, because clients are to be told by somebody.</summary>
+    /// <summary>Those of them that may lead: the ones whose disks have room. All of them when none has, because some leader has to tell clients that the disks are full.</summary>
     public IEnumerable<PlacementCandidate> Leaders => Candidates.All(static candidate => candidate.IsFull) ? Candidates : Candidates.Where(static candidate => !candidate.IsFull);
 
     /// <summary>Nodes that take part but do not answer: they may come back with what they hold.</summary>
@@ -32,7 +32,7 @@ public sealed class PlacementFacts
         return Candidates.Length >= (copies / 2) + 1;
     }
 
-    /// <summary>Whether as many disks have room as it takes to acknowledge an entry of a new segment: without them nobody can write it, whoever leads.</summary>
+    /// <summary>Whether as many disks have room as it takes to acknowledge an entry of a new segment: without them it cannot be written, whichever node leads.</summary>
     internal bool HaveRoom(TopicSettings settings)
     {
         int copies = Math.Min(Math.Min(settings.ReplicationFactor, Limits.ReplicationFactorMax), Candidates.Length);
@@ -62,7 +62,7 @@ public sealed class PlacementFacts
         return Of(state, eligible, isLive, isFull, areDraining);
     }
 
-    /// <summary>As <see cref="From"/>, but nobody's load is counted: for who only asks whether there is a place.</summary>
+    /// <summary>As <see cref="From"/>, without counting load: for callers that only ask whether a placement exists.</summary>
     internal static PlacementFacts Uncounted(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool> isFull) =>
         Of(state, Eligible(state, isLive, out bool areDraining), isLive, isFull, areDraining);
 

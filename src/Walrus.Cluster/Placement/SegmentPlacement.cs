@@ -12,7 +12,7 @@ public static class SegmentPlacement
     /// Places for the first segments of a new topic, by partition; each leader is the node that leads least, each further replica the one that holds
     /// least. Null while too few nodes are eligible (<see cref="PlacementFacts.AreEnough"/>).
     /// </summary>
-    /// <param name="facts">Who may get segments.</param>
+    /// <param name="facts">The nodes that may get segments.</param>
     /// <param name="partitions">How many.</param>
     /// <param name="replicationFactor">Copies of each; fewer where there are fewer nodes.</param>
     public static ImmutableArray<SegmentAssignment>? ForTopic(PlacementFacts facts, int partitions, int replicationFactor)
@@ -39,7 +39,7 @@ public static class SegmentPlacement
     /// beyond <see cref="Limits.LeadershipSlackSegments"/> more than the least loaded, which is what <see cref="RolloverPolicy"/> leaves as it is. So leadership of a topic goes round all
     /// nodes though idle topics lie unevenly, and a new node soon leads as much as the others. Null while too few nodes are eligible (<see cref="PlacementFacts.AreEnough"/>).
     /// </summary>
-    /// <param name="facts">Who may get segments.</param>
+    /// <param name="facts">The nodes that may get segments.</param>
     /// <param name="current">The segment that ends.</param>
     /// <param name="replicationFactor">Copies of the next one.</param>
     /// <param name="keepsLeader">
@@ -81,9 +81,9 @@ public static class SegmentPlacement
     }
 
     /// <summary>
-    /// Who should hold a sealed segment: the eligible nodes that hold it, and as many more as are missing, least loaded first. Where even that is too
-    /// few, those that are away stay named, because they may come back; draining and removed ones do not. When no eligible node holds it, nothing
-    /// changes, because there is nobody to copy from.
+    /// The replicas for a sealed segment: the eligible nodes that hold it, and as many more as are missing, least loaded first. Where even that is too few, those that are
+    /// away stay named, because they may come back; draining and removed ones do not. When no eligible node holds it, nothing changes, because there is no source to copy
+    /// from.
     /// </summary>
     public static ReplicaSet ForRepair(PlacementFacts facts, ReplicaSet present, int replicationFactor)
     {

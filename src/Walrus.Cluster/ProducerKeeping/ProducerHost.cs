@@ -8,9 +8,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What leaders have to know of producers before they take their batches (docs/decisions/0010-producer-state.md). When a segment gets its first such batch, its leader finds out how it
-/// was at the segment's base, has it kept durably by an ack quorum of the replicas, and says so in the metadata: so whoever leads a later segment knows for which one to ask, and that
-/// somebody has it.
+/// Recovers the producer state that a leader needs before it accepts idempotent writes (docs/decisions/0010-producer-state.md). At a segment's first such batch, its leader
+/// finds the state at the segment's base, has an ack quorum of the replicas store it durably, and marks that in the metadata. So the leader of a later segment knows which
+/// segment to ask for, and that a replica has the state.
 /// </summary>
 /// <remarks>
 /// To be put together in this order: <see cref="RegisterWith"/> the services, <see cref="Join"/>, the start of the <see cref="SegmentHost"/>, <see cref="Load"/>. Dispose it before the
@@ -140,7 +140,7 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            return; // Somebody else does it.
+            return; // Already in progress.
         }
 
         CancellationToken stop = _stop.Token;
@@ -203,7 +203,7 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         return false;
     }
 
-    /// <summary>Null when nobody answers in time.</summary>
+    /// <summary>Null when no answer comes in time.</summary>
     private async Task<ProposalOutcome?> MarkAsync(SegmentLeader leader, CancellationToken stop)
     {
         using CancellationTokenSource late = new(Limits.ProducerMarkMax, _time);
@@ -225,7 +225,7 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         ProducerAsk ask = new(new SegmentId(segment.Partition, last.Number), last.SealedEnd!.Value) { Level = state.Level };
         ProducerTable table = new();
 
-        // One that ended empty has no batches to be known, and no copy where nobody wrote to it.
+        // A segment that ended empty has no batches, and no copy if it was never written to.
         ProducerKnowledge known = last.SealedLength == 0 ? ProducerKnowledge.Batches : ProducerKnowledge.None;
         known |= Take(table, await OwnAsync(ask, stop));
         if (known == ProducerKnowledge.All)
@@ -247,7 +247,7 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
         if (known == ProducerKnowledge.Batches && answered == others.Length)
         {
-            // A minority of the replicas can be lost, and this is more. There is nobody left to wait for.
+            // More than a minority of the replicas is lost: no node is left to wait for.
             _log.BaseLost(segment, last.Number);
             return table;
         }

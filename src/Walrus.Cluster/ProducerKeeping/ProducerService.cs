@@ -74,7 +74,7 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
 
         if (segment.Value > ask.Segment.Number.Value)
         {
-            return new ProducerAnswer(ProducerKnowledge.All, table); // Nobody wrote in between, or a later segment would have been asked for.
+            return new ProducerAnswer(ProducerKnowledge.All, table); // No producer wrote in between, or a later segment would have been asked for.
         }
 
         bool isWhole = await segments.AddProducersAsync(ask.Segment, ask.End, table, cancellationToken);

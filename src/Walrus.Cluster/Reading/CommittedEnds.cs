@@ -10,7 +10,7 @@ public sealed class CommittedEnds
     private readonly LeaderTail _word;
     private readonly TimeProvider _time;
 
-    /// <summary>Segments for which somebody has waited in vain, as the metadata had them; what it has no more, or has otherwise by now, is not in here.</summary>
+    /// <summary>Segments whose end a caller has waited for in vain, keyed by their metadata record: a segment that is removed or changed drops out.</summary>
     private readonly ConditionalWeakTable<SegmentMetadata, SegmentMetadata> _silent = [];
 
     /// <summary>Asks through <paramref name="peers"/>.</summary>
@@ -27,15 +27,18 @@ public sealed class CommittedEnds
         _time = time;
     }
 
-    /// <summary>Whether a partition's open segment was led by one leader alone when this was asked: then everything that was acknowledged in it until then is known to that leader. False also when nobody can tell.</summary>
+    /// <summary>
+    /// Whether a partition's open segment was led by one leader alone when this was asked: then everything that was acknowledged in it until then is known to that leader.
+    /// False also when that cannot be established.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<bool> IsLedAsync(PartitionId partition, CancellationToken cancellationToken) =>
         _view.State.FindPartition(partition)?.Last is { } last && _word.IsLed(last) ? _word.HoldsAsync(partition, last, cancellationToken) : new ValueTask<bool>(false);
 
     /// <summary>
-    /// The offset after the last committed entry, as the open segment's leader says and can show; zero for a partition that is not there. Null when nobody can tell within
-    /// <see cref="Limits.EndWaitMax"/>: what followers know may be less than what was acknowledged, and whoever takes it for the end loses entries or sees them twice. After that, null without a wait until
-    /// the leader can tell again or the segment has changed: answers of other partitions stand behind this one.
+    /// The offset after the last committed entry, as the open segment's leader reports and confirms it; zero for a partition that does not exist. Null when it is not known
+    /// within <see cref="Limits.EndWaitMax"/>: followers may know less than was acknowledged, and a caller that took that for the end would lose or repeat entries. After
+    /// that, null without waiting until the leader answers again or the segment has changed, because other partitions queue behind this call.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken)

@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds single committed entries by their place. Reading one takes its whole batch apart, so what came with it is kept for those who ask for the next ones: a batch that is read entry by entry
-/// is taken apart once, not once for each. Thread-safe.
+/// Finds single committed entries by their place. Reading one takes its whole batch apart, so what came with it is kept for lookups of the next ones: a batch that is read
+/// entry by entry is taken apart once, not once for each. Thread-safe.
 /// </summary>
 public sealed class EntryLookup(IPartitionReader reader)
 {
@@ -26,7 +26,7 @@ public sealed class EntryLookup(IPartitionReader reader)
             : ReadAsync(id, at, cancellationToken);
     }
 
-    /// <summary>Waits for a read that is under way just before this place, as it may bring this entry too; those who ask ahead come many at a time.</summary>
+    /// <summary>Waits for a read that is under way just before this place, as it may bring this entry too; pipelined lookups arrive many at a time.</summary>
     private async ValueTask<EntryRead> ReadAsync(SegmentId segment, Offset at, CancellationToken cancellationToken)
     {
         Coming own = new(segment, at);

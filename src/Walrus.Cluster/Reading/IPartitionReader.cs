@@ -43,7 +43,7 @@ public enum ReadFate
     /// <summary>The partition or segment is not there (any more).</summary>
     Gone = 3,
 
-    /// <summary>Nobody who has it answers, or the copy that was asked cannot be read; <see cref="PartitionRead.Reason"/> says more. May pass.</summary>
+    /// <summary>No replica answers, or the copy that was asked cannot be read; <see cref="PartitionRead.Reason"/> says more. May be transient.</summary>
     Unavailable = 4,
 }
 

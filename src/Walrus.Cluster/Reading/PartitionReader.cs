@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads committed entries of any partition from any node. A copy here comes first; of a sealed segment then the other replicas, each in its turn; of the others
-/// its leader, who alone knows that there is no more, and then the other replicas. A copy that cannot be read, or is shorter than its segment, is passed over.
+/// Reads committed entries of any partition from any node. A copy here comes first; of a sealed segment then the other replicas, each in its turn; of the others its leader,
+/// which alone knows that there is no more, and then the other replicas. A copy that cannot be read, or is shorter than its segment, is passed over.
 /// </summary>
 public sealed class PartitionReader : IPartitionReader
 {
@@ -137,8 +137,8 @@ public sealed class PartitionReader : IPartitionReader
     private static PartitionRead Ended(ReadFate fate, Offset start, string? reason = null) => new(fate, [], start, reason);
 
     /// <summary>
-    /// Reads, and as long as nobody can say whether there is more in a segment that is not sealed (its leader died, and what it acknowledged is being found out), waits for
-    /// whoever can: to say "nothing" would deny entries that were acknowledged.
+    /// Reads, and waits while the end of an unsealed segment is unknown (its leader died and the seal is in progress): answering "nothing" would deny entries that were
+    /// acknowledged.
     /// </summary>
     private async ValueTask<PartitionRead> PersistAsync(
         PartitionId partition, Place place, Func<PartitionMetadata, Place, SegmentMetadata?> find, CancellationToken cancellationToken)
@@ -220,7 +220,7 @@ public sealed class PartitionReader : IPartitionReader
         return Ended(ReadFate.Unavailable, chain.Start, $"segment {_view.State.NameOf(request.Segment)}: {problem ?? reason}");
     }
 
-    /// <summary>Whom to ask, one after another.</summary>
+    /// <summary>The nodes to ask, in order.</summary>
     private IEnumerable<NodeId> Sources(SegmentMetadata segment, NodeId own)
     {
         ReplicaSet replicas = segment.Replicas;

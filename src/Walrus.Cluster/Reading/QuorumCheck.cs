@@ -1,16 +1,17 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Whether a segment's leader, who says that there is no more, may be believed. One that was cut off or paused and has been replaced does not know it, and what its successor acknowledged is not
-/// in its log. So an ack quorum of replicas, the leader among them, has to say that none of them has promised the segment to a coordinator: then no seal quorum had when they were asked, nobody else
-/// had acknowledged anything by then, and the leader's word was true. Raft's read index (Ongaro, "Consensus: Bridging Theory and Practice", 6.4), for segments. Thread-safe.
+/// Confirms a leader's claim that a segment has no more entries. A leader that was cut off or paused may have been replaced without knowing it, and lacks what its successor
+/// acknowledged. So an ack quorum of replicas, the leader among them, must confirm that they have not promised the segment to a coordinator: then no seal quorum had promised
+/// when they were asked, no other leader had acknowledged anything by then, and the claim was true. This is Raft's read index (Ongaro, "Consensus: Bridging Theory and
+/// Practice", 6.4) for segments. Thread-safe.
 /// </summary>
 internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<StandRequest, Rounds> _open = [];
 
-    /// <summary>Segments of which somebody is being asked.</summary>
+    /// <summary>Segments with a check in progress.</summary>
     public int Open
     {
         get
@@ -23,7 +24,8 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
     }
 
     /// <summary>
-    /// True when the leader's word of before this call was true. False when it was not, or nobody can say. Those who ask at the same time share a round of questions, but never one that had begun before.
+    /// True when what the leader reported before this call was true; false when it was not, or that cannot be established. Concurrent callers share a round of requests, but
+    /// never one that began before their call.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<bool> HoldsAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
@@ -44,7 +46,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
         }
     }
 
-    /// <summary>As long as somebody came while a round was under way, there is another one.</summary>
+    /// <summary>Runs another round as long as a caller arrived during the last one.</summary>
     private async Task GoOnAsync(StandRequest request, Rounds rounds, SegmentMetadata segment)
     {
         while (true)
@@ -109,7 +111,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
         return missing <= 0;
     }
 
-    /// <summary>The round that is under way, and who waits for the one after it.</summary>
+    /// <summary>The round in progress, and the waiters for the next one.</summary>
     private sealed class Rounds
     {
         public required Task<bool> Running { get; set; }

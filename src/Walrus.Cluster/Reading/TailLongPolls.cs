@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Questions to leaders whether more is committed, which stay open until it is. Those who wait for the same share one, and there are not too many: they take places of the
-/// link that reads need, too. Thread-safe.
+/// Long polls that ask leaders whether more is committed. Callers that wait for the same share one, and their number is bounded, because they use request slots of the link
+/// that reads need, too. Thread-safe.
 /// </summary>
 internal sealed class TailLongPolls(ISegmentPeers peers)
 {
@@ -21,7 +21,9 @@ internal sealed class TailLongPolls(ISegmentPeers peers)
         }
     }
 
-    /// <summary>True when the leader has more; false when it has not answered so in time, or too many questions are open. Never fails; ends in bounded time, whoever still waits.</summary>
+    /// <summary>
+    /// True when the leader has more; false when it has not answered so in time, or too many questions are open. Never fails; ends in bounded time, with or without a waiter.
+    /// </summary>
     public Task<bool> AskAsync(NodeId leader, WaitRequest request)
     {
         (SegmentId, Offset) key = (request.Segment, request.Seen);
@@ -47,7 +49,7 @@ internal sealed class TailLongPolls(ISegmentPeers peers)
     {
         try
         {
-            // Not with the token of whoever came first: the others wait on.
+            // Not with the first caller's token: the others keep waiting.
             CopyHeader? answer = await peers.WaitAsync(leader, request, CancellationToken.None);
             return answer is { } header && header.Committed > request.Seen;
         }

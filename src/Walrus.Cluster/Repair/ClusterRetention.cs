@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Gives up entries by age and bytes, as the topics' settings say, also those of open segments. Every node has one; it acts while its node leads Raft. The platform's own topics are left alone:
-/// whoever writes them knows what is still needed.
+/// Gives up entries by age and bytes, as the topics' settings say, also those of open segments. Every node has one; it acts while its node leads Raft. Internal topics are
+/// left alone: their owners know what is still needed.
 /// </summary>
 public sealed class ClusterRetention : IDisposable
 {
@@ -20,7 +20,7 @@ public sealed class ClusterRetention : IDisposable
     /// <summary>A retention that does nothing before <see cref="RunAsync"/>.</summary>
     /// <param name="view">What the node knows of the cluster.</param>
     /// <param name="proposer">Where it proposes.</param>
-    /// <param name="peers">Through whom it asks how large copies are, and how old their entries.</param>
+    /// <param name="peers">Asks replicas for the size and age of their copies.</param>
     /// <param name="leads">Whether this node leads Raft now: quick, any thread.</param>
     /// <param name="time">The clock.</param>
     /// <param name="loggers">Where logs go.</param>

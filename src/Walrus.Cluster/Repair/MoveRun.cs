@@ -13,7 +13,7 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
             return true; // Gone or changed since the decision: the next look says what is to be done.
         }
 
-        // Also those that stay: one that still lacks entries must not be what is left when the others go. Who is away and expected back cannot be asked.
+        // Also those that stay: one that still lacks entries must not be what is left when the others go. A node that is away and expected back cannot be asked.
         foreach (NodeId node in move.Wanted.Nodes.Where(node => !move.Expected.Contains(node) || view.IsLive(node)))
         {
             if (await CopyAsync(move, node, cancellationToken) is { } reason)
@@ -101,7 +101,7 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
         return $"no node serves it to node {node}";
     }
 
-    /// <summary>Who could give it to a node.</summary>
+    /// <summary>The nodes that could serve it to a node.</summary>
     private IEnumerable<NodeId> Sources(ReplicaMove move, NodeId node) => move.Expected.Nodes.Where(source => source != node && view.IsLive(source));
 
     /// <summary>The segment, if it is still as the decision saw it.</summary>

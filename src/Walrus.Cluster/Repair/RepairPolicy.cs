@@ -52,8 +52,8 @@ public static class RepairPolicy
     }
 
     /// <summary>
-    /// Who should hold what <paramref name="present"/> holds: those of them that stay, and as many more as are missing. When none that stays answers, but one that is to go does,
-    /// others join it first, because somebody has to be there who has it; it goes at the next look.
+    /// The replicas that should replace <paramref name="present"/>: those that stay, and as many more as are missing. When no staying replica answers but a leaving one does,
+    /// new replicas join it first, because one node must have the data; it leaves at the next pass.
     /// </summary>
     private static ReplicaSet Wanted(Nodes nodes, ReplicaSet present, int factor)
     {
@@ -111,8 +111,8 @@ public static class RepairPolicy
 /// <summary>A sealed segment that other nodes are to hold.</summary>
 /// <param name="Segment">Which.</param>
 /// <param name="SealedEnd">After its last entry.</param>
-/// <param name="Expected">Who holds it.</param>
-/// <param name="Wanted">Who should. Those that are not expected get a copy first.</param>
+/// <param name="Expected">The present replicas.</param>
+/// <param name="Wanted">The wanted replicas. Those that are not expected get a copy first.</param>
 public sealed record ReplicaMove(SegmentId Segment, Offset SealedEnd, ReplicaSet Expected, ReplicaSet Wanted)
 {
     /// <summary>Nodes that need a copy before the metadata may name them.</summary>

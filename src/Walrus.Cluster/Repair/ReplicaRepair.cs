@@ -25,7 +25,7 @@ public sealed class ReplicaRepair : IDisposable
     /// <summary>A repair that does nothing before <see cref="RunAsync"/>.</summary>
     /// <param name="view">What the node knows of the cluster.</param>
     /// <param name="proposer">Where it proposes.</param>
-    /// <param name="peers">Through whom it asks nodes to copy.</param>
+    /// <param name="peers">Asks nodes to copy.</param>
     /// <param name="leads">Whether this node leads Raft now: quick, any thread.</param>
     /// <param name="time">The clock.</param>
     /// <param name="loggers">Where logs go.</param>

@@ -45,7 +45,7 @@ internal sealed class RetentionLook(IClusterView view, ISegmentPeers peers, Time
 
     /// <summary>The place before which entries are old for so many of the replicas that they are most of them.</summary>
     /// <param name="replicas">How many there are.</param>
-    /// <param name="young">From where on entries are young, by those who have said.</param>
+    /// <param name="young">The offset from which entries are young, by the replicas that have answered.</param>
     /// <param name="start">Where the partition begins.</param>
     internal static Offset Agreed(int replicas, IEnumerable<Offset> young, Offset start)
     {

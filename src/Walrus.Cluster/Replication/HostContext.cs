@@ -21,13 +21,13 @@ internal sealed class HostContext(LogEngine engine, NodeLife own, bool isEach, T
 
     public AppendWaiter.Pool Waiters { get; } = new();
 
-    /// <summary>Who sends; set at the start, before anything is led or followed.</summary>
+    /// <summary>The senders to other nodes; set at the start, before anything is led or followed.</summary>
     public required PeerSenders Senders { get; init; }
 
     /// <summary>Looks for followers for which something is due; to be poked when one begins to pause.</summary>
     public required TriggeredLoop Ticks { get; init; }
 
-    /// <summary>Who finds out about producers; null while nobody does: then their batches are not taken.</summary>
+    /// <summary>Recovers producer state; while it is null, idempotent writes are rejected.</summary>
     public ISequencePreparer? Preparer { get; init; }
 
     /// <summary>See <see cref="SegmentHostOptions.HasHeir"/>.</summary>

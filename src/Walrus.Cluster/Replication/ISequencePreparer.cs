@@ -10,8 +10,8 @@ internal interface ISequencePreparer
     void Prepare(SegmentLeader leader);
 
     /// <summary>
-    /// Whether nobody has begun to seal the leader's segment, so that nothing can have been acknowledged behind its back, at some moment after this call; null when that is not known in time.
-    /// Asks the metadata, not what is known of it here.
+    /// Whether, at some moment after this call, no seal of the leader's segment had begun, so that no other leader can have acknowledged anything; null when that is not
+    /// known in time. A linearizable read of the metadata, not of the local state.
     /// </summary>
     ValueTask<bool?> IsStillOpenAsync(SegmentLeader leader);
 }

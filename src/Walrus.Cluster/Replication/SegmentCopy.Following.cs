@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Replication;
 /// <content>What a leader sends is taken here, and answered.</content>
 internal sealed partial class SegmentCopy
 {
-    /// <summary>A message of its leader: stores it if it fits. False when nobody follows here.</summary>
+    /// <summary>A message of its leader: stores it if it fits. False when this node is not following the segment.</summary>
     public bool Take(in LeaderMessage message, ReadOnlySpan<byte> batches)
     {
         ValueTask<ReplicaAppendResult> stored = default;
@@ -77,7 +77,7 @@ internal sealed partial class SegmentCopy
     /// <inheritdoc/>
     public void OnNoLink()
     {
-        // Nobody to answer to: the leader asks once there is a link.
+        // No link to answer on: the leader asks again once there is one.
     }
 
     /// <summary>How many entries go into the log; none when it does not take them.</summary>

@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// This node's copy of one segment: its log, what is known of its seal, and who writes it, this node or another. Sends what it owes to its leader.
-/// Thread-safe where it does not say otherwise.
+/// This node's copy of one segment: its log, what is known of its seal, and whether this node leads or follows it. Sends what it owes to its leader. Thread-safe where it
+/// does not say otherwise.
 /// </summary>
 internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLoaded, HostContext parts) : ISendable
 {
@@ -62,7 +62,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
     /// <summary>What was found wrong with it; null for a copy that is sound, as far as is known. It is not read then, unless <see cref="IsLastResort"/>.</summary>
     public StorageException? Damage => Volatile.Read(ref _damage);
 
-    /// <summary>True of a damaged copy when nobody else has a whole one: what can be read of it is.</summary>
+    /// <summary>True for a damaged copy when no other node has a whole one: its readable part is served.</summary>
     public bool IsLastResort { get; set; }
 
     /// <summary>True when it must not be read, or passed for whole.</summary>
@@ -125,12 +125,15 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>When its first and its last entry came from who wrote them, by this node's clock; null when some came before the node started, or none yet, or the clock was set back.</summary>
+    /// <summary>
+    /// When its first and its last entry arrived from the producer or leader, by this node's clock; null when some came before the node started, or none yet, or the clock
+    /// was set back.
+    /// </summary>
     public SegmentTimes? Times => Volatile.Read(ref _firstAt) is var first and > 0 && Volatile.Read(ref _lastAt) is var last && last >= first
         ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last))
         : null;
 
-    /// <summary>Entries have come from who writes them.</summary>
+    /// <summary>Entries have arrived from the producer or leader.</summary>
     public void Arrived()
     {
         long now = parts.Time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -144,7 +147,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
     /// <summary>Its producers, made if there are none.</summary>
     public CopyProducers MakeProducers() => Producers ?? Interlocked.CompareExchange(ref _producers, new CopyProducers(parts.Time), null) ?? _producers;
 
-    /// <summary>Nobody will ask for its producers any more.</summary>
+    /// <summary>Its producer state will not be asked for any more.</summary>
     public void ForgetProducers() => Volatile.Write(ref _producers, null);
 
     /// <summary>Batches that go into the log, or have gone; how many entries they are.</summary>
@@ -173,7 +176,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>The log cannot be made: who leads the segment here, now or later, fails its appends.</summary>
+    /// <summary>The log cannot be created: a leader of the segment on this node, now or later, fails its appends.</summary>
     public void FailToOpen(StorageException failure)
     {
         Volatile.Write(ref _unopened, failure);
@@ -189,7 +192,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>This node leads it from here on. False when a coordinator has a promise already: nobody may append then.</summary>
+    /// <summary>This node leads it from here on. False when a coordinator has a promise already: appends are fenced then.</summary>
     public bool TryLead(SegmentLeader leader)
     {
         lock (Gate)
@@ -247,7 +250,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         Follower?.Seal(epoch);
     }
 
-    /// <summary>The metadata has the sealed length: reads are clamped to it from here on, and nobody leads.</summary>
+    /// <summary>The metadata has the sealed length: reads are clamped to it from here on, and it has no leader.</summary>
     public void SealAt(Offset end)
     {
         lock (Gate)

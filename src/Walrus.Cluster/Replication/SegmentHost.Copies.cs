@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <content>The copies, for readers and for those who seal and repair.</content>
+/// <content>The copies, as readers, sealing and repair use them.</content>
 public sealed partial class SegmentHost
 {
     /// <inheritdoc/>
@@ -153,7 +153,7 @@ public sealed partial class SegmentHost
 
         if (running.Copies.Find(segment) is null && !_lacking.ContainsKey(segment) && !_kept.ContainsKey(segment))
         {
-            return Offset.Zero; // It was given away while somebody filled it.
+            return Offset.Zero; // It was dropped while it was being filled.
         }
 
         SegmentCopy copy = running.Copies.Make(segment, metadata.Base, _ => { });
@@ -208,7 +208,8 @@ public sealed partial class SegmentHost
             _log.Promised(copy.Id, epoch, log.End);
         }
 
-        // The only copy vouches for itself: the schedule allowed the loss, and nobody else could know better. A lost disk is no schedule's: then the coordinator says aloud that it goes by doubtful copies.
+        // The only copy vouches for itself: the fsync schedule allowed the loss, and no other replica could know more. No schedule allows a lost disk: then the coordinator
+        // logs that it relies on doubtful copies.
         SealFate fate = !copy.IsDoubted ? SealFate.Sealed
             : _options.ReplacesStore || FindSegment(copy.Id)?.Replicas.Count != 1 ? SealFate.MaybeTruncated
             : Volatile.Read(ref _known).Level == FormatLevel.First ? SealFate.Sealed : SealFate.SealedAsLeft;

@@ -5,8 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <content>
-/// Copies that are being made for segments that do not name this node yet. Who asked for one was told that it is kept for a while, perhaps by this node's former life: what was here at the start is kept
-/// for as long, because the metadata may name this node for it any moment.
+/// Copies that are being made for segments that do not name this node yet. The requester was promised that a copy is kept for a while, perhaps by this node's previous
+/// incarnation: so copies found at the start are kept as long, because the metadata may name this node for them at any moment.
 /// </content>
 public sealed partial class SegmentHost
 {
@@ -43,7 +43,7 @@ public sealed partial class SegmentHost
 
     private bool IsKept(SegmentCopy copy) => _kept.ContainsKey(copy.Id) || (copy.WasLoaded && !_isFormerLifeOver);
 
-    /// <summary>Now and then: gives up what nobody needs of what was here at the start, once its time is over.</summary>
+    /// <summary>Called periodically: deletes unneeded copies that were found at the start, once their time is over.</summary>
     private void LetGoOfFormerLife(Running running)
     {
         if (!_isFormerLifeOver && _options.Time.GetElapsedTime(_startedAt) >= Limits.CopyKeptMax)

@@ -84,7 +84,7 @@ public sealed partial class SegmentHost
         }
     }
 
-    /// <summary>Nobody follows here. May be lost: the leader asks again.</summary>
+    /// <summary>This node does not follow the segment. The answer may be lost: the leader asks again.</summary>
     private void Refuse(Running running, NodeId leader, in AppendMessage message, FollowerFate fate)
     {
         _meter.Refused(fate);

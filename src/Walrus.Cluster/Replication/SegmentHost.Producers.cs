@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 /// <content>What the copies here say about producers.</content>
 public sealed partial class SegmentHost
 {
-    /// <summary>Who prepares leaders for batches of producers. Set before the start.</summary>
+    /// <summary>Prepares leaders for idempotent writes. Set before the start.</summary>
     internal ISequencePreparer? Preparer { get; set; }
 
     /// <summary>

@@ -71,8 +71,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// True once the state has this start of the node, and so everything that was agreed on before it. A node that starts may see older states first than it had seen before it ended: by those it must follow
-    /// nobody, because what it promised to coordinators is forgotten once the seal is known.
+    /// True once the state has this start of the node, and so everything that was agreed on before it. A node that starts may see older states first than it had seen before
+    /// it ended: by those it must not follow any leader, because what it promised to coordinators is forgotten once the seal is known.
     /// </summary>
     private bool IsOfThisLife(ClusterMetadata state) => state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
 
@@ -134,8 +134,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Of a segment that is given up in part, the copy here follows once it is sealed and whole. And not while it may be asked for the producers that wrote to it. That of an open one follows when it is large, so that a full disk has room again:
-    /// who lacks what was given up is sent what comes behind it.
+    /// Of a segment that is given up in part, the copy here follows once it is sealed and whole. And not while it may be asked for the producers that wrote to it. That of an
+    /// open one follows when it is large, so that a full disk has room again: a follower that lacks the trimmed part is sent what comes after it.
     /// </summary>
     private static void TrimFront(Running running, PartitionId id, PartitionMetadata partition)
     {
@@ -173,7 +173,7 @@ public sealed partial class SegmentHost
     /// <param name="id">The segment.</param>
     /// <param name="end">Where it ends.</param>
     /// <param name="isHeld">Whether this node is to hold it.</param>
-    /// <param name="isEmpty">Whether nobody will ever ask for anything of it: then no copy is kept, and none is missing.</param>
+    /// <param name="isEmpty">Whether nothing of it will ever be read: then no copy is kept, and none is missing.</param>
     private void LearnSeal(Running running, SegmentId id, Offset end, bool isHeld, bool isEmpty)
     {
         SegmentCopy? copy = running.Copies.Find(id);

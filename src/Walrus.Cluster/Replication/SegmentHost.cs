@@ -8,14 +8,14 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// This node's copies of segments: leads those that it has leases for, follows the others (design 6.2, 6.3). Each copy is a topic of the engine. Thread-safe, but for
-/// <see cref="Reconcile"/>, which one caller calls.
+/// This node's copies of segments: leads those that it has leases for, follows the others (docs/cluster.md, "Replication" and "Failover"). Each copy is a topic of the
+/// engine. Thread-safe, but for <see cref="Reconcile"/>, which one caller calls.
 /// </summary>
 /// <remarks>
 /// <para>To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="StartAsync"/>, start the network, <see cref="Reconcile"/>
-/// with every state that is applied. Dispose it before the network and the engine. Engine and network belong to the caller.</para>
-/// <para>Durable means as durable as the engine's schedule makes an append before it completes. When the engine fails, appends say so and leaders wait for this
-/// node's answers in vain; whoever hosts the engine has to act on it.</para>
+/// with every state that is applied. Dispose it before the network and the engine. Engine and network belong to the caller.</para> <para>Durable means as durable as the
+/// engine's schedule makes an append before it completes. When the engine fails, appends say so and leaders wait for this node's answers in vain; the engine's host has to
+/// act on it.</para>
 /// </remarks>
 public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, ILedSegments, IPeerMessageHandler, IPeerObserver, IAsyncDisposable
 {

@@ -11,8 +11,8 @@ public sealed record SegmentHostOptions
     public required FsyncSchedule Fsync { get; init; }
 
     /// <summary>
-    /// Names the present run of the operating system (/proc/sys/kernel/random/boot_id): as long as it is the same, what the kernel had is still there. Empty when
-    /// nobody knows, which counts as another one every time. At most <see cref="Limits.BootIdCharsMax"/> characters; more are cut off.
+    /// Names the present run of the operating system (/proc/sys/kernel/random/boot_id): as long as it is the same, what the kernel had is still there. Empty when unknown,
+    /// which counts as another one every time. At most <see cref="Limits.BootIdCharsMax"/> characters; more are cut off.
     /// </summary>
     public string BootId { get; init; } = string.Empty;
 

@@ -52,8 +52,9 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
     }
 
     /// <summary>
-    /// Whether entries that could not join need not wait for this run any more. It is over; or they are for a later leader, have waited for <see cref="Limits.RouteProbeMax"/>, and nothing of it is just
-    /// coming back: then it is given up, because whoever leads its segment may be cut off from everybody but this node, and answers when nobody needs it.
+    /// Whether entries that could not join need not wait for this run any more. It is over; or they are for a later leader, have waited for
+    /// <see cref="Limits.RouteProbeMax"/>, and nothing of it is just coming back: then it is given up, because its segment's leader may be cut off from all nodes but this
+    /// one, and answer too late.
     /// </summary>
     public bool TryPass(SegmentEpoch open, TimeProvider time)
     {

@@ -42,10 +42,10 @@ internal sealed class AppendRuns(TimeProvider time)
                 return false;
             }
 
-            Remove(partition, run); // If it has just ended, whoever ended it may not have come to this yet.
+            Remove(partition, run); // If it has just ended, the thread that ended it may not have removed it yet.
         }
     }
 
-    /// <summary>Forgets a run that holds nobody up any more.</summary>
+    /// <summary>Forgets a run that no append waits for any more.</summary>
     public void Remove(PartitionId partition, AppendRun run) => _runs.TryRemove(KeyValuePair.Create(partition, run));
 }

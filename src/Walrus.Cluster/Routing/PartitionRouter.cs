@@ -5,8 +5,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Brings appends to whoever leads the partition's open segment: this node, without a detour, or another one. While nobody takes them they wait, in order,
-/// for up to <see cref="Limits.RouteWaitMax"/>. What may have been carried out is never sent again.
+/// Brings appends to the leader of the partition's open segment: this node, without a detour, or another one. While no leader accepts them they wait, in order, for up to
+/// <see cref="Limits.RouteWaitMax"/>. What may have been carried out is never sent again.
 /// </summary>
 /// <remarks>
 /// To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="Join"/>, start the network. Appends to one partition

@@ -9,7 +9,7 @@ internal sealed class RouteGate<TKey>(TKey key)
     /// <summary>The place.</summary>
     public TKey Key => key;
 
-    /// <summary>True once nobody waited there any more: whoever came since then was tried at once, or waits at another gate.</summary>
+    /// <summary>True once its queue has emptied: later calls are tried at once, or wait at another gate.</summary>
     public bool IsGone { get; set; }
 
     /// <summary>How many wait.</summary>
@@ -18,7 +18,7 @@ internal sealed class RouteGate<TKey>(TKey key)
     /// <summary>True once an attempt did nothing since <see cref="TakeObstacle"/>.</summary>
     public bool IsBlocked => _obstacle is not null;
 
-    /// <summary>The first in order; null when nobody waits.</summary>
+    /// <summary>The first in order; null when no call waits.</summary>
     public RoutedCall? Head => _waiting.First?.Value;
 
     /// <summary>Takes a call in at its place.</summary>

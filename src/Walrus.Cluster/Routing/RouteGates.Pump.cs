@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <content>The pump of a gate: it tries again those that wait there, from the first call that came until nobody is left.</content>
+/// <content>The pump of a gate: retries the waiting calls, from the first one's arrival until none is left.</content>
 internal sealed partial class RouteGates<TKey>
 {
     private void Start(RouteGate<TKey> gate)
@@ -73,7 +73,7 @@ internal sealed partial class RouteGates<TKey>
         Stopping.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Waits until an attempt ends, but not longer than a refusal takes to come back: who is late was taken in.</summary>
+    /// <summary>Waits until an attempt ends, but not longer than a refusal takes to come back: an attempt that takes longer was accepted.</summary>
     private async Task<bool> SettlesAsync(Task<RetryReason?> attempt)
     {
         if (!attempt.IsCompleted)
@@ -99,7 +99,7 @@ internal sealed partial class RouteGates<TKey>
         }
     }
 
-    /// <summary>The next that is still worth trying. When there is none the gate is gone: whoever comes then is tried at once. Throws when the node stops.</summary>
+    /// <summary>The next that is still worth trying. When there is none the gate is gone: a later call is tried at once. Throws when the node stops.</summary>
     private RoutedCall? TakeNext(RouteGate<TKey> gate, RetryReason? last)
     {
         while (true)

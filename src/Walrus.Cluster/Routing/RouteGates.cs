@@ -42,7 +42,8 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
     public bool IsClosed(TKey key) => _waiting.IsClosed(key);
 
     /// <summary>
-    /// Whether a call that is about to go must let others go first: one that has not waited, while anybody waits; else one that was asked for after the first that waits, which came back only just now.
+    /// Whether a call that is about to go must let others go first: one that has not waited, while any other waits; else one that was asked for after the first that waits,
+    /// which came back only just now.
     /// </summary>
     public bool IsBehind(TKey key, RoutedCall call) => _waiting.IsBehind(key, call);
 
@@ -101,7 +102,7 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
         }
     }
 
-    /// <summary>False when the call need not wait, because nobody does and there is no obstacle. Otherwise it waits, or has ended.</summary>
+    /// <summary>False when the call need not wait, because no other call does and there is no obstacle. Otherwise it waits, or has ended.</summary>
     private bool TryWait(TKey key, RoutedCall call, RetryReason? obstacle)
     {
         RouteGate<TKey>? opened = null;

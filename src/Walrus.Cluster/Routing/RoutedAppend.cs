@@ -6,7 +6,7 @@ public enum RouteFate
     /// <summary>It is acknowledged at <see cref="RoutedAppend.Offset"/>.</summary>
     Acknowledged = 0,
 
-    /// <summary>Nothing was appended: within <see cref="Limits.RouteWaitMax"/> nobody took it. May be tried again without fear.</summary>
+    /// <summary>Nothing was appended: no leader accepted it within <see cref="Limits.RouteWaitMax"/>. Safe to retry.</summary>
     Unavailable = 1,
 
     /// <summary>It may be in the log, now or later, or never: the answer was lost, the segment was sealed by others while it waited, or the leader's store failed under it.</summary>
@@ -34,7 +34,7 @@ public enum RouteFate
 /// <summary>The end of a routed append.</summary>
 /// <param name="Fate">How it ended.</param>
 /// <param name="Offset">The entry's offset, when acknowledged.</param>
-/// <param name="Reason">Who was asked and why it failed, for people; null when acknowledged.</param>
+/// <param name="Reason">Which node failed and why, as text; null when acknowledged.</param>
 public readonly record struct RoutedAppend(RouteFate Fate, Offset Offset = default, string? Reason = null)
 {
     /// <summary>The sequence number or the epoch that belongs to the fate; 0 for all others.</summary>

@@ -14,10 +14,10 @@ internal abstract class RoutedCall
     /// <summary>When it was asked for, as the clock's timestamp.</summary>
     public long StartedAt { get; set; }
 
-    /// <summary>How much of the time since then somebody had taken it and it waited for what it asked for: no time in which nobody took it.</summary>
+    /// <summary>How much of the time since then it spent in a wait that it asked for, at a node that had accepted it. That does not count as time without a leader.</summary>
     public virtual TimeSpan Waited => TimeSpan.Zero;
 
-    /// <summary>How much longer it may look for somebody who takes it.</summary>
+    /// <summary>How much longer it may look for a node that accepts it.</summary>
     public TimeSpan TimeLeft(TimeProvider time) => Limits.RouteWaitMax + Waited - time.GetElapsedTime(StartedAt);
 
     /// <summary>How long an attempt waits for its answer: until that time is over, but long enough for one that comes.</summary>
@@ -30,7 +30,7 @@ internal abstract class RoutedCall
     /// <summary>Memory that it holds while it waits.</summary>
     public abstract int Bytes { get; }
 
-    /// <summary>True when nobody waits for it any more: it need not be tried.</summary>
+    /// <summary>True when the caller has stopped waiting: it need not be tried.</summary>
     public abstract bool IsAbandoned { get; }
 
     /// <summary>
@@ -46,7 +46,7 @@ internal abstract class RoutedCall
 
 /// <summary>Why an attempt did nothing, and what may change that.</summary>
 /// <param name="Seen">The metadata by which the way was chosen: a newer one is a reason to try again.</param>
-/// <param name="Reason">Who was asked and why it did not take the call, for people.</param>
+/// <param name="Reason">Which node did not accept the call and why, as text.</param>
 /// <param name="Unlinked">The node that no connection leads to; its return is a reason to try again. None when that is not the cause.</param>
 internal sealed record RetryReason(ClusterMetadata Seen, string Reason, NodeId Unlinked = default)
 {

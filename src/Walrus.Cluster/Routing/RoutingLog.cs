@@ -9,7 +9,7 @@ internal sealed partial class RoutingLog(ILogger logger, NodeId node)
     private long _givenUp;
     private long _malformed;
 
-    /// <summary>A call that nobody took in time. Logged less and less often, so that a long outage does not fill the disk.</summary>
+    /// <summary>A call that no node accepted in time. Logged less and less often, so that a long outage does not fill the disk.</summary>
     public void GaveUp(object place, string reason)
     {
         long count = Interlocked.Increment(ref _givenUp);

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Who waits, place by place, and how much memory that takes. A place has a gate from the first call that waits there until somebody looks for the next one in vain. Thread-safe; decides nothing
-/// about when calls are tried, and calls none of them.
+/// The waiting calls by destination, and the memory that they take. A destination has a gate from its first waiting call until its queue is found empty. Thread-safe; does
+/// not decide when calls are tried, and calls none of them.
 /// </summary>
 internal sealed class WaitingCalls<TKey>
     where TKey : notnull
@@ -41,7 +41,7 @@ internal sealed class WaitingCalls<TKey>
         }
     }
 
-    /// <summary>Gives a call its place among those that wait. False when it need not wait: nobody does, and nothing is in the way.</summary>
+    /// <summary>Gives a call its place in the queue. False when it need not wait: the queue is empty, and nothing is in the way.</summary>
     /// <param name="key">Where.</param>
     /// <param name="call">The call.</param>
     /// <param name="obstacle">Why an attempt did nothing; null when it was not tried.</param>
@@ -72,7 +72,7 @@ internal sealed class WaitingCalls<TKey>
         }
     }
 
-    /// <summary>Takes out the first that waits at a gate. When nobody does, the gate is gone.</summary>
+    /// <summary>Takes out the first that waits at a gate. When there is none, the gate is gone.</summary>
     public RoutedCall? TakeHead(RouteGate<TKey> gate)
     {
         lock (_lock)
@@ -116,7 +116,7 @@ internal sealed class WaitingCalls<TKey>
         }
     }
 
-    /// <summary>From here on nobody may wait, because of <paramref name="reason"/>. False when that was so before.</summary>
+    /// <summary>From here on no call may wait, because of <paramref name="reason"/>. False when that was so before.</summary>
     public bool TryClose(string reason)
     {
         lock (_lock)

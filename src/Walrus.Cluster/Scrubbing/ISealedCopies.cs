@@ -2,7 +2,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>This node's copies of sealed segments, for whoever checks them and replaces damaged ones. Thread-safe.</summary>
+/// <summary>This node's copies of sealed segments, as scrubbing and healing use them. Thread-safe.</summary>
 public interface ISealedCopies
 {
     /// <summary>Sealed copies with entries that are not known to be damaged. No order; a snapshot.</summary>
@@ -30,7 +30,7 @@ public interface ISealedCopies
     /// <exception cref="StorageException">The store failed.</exception>
     ValueTask<bool> ReplaceAsync(SegmentId segment, CancellationToken cancellationToken);
 
-    /// <summary>Nobody else has a whole copy now: what can be read of the damaged one is read again, and reads of the damaged part fail. True when it was not so before.</summary>
+    /// <summary>No other node has a whole copy now: what can be read of the damaged one is read again, and reads of the damaged part fail. True when it was not so before.</summary>
     bool ServeDamaged(SegmentId segment);
 }
 

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds out where one segment ends (design 6.3, steps 2 to 4). Pure: answers, losses and the time go in, <see cref="SealEffect"/>s come out. For one epoch; a new
-/// attempt begins with a new coordinator, which may have the same epoch.
+/// Finds out where one segment ends (docs/cluster.md, "Failover", steps 2 to 4). Pure: answers, losses and the time go in, <see cref="SealEffect"/>s come out. For one epoch;
+/// a new attempt begins with a new coordinator, which may have the same epoch.
 /// </summary>
 /// <remarks>
 /// <para>Why the end is never short: an acknowledged entry was durable on an ack quorum before any of its members promised, and any seal quorum has one of those
@@ -11,7 +11,7 @@ namespace Walrus.Cluster;
 /// the seal quorum is smaller, and it may be that no more answer: after <see cref="Limits.SealCopiesPatience"/> the seal quorum is enough. It survives the loss of any
 /// minority, since fewer than half are fewer than <see cref="ReplicaSet.SealQuorum"/>.</para>
 /// <para>When too few can vouch (a power cut of all nodes under a schedule that flushes later), but every replica has promised and told what it holds, or belongs to a removed node, nobody is left who
-/// could know better: the longest of all counts (<see cref="IsDoubtful"/>). A copy that turned out unreadable is not among them: then somebody has to look.</para>
+/// could know better: the longest of all counts (<see cref="IsDoubtful"/>). A copy that turned out unreadable is not among them: then an operator has to look.</para>
 /// </remarks>
 internal sealed class SealCoordinator
 {
@@ -23,8 +23,8 @@ internal sealed class SealCoordinator
     private TimeSpan? _enoughSince;
     private int _turn;
 
-    /// <summary>A coordinator that has asked nobody yet: see <see cref="Tick"/>.</summary>
-    /// <param name="replicas">Who holds the segment.</param>
+    /// <summary>A coordinator that has sent no request yet: see <see cref="Tick"/>.</summary>
+    /// <param name="replicas">The segment's replicas.</param>
     /// <param name="epoch">The coordinator's.</param>
     /// <param name="now">The time.</param>
     /// <param name="isRemoved">Whether a node is no more; none is when not given.</param>

@@ -13,7 +13,7 @@ internal sealed class SealReplica(NodeId node)
     /// <summary>It lost or cannot read its copy. Nothing that it says counts any more in this attempt, late answers from before the loss included.</summary>
     public bool MaybeTruncated { get; private set; }
 
-    /// <summary>What it holds now, having promised, though it cannot vouch that it is all it ever had. Counts only when nobody is left who could know better.</summary>
+    /// <summary>What it holds now, having promised, though it cannot vouch that it is all it ever had. Counts only when no replica is left that could know more.</summary>
     public Offset? Doubtful { get; private set; }
 
     /// <summary>Its <see cref="End"/> is what the fsync schedule has left of it, and may have been more.</summary>
@@ -22,7 +22,7 @@ internal sealed class SealReplica(NodeId node)
     /// <summary>The metadata has removed its node: it never answers again.</summary>
     public bool IsRemoved { get; private set; }
 
-    /// <summary>It has said what it will, or is known not to answer now: nobody waits for it.</summary>
+    /// <summary>It has answered, or is known not to answer now: the coordinator does not wait for it.</summary>
     public bool IsHeard { get; private set; }
 
     /// <summary>A question, or a part to complete it with, is on its way.</summary>

@@ -1,6 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>Finds out what a segment's record is to say of its content, right before it is sealed. Costs a question to each replica that answers; what nobody says in time stays unknown.</summary>
+/// <summary>
+/// Finds out what a segment's record is to say of its content, right before it is sealed. Costs a question to each replica that answers; what no replica reports in time
+/// stays unknown.
+/// </summary>
 public sealed class SegmentContents
 {
     private readonly IClusterView _view;

@@ -3,14 +3,14 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Makes copies that other nodes ask for, before the metadata names this node as their holder. Each is protected from being deleted until
-/// <see cref="Limits.CopyKeptMax"/> after somebody last asked. Thread-safe.
+/// Makes copies that other nodes ask for, before the metadata names this node as their holder. Each is protected from being deleted until <see cref="Limits.CopyKeptMax"/>
+/// after the last request for it. Thread-safe.
 /// </summary>
 internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, TimeProvider time) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<SegmentId, Kept> _kept = [];
-    private readonly SemaphoreSlim _places = new(Limits.RepairsPerNodeMax); // Never disposed: whoever waits for a place then would wait for ever, and the node could not end.
+    private readonly SemaphoreSlim _places = new(Limits.RepairsPerNodeMax); // Never disposed: a waiter would then wait for ever, and the node could not stop.
     private bool _isDisposed;
 
     /// <summary>Copies that are protected now.</summary>

@@ -95,7 +95,7 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, ReadLog log, TimeProv
         }
         catch (StorageException)
         {
-            return null; // Deleted meanwhile, or damaged, which whoever reads it finds.
+            return null; // Deleted meanwhile, or damaged, which a read will report.
         }
     }
 

@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Does what coordinators and those who repair ask of copies here: <see cref="ClusterChannels.Sealing"/>. Their calls and this node's own end up here.</summary>
+/// <summary>Serves the requests of coordinators and of repair for local copies (<see cref="ClusterChannels.Sealing"/>), from other nodes and from this one.</summary>
 internal sealed partial class SealService(IClusterView view, ISegmentReplicas replicas, CopyWork copies, ILoggerFactory loggers) : IPeerRequestHandler
 {
     private readonly ILogger _log = loggers.CreateLogger<SealService>();
@@ -110,7 +110,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
         catch (TopicDeletedException)
         {
-            return new CopyAnswer(CopyProgress.NotNow, Offset.Zero); // Nobody needs the copy any more: its topic was deleted, or it is known to stay empty.
+            return new CopyAnswer(CopyProgress.NotNow, Offset.Zero); // The copy is no longer needed: its topic was deleted, or it is known to stay empty.
         }
         catch (StorageException failure)
         {

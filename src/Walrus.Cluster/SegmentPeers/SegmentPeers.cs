@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// What nodes ask each other about copies of segments, both sides of it: reading (<see cref="ClusterChannels.Reading"/>), sealing and copying
-/// (<see cref="ClusterChannels.Sealing"/>). One per node; whoever reads, seals and repairs goes through it. Thread-safe.
+/// (<see cref="ClusterChannels.Sealing"/>). One per node; reading, sealing and repair go through it. Thread-safe.
 /// </summary>
 /// <remarks>Before the network starts: <see cref="RegisterWith"/> and <see cref="Join"/>. Dispose it after the network has stopped.</remarks>
 public sealed class SegmentPeers : ISegmentPeers, IDisposable
@@ -65,8 +65,8 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     /// <summary>
-    /// Gives up questions that wait until there is more to read, now and from here on. Before the network stops: it lets what is in flight end, and nobody would read the answers, which take up to
-    /// <see cref="Limits.SegmentWaitMax"/>.
+    /// Cancels long polls, now and from here on. Call it before the network stops, which waits for requests in flight: these take up to <see cref="Limits.SegmentWaitMax"/>,
+    /// and their answers are no longer needed.
     /// </summary>
     public void StopWaiting() => _leaving.Cancel();
 

@@ -2,7 +2,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>This node's copies of segments, as readers and those who seal see them.</summary>
+/// <summary>This node's copies of segments, as readers and coordinators see them.</summary>
 public interface ISegmentReplicas
 {
     /// <summary>How much of a segment is here; null when this node has no copy.</summary>
@@ -61,8 +61,8 @@ public interface ISegmentReplicas
     void MarkDamaged(SegmentId segment, StorageException damage);
 
     /// <summary>
-    /// Appends what a copy of a sealed segment lacks, or nothing; all of the copy is durable before this answers. Returns the copy's end by then: another one than <paramref name="expected"/>
-    /// plus the entries means that somebody else was faster. Entries from the sealed end on are not taken. A copy that is not there yet is made.
+    /// Appends what a copy of a sealed segment lacks, or nothing; all of the copy is durable before this answers. Returns the copy's end by then: another one than
+    /// <paramref name="expected"/> plus the entries means that another caller was faster. Entries from the sealed end on are not taken. A copy that is not there yet is made.
     /// </summary>
     /// <exception cref="StorageException">The batches could not be stored.</exception>
     ValueTask<Offset> FillAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken);
@@ -116,7 +116,10 @@ public enum SealFate
     /// <summary>It does not know the segment yet, or its metadata says that the segment is sealed: look at the metadata.</summary>
     NotSealing = 3,
 
-    /// <summary>Sealed, as the only copy that there is: it may have lost what the fsync schedule allowed, and nobody could know better. From level 1 on; at the first level that is <see cref="Sealed"/>.</summary>
+    /// <summary>
+    /// Sealed, as the only copy that there is: it may have lost what the fsync schedule allowed, and no other replica could know more. From level 1 on; at the first level
+    /// that is <see cref="Sealed"/>.
+    /// </summary>
     SealedAsLeft = 4,
 }
 

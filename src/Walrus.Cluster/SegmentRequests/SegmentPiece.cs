@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Cluster;
 
-/// <summary>A part of somebody's copy of a segment: record batches, lent until <see cref="Dispose"/>.</summary>
+/// <summary>A part of a copy of a segment: record batches, lent until <see cref="Dispose"/>.</summary>
 internal sealed class SegmentPiece(CopyHeader header, ReadOnlyMemory<byte> batches, IDisposable? owner) : IDisposable
 {
     private IDisposable? _owner = owner;
@@ -20,7 +20,7 @@ internal sealed class SegmentPiece(CopyHeader header, ReadOnlyMemory<byte> batch
         _owner = null;
     }
 
-    /// <summary>Passes the memory on, after which <see cref="Dispose"/> returns nothing. Null when it is nobody's.</summary>
+    /// <summary>Passes the memory on, after which <see cref="Dispose"/> returns nothing. Null when the memory is not pooled.</summary>
     public PooledValues? Lend()
     {
         if (_owner is not { } owner)

@@ -1,9 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>The metadata as applied here, and who answers.</summary>
+/// <summary>The metadata as applied here, and which nodes answer.</summary>
 /// <param name="own">This node in its present life.</param>
 /// <param name="feed">The metadata.</param>
-/// <param name="liveness">Who answers.</param>
+/// <param name="liveness">Which nodes answer.</param>
 /// <param name="isFull">Whether a node's disk is full (<see cref="FullDisks.IsFull"/>). Null: no disk is.</param>
 public sealed class ClusterView(NodeLife own, MetadataFeed feed, PeerLiveness liveness, Func<NodeLife, bool>? isFull = null) : IClusterView
 {

@@ -5,9 +5,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Which nodes refuse entries because their disks are full. Each tells the others when that changes, when it has a new connection to one, and every <see cref="Limits.FullDiskNoticeInterval"/>, because a
-/// message may be lost. Who was never full says nothing. Others count a disk as full until it has had room for <see cref="Limits.FullDiskRest"/>: retention frees a little again and again, and each time a share of all
-/// segments would go there and back.
+/// Which nodes refuse entries because their disks are full. Each tells the others when that changes, when it has a new connection to one, and every
+/// <see cref="Limits.FullDiskNoticeInterval"/>, because a message may be lost. A node that was never full sends nothing. Others count a disk as full until it has had room
+/// for <see cref="Limits.FullDiskRest"/>: retention frees a little again and again, and each time a share of all segments would go there and back.
 /// </summary>
 /// <remarks>To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="Join"/>, start the network.</remarks>
 public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
@@ -24,7 +24,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     private volatile bool _hasBeenFull;
     private long _hasRoomSince;
 
-    /// <summary>Follows this node's store, and tells nobody before <see cref="RunAsync"/>.</summary>
+    /// <summary>Follows this node's store, and sends nothing before <see cref="RunAsync"/>.</summary>
     public FullDisks(LogEngine engine, NodeId own, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(engine);

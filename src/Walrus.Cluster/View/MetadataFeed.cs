@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>Tells everybody on this node of each new state of the metadata. Thread-safe; the machine tells it, anybody asks.</summary>
+/// <summary>Announces each new state of the metadata on this node. Thread-safe: the machine publishes, any thread reads or waits.</summary>
 public sealed class MetadataFeed : IMetadataListener
 {
     private ClusterMetadata _state = ClusterMetadata.Empty;

@@ -63,7 +63,7 @@ internal sealed class PendingProposals<T>
         }
     }
 
-    /// <summary>Adds to <paramref name="ended"/> those whose deadline is over at <paramref name="now"/>: nobody knows.</summary>
+    /// <summary>Adds to <paramref name="ended"/> those whose deadline is over at <paramref name="now"/>: their outcome is unknown.</summary>
     public void Expire(long now, List<T> ended)
     {
         int expired = -1;

@@ -3,7 +3,7 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>What the node that was asked says of a try.</summary>
 /// <param name="End">How it ended.</param>
 /// <param name="Position">Of a proposal that is done, its place in the log; of a read that is confirmed, an index that must be applied. Else zero.</param>
-/// <param name="Leader">Who leads, as far as the answering node knows.</param>
+/// <param name="Leader">The leader, as far as the answering node knows.</param>
 /// <param name="Answer">What the machine answered; null unless a proposal is done.</param>
 internal readonly record struct ForwardAnswer(ForwardEnd End, LogPosition Position = default, NodeId Leader = default, object? Answer = null)
 {
@@ -55,7 +55,7 @@ internal enum ForwardEnd : byte
     /// <summary>Committed and applied at the leader; of a read: confirmed.</summary>
     Done = 0,
 
-    /// <summary>Nothing was done: who was asked does not lead, or nobody is known to.</summary>
+    /// <summary>Nothing was done: the node that was asked does not lead, or no leader is known.</summary>
     NotLeader = 1,
 
     /// <summary>Nothing was done, and later it may be: too much waits, or there is no way to the leader now.</summary>
@@ -70,7 +70,7 @@ internal enum ForwardEnd : byte
     /// <summary>Nothing was done: the host of the node that was asked has stopped.</summary>
     Stopped = 5,
 
-    /// <summary>Nobody knows.</summary>
+    /// <summary>The outcome is unknown.</summary>
     Unknown = 6,
 }
 

@@ -9,13 +9,11 @@ internal enum RedirectStep
     /// <summary>Try again at once.</summary>
     Again = 1,
 
-    /// <summary>Try again after a pause, or when who leads has changed.</summary>
+    /// <summary>Try again after a pause, or when the leader has changed.</summary>
     Pause = 2,
 }
 
-/// <summary>
-/// Whom to ask, and whether to ask again, for one proposal or read. Pure. What may have been carried out is never repeated, unless it does no harm twice.
-/// </summary>
+/// <summary>Which node to ask, and whether to ask again, for one proposal or read. Pure. What may have been carried out is never repeated, unless it is idempotent.</summary>
 /// <param name="self">This node.</param>
 /// <param name="isRepeatable">True for what does no harm twice: a read.</param>
 internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
@@ -23,7 +21,7 @@ internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
     private NodeId _named;
     private int _hops;
 
-    /// <summary>Whom to ask next: this node when it leads or was named, else who is said to lead; <see cref="NodeId.None"/> when nobody is.</summary>
+    /// <summary>The node to ask next: this one when it leads or was named, else the reported leader; <see cref="NodeId.None"/> when there is none.</summary>
     public NodeId Next(RaftStatus status)
     {
         NodeId named = _named;

@@ -3,8 +3,8 @@ using Walrus.Peers;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Proposes and reads through whoever leads, from any node of the cluster, learners included: at this node's own host when that leads, else by a request to
-/// the leader (docs/formats/raft-forwarding.md). Thread-safe.
+/// Proposes and reads through the leader, from any node of the cluster, learners included: at this node's own host when that leads, else by a request to the leader
+/// (docs/formats/raft-forwarding.md). Thread-safe.
 /// </summary>
 /// <remarks>
 /// <para>What was not carried out is tried again, here or at the next leader, until the caller's token is cancelled. What may have been carried out is not:
@@ -22,7 +22,7 @@ public sealed class RaftClient
     private PeerNetwork? _network;
     private RaftHost? _host;
 
-    /// <summary>A client whose requests go by <paramref name="channel"/>, the same on all nodes and nobody else's.</summary>
+    /// <summary>A client whose requests go by <paramref name="channel"/>, the same on all nodes and used for nothing else.</summary>
     /// <param name="channel">Of a lane that bulk data does not fill.</param>
     /// <param name="codec">The machine's answers as bytes.</param>
     /// <param name="time">The clock of the pauses between tries.</param>
@@ -72,8 +72,8 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// Proposes a command through whoever leads, and waits until it is committed and <b>applied on this node</b>, so that the proposer reads its own write. Ends
-    /// as <see cref="ProposalEnd.Applied"/>, <see cref="ProposalEnd.TooLarge"/>, <see cref="ProposalEnd.Stopped"/> (of this node's own host) or
+    /// Proposes a command through the leader, and waits until it is committed and <b>applied on this node</b>, so that the proposer reads its own write. Ends as
+    /// <see cref="ProposalEnd.Applied"/>, <see cref="ProposalEnd.TooLarge"/>, <see cref="ProposalEnd.Stopped"/> (of this node's own host) or
     /// <see cref="ProposalEnd.Unknown"/>; everything else is tried again for as long as the token lasts.
     /// </summary>
     /// <param name="command">Given away: not to be changed any more.</param>
@@ -185,7 +185,7 @@ public sealed class RaftClient
         return isUndone ? ForwardEnd.Busy : ForwardEnd.Unknown;
     }
 
-    /// <summary>Until there is news of who leads, but not for long.</summary>
+    /// <summary>Waits briefly, or until the leader changes.</summary>
     private async ValueTask PauseAsync(Task news, CancellationToken cancellationToken)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

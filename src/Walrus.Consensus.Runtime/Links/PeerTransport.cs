@@ -9,9 +9,9 @@ namespace Walrus.Consensus.Runtime;
 /// again.
 /// </summary>
 /// <remarks>
-/// To be put together in this order: <see cref="RegisterWith"/> the services, make the network, start the host with this as its transport,
-/// <see cref="Join"/>, start the network. Messages that come or go before are dropped. Who the peers are is told to the network by its owner. Links are between nodes,
-/// messages between members (<see cref="RaftMember"/>): one for a member that its node is not any more reaches the node, whose core drops it.
+/// To be put together in this order: <see cref="RegisterWith"/> the services, make the network, start the host with this as its transport, <see cref="Join"/>, start the
+/// network. Messages that come or go before are dropped. The network's owner tells it the peers. Links are between nodes, messages between members
+/// (<see cref="RaftMember"/>): one for a member that its node is not any more reaches the node, whose core drops it.
 /// </remarks>
 public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerObserver
 {
@@ -51,7 +51,7 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
     {
         if (Volatile.Read(ref _network)?.Find(RaftMember.NodeOf(message.To)) is not { } link)
         {
-            return; // Nobody has told the network of that node yet, or it was removed.
+            return; // The network does not know that node yet, or it was removed.
         }
 
         byte[] buffer = ArrayPool<byte>.Shared.Rent(MessageWriter.Bytes(message));

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>Those who wait until this node's machine has applied an index. Told by the loop; who waits adds nothing to the loop's work. Thread-safe.</summary>
+/// <summary>Waits for this node's machine to apply an index. The loop reports progress; waiters add nothing to its work. Thread-safe.</summary>
 internal sealed class AppliedGate
 {
     private readonly Lock _gate = new();
@@ -58,7 +58,7 @@ internal sealed class AppliedGate
         }
     }
 
-    /// <summary>The host stops: nobody waits in vain.</summary>
+    /// <summary>The host stops: ends all waits.</summary>
     public void Close()
     {
         lock (_gate)
@@ -83,7 +83,7 @@ internal sealed class AppliedGate
         {
             lock (_gate)
             {
-                // Whoever gave up must leave nothing behind: the index may be far away.
+                // A cancelled wait must leave nothing behind: the index may be far away.
                 waiters.Count--;
                 if (waiters.Count == 0 && _waiting.GetValueOrDefault(index) == waiters)
                 {
@@ -93,7 +93,7 @@ internal sealed class AppliedGate
         }
     }
 
-    /// <summary>All who wait for one index.</summary>
+    /// <summary>The waiters for one index.</summary>
     private sealed class Waiters
     {
         public TaskCompletionSource<bool> Reached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

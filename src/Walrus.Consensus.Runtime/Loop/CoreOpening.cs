@@ -19,7 +19,7 @@ internal static class CoreOpening
             }
         }
 
-        // A lone voter has nobody to wait for.
+        // A lone voter need not wait for an election timeout.
         if (core!.Members.Voters is [var only] && only == core.Id)
         {
             core.Campaign();

@@ -34,7 +34,7 @@ internal sealed class HostContext : IDisposable
     /// <summary>What waits for the loop.</summary>
     public Inbox Inbox { get; } = new();
 
-    /// <summary>Who waits for the machine.</summary>
+    /// <summary>Waits for the machine.</summary>
     public AppliedGate Applied { get; } = new();
 
     /// <summary>Log lines.</summary>

@@ -152,7 +152,7 @@ internal sealed class HostLoop
         }
         catch (Exception fault)
         {
-            _parts.Log.WatcherFailed(fault); // Somebody else's mistake is no reason to stop taking part.
+            _parts.Log.WatcherFailed(fault); // An observer's fault is no reason to stop taking part.
         }
     }
 
@@ -178,7 +178,7 @@ internal sealed class HostLoop
             _core.Members,
             followers,
             _parts.Store.Loss);
-        _parts.Applied.Reached(_parts.Machine.Applied.Index); // After the status: who is woken sees it there, too.
+        _parts.Applied.Reached(_parts.Machine.Applied.Index); // After the status, so that a woken waiter sees the index there, too.
     }
 
     private void AddFollowers(ImmutableArray<FollowerStatus>.Builder into, ImmutableArray<NodeId> nodes)

@@ -4,8 +4,8 @@ using System.Threading.Channels;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// What waits for the host's loop, bounded: messages are dropped when there is no room, because Raft repeats them; who asks for something waits;
-/// ticks and reports add up. Written by any thread, read by the loop.
+/// What waits for the host's loop, bounded: messages are dropped when there is no room, because Raft repeats them; callers with requests wait; ticks and reports add up.
+/// Written by any thread, read by the loop.
 /// </summary>
 internal sealed class Inbox
 {
@@ -28,7 +28,7 @@ internal sealed class Inbox
     /// <summary>True once the loop is to end.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>False when it was dropped, because too many or too large ones wait, or because nobody takes them any more.</summary>
+    /// <summary>False when it was dropped, because too many or too large ones wait, or because the loop has stopped.</summary>
     public bool TryAdd(Message message)
     {
         long bytes = Interlocked.Add(ref _messageBytes, BytesOf(message));
@@ -73,7 +73,7 @@ internal sealed class Inbox
     {
         lock (_gate)
         {
-            // Who is no member is of no interest to the core, and the set stays small.
+            // The core ignores non-members, and the set stays small.
             if (_unreachable.Count < Limits.MembersMax)
             {
                 _ = _unreachable.Add(node);

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>Takes what callers ask for to the core, remembers who waits for what, and answers. Belongs to the loop.</summary>
+/// <summary>Passes callers' requests to the core, tracks the pending ones, and answers them. Belongs to the loop.</summary>
 internal sealed class PendingRequests(HostContext parts, RaftNode core)
 {
     private readonly PendingProposals<AppendingRequest> _proposals = new();
@@ -48,7 +48,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         }
     }
 
-    /// <summary>A snapshot through <paramref name="through"/> was installed: what became of the proposals that it covers, nobody here knows.</summary>
+    /// <summary>A snapshot through <paramref name="through"/> was installed: the outcome of the proposals that it covers is unknown.</summary>
     public void Skipped(LogIndex through)
     {
         while (_proposals.TryEndHidden(through, out AppendingRequest? ended))
@@ -99,7 +99,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         _expired.Clear();
     }
 
-    /// <summary>The host stops: nobody waits in vain.</summary>
+    /// <summary>The host stops: ends all pending requests.</summary>
     public void Close()
     {
         while (_proposals.TryEndAny(out AppendingRequest? proposal))

@@ -62,7 +62,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
         MemberSet members = core.MembersAt(applied.Index);
         if (members.Voters.IsEmpty)
         {
-            return; // Nothing of the cluster is known yet: such a snapshot could be sent to nobody.
+            return; // No members are known yet: such a snapshot could not be sent.
         }
 
         ReadOnlyMemory<byte> bytes = parts.Machine.TakeSnapshot();

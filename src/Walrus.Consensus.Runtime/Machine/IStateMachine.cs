@@ -9,9 +9,8 @@ namespace Walrus.Consensus.Runtime;
 public interface IStateMachine
 {
     /// <summary>
-    /// Applies committed commands in order, each once in the life of this object; after a restart those behind the newest snapshot come again.
-    /// <paramref name="answers"/> is as long as <paramref name="commands"/> and holds nulls: who proposed a command on this node gets what is put in its
-    /// place.
+    /// Applies committed commands in order, each once in the life of this object; after a restart those behind the newest snapshot come again. <paramref name="answers"/> is
+    /// as long as <paramref name="commands"/> and holds nulls: a command's proposer on this node gets what is put in its place.
     /// </summary>
     void Apply(ReadOnlySpan<CommittedCommand> commands, Span<object?> answers);
 

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>What a caller asks of the host's loop. Completed exactly once, by the loop or by who finds that there is none.</summary>
+/// <summary>What a caller asks of the host's loop. Completed exactly once, by the loop or by the caller when the loop has stopped.</summary>
 internal abstract class HostRequest
 {
     /// <summary>The host has stopped, and has done nothing about this.</summary>

@@ -31,7 +31,7 @@ public enum ProposalEnd
     Stopped = 8,
 
     /// <summary>
-    /// It may be applied, now or later, or never: leadership was lost and nobody said in time, a snapshot passed its place, or the host stopped. Ask the
+    /// It may be applied, now or later, or never: leadership was lost and the outcome was not learned in time, a snapshot passed its place, or the host stopped. Ask the
     /// state before proposing again, or propose what does no harm twice.
     /// </summary>
     Unknown = 9,
@@ -40,7 +40,7 @@ public enum ProposalEnd
 /// <summary>The end of a proposal or a membership change.</summary>
 /// <param name="End">How it ended.</param>
 /// <param name="Position">Its place in the log, if it was given one.</param>
-/// <param name="Leader">Who leads, as far as this node knows; <see cref="NodeId.None"/> when it does not.</param>
+/// <param name="Leader">The leader, as far as this node knows; <see cref="NodeId.None"/> when it does not.</param>
 /// <param name="Answer">What the state machine answered; null unless <paramref name="End"/> is <see cref="ProposalEnd.Applied"/>.</param>
 public readonly record struct ProposalAnswer(ProposalEnd End, LogPosition Position, NodeId Leader, object? Answer = null)
 {

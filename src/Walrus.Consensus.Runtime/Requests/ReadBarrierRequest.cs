@@ -35,5 +35,5 @@ public enum ReadEnd
 /// <summary>The end of a read barrier.</summary>
 /// <param name="End">How it ended.</param>
 /// <param name="Index">What is applied at least, when confirmed.</param>
-/// <param name="Leader">Who leads, as far as this node knows.</param>
+/// <param name="Leader">The leader, as far as this node knows.</param>
 public readonly record struct ReadAnswer(ReadEnd End, LogIndex Index, NodeId Leader);

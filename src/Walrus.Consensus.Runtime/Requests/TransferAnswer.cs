@@ -3,7 +3,7 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>What became of the wish to hand leadership over.</summary>
 public enum TransferAnswer
 {
-    /// <summary>It is under way; who leads shows within an election time.</summary>
+    /// <summary>It is under way; the result shows within an election timeout.</summary>
     Begun = 0,
 
     /// <summary>This node does not lead.</summary>

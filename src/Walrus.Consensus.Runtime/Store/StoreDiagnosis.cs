@@ -14,10 +14,10 @@ internal enum StoreVerdict
     /// <summary>The memory is another node's, which is given up: begin with nothing, and delete that.</summary>
     TakeOver = 2,
 
-    /// <summary>Something is missing or contradicts the rest: begin with nothing and without a vote; what was found stays for who wants to look.</summary>
+    /// <summary>Something is missing or contradicts the rest: begin with nothing and without a vote; what was found is kept for inspection.</summary>
     Lost = 3,
 
-    /// <summary>The store is another node's, and nobody said that it may be taken over: do nothing.</summary>
+    /// <summary>The store is another node's, and the options do not allow taking it over: do nothing.</summary>
     Refuse = 4,
 }
 
@@ -118,7 +118,7 @@ internal readonly record struct FoundTopic(StoreTopicKind Kind, long Number, Off
     public bool IsEmpty => End <= Start;
 }
 
-/// <summary>What lies in a store, before anybody has judged it.</summary>
+/// <summary>What a store holds, before diagnosis.</summary>
 internal sealed record StoreFacts
 {
     /// <summary>The store's identity.</summary>

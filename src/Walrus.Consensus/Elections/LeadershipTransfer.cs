@@ -6,13 +6,13 @@ internal sealed class LeadershipTransfer
     private bool _isTold;
     private int _ticks;
 
-    /// <summary>Who is to lead; none when nothing is handed over.</summary>
+    /// <summary>The next leader; none when no transfer is under way.</summary>
     public NodeId To { get; private set; }
 
     /// <summary>True while leadership is being handed over.</summary>
     public bool IsUnderWay => !To.IsNone;
 
-    /// <summary>Begins, or begins again with somebody else.</summary>
+    /// <summary>Begins a transfer, or restarts it with another target.</summary>
     public void Begin(NodeId to)
     {
         To = to;

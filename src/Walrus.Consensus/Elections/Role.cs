@@ -6,7 +6,7 @@ public enum Role
     /// <summary>Waits for a leader's messages.</summary>
     Follower = 0,
 
-    /// <summary>Asks whether it would be elected, before it disturbs anybody with a new term (thesis 9.6).</summary>
+    /// <summary>Asks whether it would be elected, before it disturbs the cluster with a new term (thesis 9.6).</summary>
     PreCandidate = 1,
 
     /// <summary>Asks for votes.</summary>

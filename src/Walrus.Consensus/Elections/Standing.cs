@@ -22,21 +22,21 @@ internal sealed class Standing
     /// <summary>The newest term seen.</summary>
     public Term Term { get; private set; }
 
-    /// <summary>Whom this node voted for in <see cref="Term"/>.</summary>
+    /// <summary>This node's vote in <see cref="Term"/>.</summary>
     public NodeId Vote { get; private set; }
 
     /// <summary>The present role.</summary>
     public Role Role { get; private set; }
 
-    /// <summary>Who leads <see cref="Term"/>, as far as known.</summary>
+    /// <summary>The leader of <see cref="Term"/>, if known.</summary>
     public NodeId Leader { get; private set; }
 
     /// <summary>Ticks since the leader was last heard of, or since the role began.</summary>
     public int ElectionTicksElapsed { get; private set; }
 
     /// <summary>
-    /// True while the leader was heard of so lately that nobody else needs to lead: votes are not even considered (thesis 4.2.3), so a node that was
-    /// cut off, or removed without knowing it, disturbs nobody.
+    /// True while the leader was heard from recently: vote requests are not even considered (thesis 4.2.3), so a node that was cut off, or removed without knowing it, cannot
+    /// force an election.
     /// </summary>
     public bool HoldsToLeader => !Leader.IsNone && ElectionTicksElapsed < _options.ElectionTicks;
 
@@ -56,7 +56,7 @@ internal sealed class Standing
         _electionTimeout = _options.ElectionTicks + Math.Clamp(_jitter(_options.ElectionTicks), 0, _options.ElectionTicks - 1);
     }
 
-    /// <summary>Follows <paramref name="leader"/>, or nobody yet, in <paramref name="term"/>.</summary>
+    /// <summary>Follows <paramref name="leader"/>, or no leader yet, in <paramref name="term"/>.</summary>
     public void Follow(Term term, NodeId leader)
     {
         Enter(term);

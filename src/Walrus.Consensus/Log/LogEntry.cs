@@ -23,7 +23,7 @@ public enum EntryKind
 /// <param name="index">Its place in the log, from 1.</param>
 /// <param name="term">The term of the leader that made it.</param>
 /// <param name="kind">What it is for.</param>
-/// <param name="data">Its bytes; whoever makes an entry gives them away and does not change them any more.</param>
+/// <param name="data">Its bytes; the entry owns them, and the caller must not change them afterwards.</param>
 public sealed class LogEntry(LogIndex index, Term term, EntryKind kind, ReadOnlyMemory<byte> data)
 {
     /// <summary>Its place in the log, from 1.</summary>

@@ -42,7 +42,7 @@ internal sealed class RaftLog
     /// <summary>The entries that the next <see cref="Ready"/> makes durable.</summary>
     public IReadOnlyList<LogEntry> Unstable => _tail.Entries;
 
-    /// <summary>The snapshot to send to those who need compacted entries.</summary>
+    /// <summary>The snapshot to send to followers that need compacted entries.</summary>
     public Snapshot? Snapshot => _reader.Snapshot;
 
     /// <inheritdoc cref="TermRuns.TryGet"/>

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Who belongs to the cluster: voters, whose majority elects and commits, and learners, who receive everything and count for nothing
-/// (thesis 4.2.1). Never changes; sorted; no node is both.
+/// The members of the cluster: voters, whose majority elects and commits, and learners, which receive the log and count in no quorum (thesis 4.2.1). Immutable; sorted; no
+/// node is both.
 /// </summary>
 public sealed class MemberSet : IEquatable<MemberSet>
 {
@@ -14,7 +14,7 @@ public sealed class MemberSet : IEquatable<MemberSet>
         Learners = learners;
     }
 
-    /// <summary>Nobody: what a node knows that waits to be added.</summary>
+    /// <summary>No members: the state of a node that waits to be added.</summary>
     public static MemberSet Empty { get; } = new([], []);
 
     /// <summary>The voters by id.</summary>

@@ -40,7 +40,7 @@ internal sealed class MembershipHistory
         }
     }
 
-    /// <summary>Nobody asks for memberships before <paramref name="through"/> any more.</summary>
+    /// <summary>Forgets memberships before <paramref name="through"/>.</summary>
     public void Compact(LogIndex through)
     {
         int kept = _known.FindLastIndex(item => item.Index <= through);

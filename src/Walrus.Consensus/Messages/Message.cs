@@ -14,7 +14,7 @@ public abstract record Message(NodeId From, NodeId To, Term Term);
 /// <param name="Term">The term it is, or would be, a candidate of.</param>
 /// <param name="Last">The end of the candidate's log.</param>
 /// <param name="IsPreVote">True when nothing is promised yet.</param>
-/// <param name="IsTransfer">True when the leader asked for this election: nobody has to defend it (thesis 4.2.3).</param>
+/// <param name="IsTransfer">True when the leader asked for this election: voters need not stick to it (thesis 4.2.3).</param>
 public sealed record VoteRequest(NodeId From, NodeId To, Term Term, LogPosition Last, bool IsPreVote, bool IsTransfer) : Message(From, To, Term);
 
 /// <summary>Answers a <see cref="VoteRequest"/>.</summary>

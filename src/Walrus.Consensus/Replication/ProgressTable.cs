@@ -10,7 +10,7 @@ internal sealed class ProgressTable(NodeContext parts)
     /// <summary>All of them, by id.</summary>
     public IReadOnlyList<Progress> Others => _others;
 
-    /// <summary>The progress of <paramref name="node"/>; null for who is no member.</summary>
+    /// <summary>The progress of <paramref name="node"/>; null for a non-member.</summary>
     public Progress? Find(NodeId node)
     {
         foreach (Progress progress in _others)
@@ -24,7 +24,7 @@ internal sealed class ProgressTable(NodeContext parts)
         return null;
     }
 
-    /// <summary>Adds who joined and drops who left.</summary>
+    /// <summary>Adds new members and drops removed ones.</summary>
     public void FollowMembership()
     {
         MemberSet members = parts.Members;

@@ -31,5 +31,5 @@ public enum ProposalOutcome
 /// <summary>The immediate result of a proposal.</summary>
 /// <param name="Outcome">What became of it.</param>
 /// <param name="Position">Where it was appended.</param>
-/// <param name="Leader">Who leads, as far as known.</param>
+/// <param name="Leader">The leader, if known.</param>
 public readonly record struct ProposalResult(ProposalOutcome Outcome, LogPosition Position, NodeId Leader);

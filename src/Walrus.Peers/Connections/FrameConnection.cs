@@ -17,7 +17,7 @@ internal sealed class FrameConnection : IDisposable
     private readonly TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _waitingSince = Liveness.NotWaiting;
     private long _sentAt;
-    private long _excusedAt = long.MinValue; // As _sentAt, later by the pauses since then. Only who sweeps uses it.
+    private long _excusedAt = long.MinValue; // As _sentAt, later by the pauses since then. Only the sweep uses it.
     private int _reason;
     private int _framesLost;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -59,7 +59,7 @@ internal sealed class FrameConnection : IDisposable
         Task writing = WriteAsync();
         Close(await GuardAsync(ReadAsync(sink)));
         await writing;
-        await _ended.Task; // Whoever closed it may still be at it.
+        await _ended.Task; // The thread that closed it may still be finishing.
         await CompleteAsync(_transport.Input);
 
         // Over TLS completing writes what a cut flush left behind, to a peer that may read no more: that write is cut, too. After an orderly end nothing is left.
@@ -83,7 +83,7 @@ internal sealed class FrameConnection : IDisposable
         _ended.TrySetResult();
     }
 
-    /// <summary>After <see cref="RunAsync"/>, when nobody uses it any more.</summary>
+    /// <summary>After <see cref="RunAsync"/>, when it is no longer in use.</summary>
     public void Dispose() => _closed.Dispose();
 
     /// <summary>Looks at the clock. Returns when the other side is to be given up if nothing comes.</summary>

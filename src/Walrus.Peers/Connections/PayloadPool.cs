@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Peers;
 
-/// <summary>Copies of received payloads in pooled memory, and the count of those that nobody has returned yet. One per network.</summary>
+/// <summary>Copies of received payloads in pooled memory, and the count of those not yet returned. One per network.</summary>
 internal sealed class PayloadPool
 {
     private int _outstanding;
@@ -10,7 +10,7 @@ internal sealed class PayloadPool
     /// <summary>Payloads that were copied and not returned.</summary>
     public int Outstanding => Volatile.Read(ref _outstanding);
 
-    /// <summary>A copy; who takes it returns it, once.</summary>
+    /// <summary>A copy, which the caller must return exactly once.</summary>
     public PooledPayload Copy(in ReadOnlySequence<byte> payload)
     {
         if (payload.IsEmpty)
@@ -33,7 +33,7 @@ internal sealed class PayloadPool
     }
 }
 
-/// <summary>A payload in pooled memory. It has one owner, who calls <see cref="Return"/> once; an empty one holds nothing.</summary>
+/// <summary>A payload in pooled memory. It has one owner, which calls <see cref="Return"/> once; an empty one holds nothing.</summary>
 internal readonly struct PooledPayload(PayloadPool? pool, byte[]? buffer, int length)
 {
     /// <summary>The bytes, until the return.</summary>

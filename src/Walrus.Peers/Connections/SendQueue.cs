@@ -100,7 +100,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         }
     }
 
-    /// <summary>A taken chunk was handed to the network: its room goes to those who wait.</summary>
+    /// <summary>A taken chunk was handed to the network: its room goes to waiting senders.</summary>
     public void Release(SendChunk chunk)
     {
         bool hasMore;
@@ -128,7 +128,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         Ready.Raise();
     }
 
-    /// <summary>Gives up what waits, and says how many frames that were. The taker's chunk counts too: nobody knows how much of it arrived.</summary>
+    /// <summary>Gives up what waits, and says how many frames that were. The taker's chunk counts too: how much of it arrived is unknown.</summary>
     public int Close()
     {
         int lost;

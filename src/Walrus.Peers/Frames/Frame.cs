@@ -38,7 +38,7 @@ internal enum FrameKind : byte
     /// <summary>A request; its correlation is answered by <see cref="Answer"/> or <see cref="Refusal"/>.</summary>
     Request = 17,
 
-    /// <summary>Nobody waits for this request any more.</summary>
+    /// <summary>The caller has stopped waiting for this request.</summary>
     Cancel = 18,
 
     /// <summary>The handler's answer.</summary>

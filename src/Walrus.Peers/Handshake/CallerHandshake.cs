@@ -90,7 +90,7 @@ internal sealed partial class CallerHandshake(ConnectionSettings settings, Roste
             HandshakeRefusal.Certificate, $"the certificate '{transport.Certificate?.Subject}' is not for {PeerTls.NameOf(hello.Identity.Node)}");
     }
 
-    /// <summary>Refuses; whoever speaks another protocol would not understand the reason, and only has the connection closed.</summary>
+    /// <summary>Refuses. A caller that speaks another protocol would not understand the reason, so its connection is only closed.</summary>
     private async ValueTask RejectAsync(
         ConnectionContext connection, SecuredTransport transport, HandshakeRefusal refusal, string text, CancellationToken cancellationToken)
     {

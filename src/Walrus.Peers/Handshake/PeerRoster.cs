@@ -14,7 +14,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     /// <summary>Nodes whose incarnation is remembered.</summary>
     public int Known => _newest.Count;
 
-    /// <summary>Judges whoever called this node. <paramref name="isConnected"/>: whether the node's newest known incarnation is connected now.</summary>
+    /// <summary>Judges a caller of this node. <paramref name="isConnected"/>: whether the node's newest known incarnation is connected now.</summary>
     public Verdict JudgeHello(Introduction hello, Func<NodeId, bool> isConnected)
     {
         if (versions.Common(hello.Versions) is not { } version)
@@ -45,7 +45,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         return JudgeIdentity(hello.Identity, version, isConnected);
     }
 
-    /// <summary>Judges whoever answered this node's hello.</summary>
+    /// <summary>Judges the answer to this node's hello.</summary>
     public Verdict JudgeWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
     {
         if (welcome.Versions.Min != welcome.Versions.Max || versions.Common(welcome.Versions) is not { } version)
@@ -61,7 +61,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 
         if (own.Node.IsNone)
         {
-            return Verdict.Accept(version); // A guest takes whom it finds; it has nothing to compare with.
+            return Verdict.Accept(version); // A guest accepts any node; it has nothing to compare with.
         }
 
         if (welcome.Identity.Cluster == own.Cluster && welcome.Identity.Node != expected)

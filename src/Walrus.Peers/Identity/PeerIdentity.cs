@@ -1,6 +1,6 @@
 namespace Walrus.Peers;
 
-/// <summary>Who a node says it is, in every handshake.</summary>
+/// <summary>The identity that a node states in every handshake.</summary>
 /// <param name="Cluster">Its cluster.</param>
 /// <param name="Node">Its id, from 1.</param>
 /// <param name="Incarnation">Which of its lives this is.</param>

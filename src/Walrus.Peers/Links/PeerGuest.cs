@@ -33,7 +33,7 @@ public sealed class PeerGuest
     }
 
     /// <summary>
-    /// Asks one question. The identity is the member's own word, null when nobody was reached; then the answer is <see cref="PeerOutcome.LinkDown"/> and
+    /// Asks one question. The identity is the member's own word, null when no node was reached; then the answer is <see cref="PeerOutcome.LinkDown"/> and
     /// <paramref name="unreached"/> is told why.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

@@ -1,6 +1,6 @@
 namespace Walrus.Peers;
 
-/// <summary>A pause that can be cut short. Waking when nobody pauses cuts the next pause.</summary>
+/// <summary>A pause that can be cut short. Waking outside a pause cuts the next pause.</summary>
 internal sealed class WakeablePause(TimeProvider time)
 {
     private readonly Lock _gate = new();

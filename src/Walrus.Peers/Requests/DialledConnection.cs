@@ -18,7 +18,7 @@ internal sealed class DialledConnection : IFrameSink
         _settings = settings;
     }
 
-    /// <summary>Who answered.</summary>
+    /// <summary>The node that answered.</summary>
     public PeerIdentity Peer { get; }
 
     /// <summary>The connection itself.</summary>
@@ -90,7 +90,7 @@ internal sealed class DialledConnection : IFrameSink
         return await pending.Answer;
     }
 
-    /// <summary>Nobody waits for that any more.</summary>
+    /// <summary>The caller has stopped waiting for that request.</summary>
     public void Cancel(ulong correlation, CancellationToken token)
     {
         if (TryTake(correlation, out PendingRequest? request))
@@ -198,7 +198,7 @@ internal sealed class DialledConnection : IFrameSink
         }
     }
 
-    /// <summary>At best: where it finds no room the handler runs to its end for nobody.</summary>
+    /// <summary>Best effort: if the queue is full, the handler runs to its end and its answer is dropped.</summary>
     private void SendCancel(ulong correlation) => Frames.Queue.TryAdd(new FrameHeader(FrameKind.Cancel, Correlation: correlation), PeerPayload.Empty);
 
     private long Deadline(TimeSpan timeout) =>

@@ -22,7 +22,7 @@ internal sealed class AcceptedConnection : IFrameSink
         _calls = new CallTable();
     }
 
-    /// <summary>Who called; of a guest, the node is none.</summary>
+    /// <summary>The caller; for a guest, the node is none.</summary>
     public PeerIdentity Peer { get; }
 
     /// <summary>The connection itself.</summary>

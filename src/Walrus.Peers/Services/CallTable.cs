@@ -40,7 +40,7 @@ internal sealed class CallTable
         {
             _calls.Remove(call.Header.Correlation);
             _account.Release(1, call.Payload.Length);
-            call.Dispose(); // Within the lock: nobody cancels it while it is disposed.
+            call.Dispose(); // Within the lock, so that it is not cancelled while it is disposed.
             if (_account.Items == 0)
             {
                 waiters = [.. _waiters];
@@ -54,7 +54,7 @@ internal sealed class CallTable
         }
     }
 
-    /// <summary>Nobody waits for that call any more; one that has ended is left alone.</summary>
+    /// <summary>The caller has stopped waiting for that call; one that has ended is left alone.</summary>
     public void Cancel(ulong correlation)
     {
         lock (_gate)
@@ -101,10 +101,10 @@ internal sealed class RunningCall(FrameHeader header, PooledPayload payload, Can
 
     public PooledPayload Payload => payload;
 
-    /// <summary>Cancelled when nobody waits for the answer.</summary>
+    /// <summary>Cancelled when the caller stops waiting for the answer.</summary>
     public CancellationToken Cancelled => _cancelled.Token;
 
-    /// <summary>Nobody waits any more. The handler's own callbacks run elsewhere.</summary>
+    /// <summary>The caller has stopped waiting. The handler's own callbacks run elsewhere.</summary>
     public void Cancel() => _ = _cancelled.CancelAsync();
 
     /// <summary>It has ended: gives everything back.</summary>

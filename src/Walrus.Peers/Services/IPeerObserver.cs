@@ -19,8 +19,9 @@ public interface IPeerObserver
     }
 
     /// <summary>
-    /// An attempt to connect failed: told for the first failure and whenever the reason, or who refuses, changes. <see cref="HandshakeRefusal.Removed"/>, <see cref="HandshakeRefusal.StaleIncarnation"/> and
-    /// <see cref="HandshakeRefusal.NodeTwice"/> mean that whoever was refused has no business in the cluster: the peer when <paramref name="isOurs"/>, which says that this node refused, else this node.
+    /// An attempt to connect failed: told for the first failure and whenever the reason, or the refusing side, changes. <see cref="HandshakeRefusal.Removed"/>,
+    /// <see cref="HandshakeRefusal.StaleIncarnation"/> and <see cref="HandshakeRefusal.NodeTwice"/> mean that the refused node does not belong in the cluster: the peer when
+    /// <paramref name="isOurs"/>, which says that this node refused, else this node.
     /// </summary>
     void Refused(NodeId peer, PeerLane lane, HandshakeRefusal refusal, bool isOurs, string text)
     {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>Receives those who call: the handshake, then the connection until its end. Nothing that happens in one reaches another.</summary>
+/// <summary>Accepts callers: the handshake, then the connection until its end. A fault in one connection does not affect another.</summary>
 internal sealed partial class PeerReception(
     PeerServices services, ConnectionSettings settings, RosterGate roster, LiveConnections live, AcceptedPeers accepted, ILogger log)
     : IDisposable
@@ -15,7 +15,7 @@ internal sealed partial class PeerReception(
     /// <summary>A caller was let in; true when an older incarnation of it was known.</summary>
     public required Action<PeerIdentity, bool> OnCaller { get; init; }
 
-    /// <summary>Callers are served from here on; those who came before waited.</summary>
+    /// <summary>Callers are served from here on; earlier ones waited.</summary>
     public void Open() => _open.TrySetResult();
 
     /// <summary>Handshakes under way end, and later callers are refused.</summary>

@@ -94,12 +94,12 @@ public interface IPeerRequestHandler
     /// An exception is counted, logged and answered as <see cref="RefusalCode.HandlerFailed"/>.
     /// </summary>
     /// <param name="request">Its payload is valid until the task completes.</param>
-    /// <param name="cancellationToken">Cancelled when nobody waits for the answer any more.</param>
+    /// <param name="cancellationToken">Cancelled when the caller stops waiting for the answer.</param>
     ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// A request was refused without being handled, because too many are open: for who must not let a later one overtake it. Called before any later request of the connection is handled, perhaps beside earlier
-    /// ones; must not wait.
+    /// A request was refused without being handled, because too many are open: for handlers that must not let a later one overtake it. Called before any later request of the
+    /// connection is handled, perhaps beside earlier ones; must not wait.
     /// </summary>
     /// <param name="request">Its payload is valid until this returns.</param>
     void NotTaken(PeerMessage request)

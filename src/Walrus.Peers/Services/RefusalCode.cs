@@ -21,7 +21,7 @@ public readonly record struct RefusalCode(ushort Value)
     /// <summary>The node is stopping; nothing was done.</summary>
     public static RefusalCode Stopping => new(4);
 
-    /// <summary>The handler saw that nobody waits any more and stopped; what it did before is unknown.</summary>
+    /// <summary>The handler saw that the caller no longer waits and stopped; what it did before is unknown.</summary>
     public static RefusalCode Cancelled => new(5);
 
     /// <summary>The handler's answer was longer than a frame may be; the request was carried out.</summary>

@@ -39,7 +39,7 @@ public sealed partial class PeerListener : IAsyncDisposable
         return listener;
     }
 
-    /// <summary>Binds a TCP port; who connects waits for <see cref="Serve"/>.</summary>
+    /// <summary>Binds a TCP port; connections wait for <see cref="Serve"/>.</summary>
     /// <exception cref="IOException">The address is in use or not of this machine.</exception>
     public static async Task<PeerListener> BindAsync(IPEndPoint endPoint, TimeProvider time, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
@@ -49,8 +49,8 @@ public sealed partial class PeerListener : IAsyncDisposable
     }
 
     /// <summary>
-    /// Gives what comes from now on to <paramref name="network"/>. May be called again with another one, by one caller at a time: a node that waits to be taken into a cluster is somebody
-    /// else than the one that it becomes. Connections that are open stay with the network that has them.
+    /// Gives what comes from now on to <paramref name="network"/>. May be called again with another one, by one caller at a time: a node that waits to be taken into a
+    /// cluster has another identity than the one that it becomes. Connections that are open stay with the network that has them.
     /// </summary>
     public void Serve(PeerNetwork network)
     {

@@ -23,7 +23,7 @@ public readonly record struct SecuredTransport(IDuplexPipe Pipes, X509Certificat
         }
         catch (Exception broken) when (broken is IOException or ObjectDisposedException or InvalidOperationException)
         {
-            // There is nobody left to say goodbye to.
+            // The other side is already gone.
         }
     }
 }

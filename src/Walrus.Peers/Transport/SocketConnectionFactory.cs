@@ -21,7 +21,7 @@ public sealed class SocketConnectionFactory : IConnectionFactory, IDisposable
     }
 
     /// <summary>Connects; the caller disposes the connection.</summary>
-    /// <exception cref="SocketException">The name does not resolve, or nobody listens there, or the network does not lead there.</exception>
+    /// <exception cref="SocketException">The name does not resolve, or nothing listens there, or the network does not lead there.</exception>
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(endpoint);

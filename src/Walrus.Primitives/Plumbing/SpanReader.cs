@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
-using Walrus.Storage.Inspection;
 
 namespace Walrus;
 

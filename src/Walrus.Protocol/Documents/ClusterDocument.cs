@@ -9,7 +9,7 @@ public sealed record ClusterDocument
     /// <summary>The node that answered.</summary>
     public required long AnsweredBy { get; init; }
 
-    /// <summary>Who agrees on metadata.</summary>
+    /// <summary>The Raft group that agrees on metadata.</summary>
     public required ClusterRaftDocument Raft { get; init; }
 
     /// <summary>Every node that was ever a member, ascending by id.</summary>
@@ -33,7 +33,7 @@ public sealed record ClusterDocument
     public int? Level { get; init; }
 }
 
-/// <summary>Who agrees on metadata.</summary>
+/// <summary>The Raft group that agrees on metadata.</summary>
 /// <param name="Leader">Null while none is known.</param>
 /// <param name="Term">The Raft term.</param>
 /// <param name="Voters">Ascending.</param>

@@ -23,7 +23,7 @@ public sealed record MetricsDocument
     /// <summary>How far this node applied its log.</summary>
     public required LogPositionDocument LastApplied { get; init; }
 
-    /// <summary>Who belongs to the cluster.</summary>
+    /// <summary>The members of the cluster.</summary>
     public required MembershipConfigDocument MembershipConfig { get; init; }
 
     /// <summary>Every member's matched index, the leader's own included; only the leader has it, elsewhere it is absent (null).</summary>

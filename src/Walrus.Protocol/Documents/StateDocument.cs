@@ -51,7 +51,8 @@ public sealed record PartitionDocument
     public required long StartOffset { get; init; }
 
     /// <summary>
-    /// Past the last entry that readers see: the open segment has <c>end_offset - last_sealed_entry_offset</c> entries. Absent (null) while nobody can tell, because the segment's leader is gone.
+    /// Past the last entry that readers see: the open segment has <c>end_offset - last_sealed_entry_offset</c> entries. Absent (null) while the end is unknown because the
+    /// segment's leader is gone.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EndOffset { get; init; }

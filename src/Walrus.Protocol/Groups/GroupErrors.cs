@@ -48,7 +48,7 @@ public static class GroupErrors
     public static string InvalidReceipt(string receipt) =>
         receipt.Length <= Limits.ReceiptCharsMax ? $"invalid receipt {receipt}" : $"invalid receipt {receipt[..Limits.ReceiptCharsMax]}...";
 
-    /// <summary>Nobody has made the group, or it was deleted.</summary>
+    /// <summary>The group was never created, or was deleted.</summary>
     public static string UnknownGroup(TopicName topic, CursorName group) => $"unknown group {group} of topic {topic}";
 
     /// <summary>SEEK beyond what readers see.</summary>

@@ -59,7 +59,7 @@ public enum RequestKind
     /// <summary><c>UNDRAIN node</c>, an extension.</summary>
     Undrain,
 
-    /// <summary><c>PRODUCER</c>, an extension: a producer id that nobody else has.</summary>
+    /// <summary><c>PRODUCER</c>, an extension: allocates a unique producer id.</summary>
     Producer,
 
     /// <summary><c>PRODUCE topic partition producer epoch sequence lengths payload</c>, an extension: a batch that may be sent again.</summary>
@@ -101,7 +101,7 @@ public enum RequestKind
     /// <summary><c>READ topic partition segment index bytes [id]</c>, an extension: the same in the other direction.</summary>
     Read,
 
-    /// <summary><c>AUTH mechanism [message]</c>, an extension: the client says who it is.</summary>
+    /// <summary><c>AUTH mechanism [message]</c>, an extension: authenticates the client.</summary>
     Auth,
 
     /// <summary><c>ACCESS</c>, an extension: users and grants.</summary>
@@ -150,10 +150,10 @@ public readonly struct Request
     /// <summary>FETCH, READ: the topic's id, as STATE tells it, for an entry of this one only; <see cref="TopicId.None"/> when the client did not say.</summary>
     public TopicId TopicId { get; init; }
 
-    /// <summary>PUT: everything after the second space, byte for byte; may be empty. Valid UTF-8, as the whole frame is. APPEND: the batch, which nobody has looked at.</summary>
+    /// <summary>PUT: everything after the second space, byte for byte; may be empty. Valid UTF-8, as the whole frame is. APPEND: the batch, not yet validated.</summary>
     public ReadOnlySequence<byte> Payload { get; init; }
 
-    /// <summary>PRODUCE: who sends the batch, and its number of the first entry.</summary>
+    /// <summary>PRODUCE: the producer, and the sequence number of the first entry.</summary>
     public ProducerStamp Producer { get; init; }
 
     /// <summary>

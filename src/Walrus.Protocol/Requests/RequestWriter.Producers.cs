@@ -26,7 +26,7 @@ public static partial class RequestWriter
     /// <param name="output">Where the frame goes.</param>
     /// <param name="topic">The topic.</param>
     /// <param name="partition">The partition, from 0.</param>
-    /// <param name="producer">Who, and the number of the first entry.</param>
+    /// <param name="producer">The producer, and the sequence number of the first entry.</param>
     /// <param name="entries">The entries, each UTF-8; 1 to <see cref="Limits.ProducerBatchEntriesMax"/>.</param>
     public static void WriteProduce(
         IBufferWriter<byte> output, TopicName topic, int partition, ProducerStamp producer, IReadOnlyList<ReadOnlyMemory<byte>> entries)

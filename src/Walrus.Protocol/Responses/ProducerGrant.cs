@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>What PRODUCER answers behind its <c>OK </c>: an id that nobody else has, and the epoch to begin with.</summary>
+/// <summary>The answer to PRODUCER, after <c>OK </c>: a unique id, and the epoch to begin with.</summary>
 public readonly record struct ProducerGrant(ProducerId Id, ProducerEpoch Epoch)
 {
     // Two numbers of 19 and 5 digits and a blank.

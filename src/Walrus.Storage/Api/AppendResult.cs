@@ -10,7 +10,7 @@ public readonly record struct AppendResult(Offset First, int Count, Durability R
     public Offset Last => First + (Count - 1);
 }
 
-/// <summary>How far an append had got when it was acknowledged.</summary>
+/// <summary>How durable an append was when it was acknowledged.</summary>
 public enum Durability
 {
     /// <summary>The kernel has it: it survives the end of this process, but not an OS crash or a power cut.</summary>

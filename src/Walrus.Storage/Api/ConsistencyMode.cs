@@ -4,28 +4,24 @@ using System.Globalization;
 namespace Walrus.Storage;
 
 /// <summary>
-/// When a cursor's move is recorded, and so what a crash does to its reader: of the entries that were handed out just before, none comes
-/// again, or some do. "As durable as the fsync schedule says" is the measure of both: with <see cref="FsyncSchedule.SyncEach"/> they hold for
-/// power cuts, with the other schedules for the end of the process, and a power cut may set a cursor back to the last flush.
+/// When a cursor's move is recorded, and so whether a crash can skip or repeat the entries that were read just before it. Both modes are as durable as the fsync schedule:
+/// with <see cref="FsyncSchedule.SyncEach"/> they hold across power cuts; with the other schedules they hold when the process dies, and a power cut may set a cursor back to
+/// the last flush.
 /// </summary>
 public sealed record ConsistencyMode
 {
     private ConsistencyMode(int persistEvery) => PersistEvery = persistEvery;
 
-    /// <summary>
-    /// The move past an entry is recorded before the entry is handed out: none comes twice. Of those handed out last, a crash may lose some
-    /// to their reader: they were recorded as read, and it was not done with them.
-    /// </summary>
+    /// <summary>The position is recorded before the entry is returned. A crash may skip entries that the reader had not finished with, but never repeats one.</summary>
     public static ConsistencyMode AtMostOnce { get; } = new(0);
 
-    /// <summary>The same as <see cref="AtMostOnce"/>, under the name that Walrus gives it.</summary>
+    /// <summary>Another name for <see cref="AtMostOnce"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static ConsistencyMode StrictlyAtOnce => AtMostOnce;
 
     /// <summary>
-    /// Entries are handed out first and recorded later, so that a record and its flush are shared by many: after a crash at most
-    /// <c>persistEvery</c> entries come again. An entry counts as read when the next one is asked for, so one reader that is done with each entry
-    /// before it asks for the next (and, with batches, with each batch) misses none.
+    /// Entries are returned first and the position is recorded later, so that many reads share one record and flush: after a crash at most <c>persistEvery</c> entries are
+    /// repeated. An entry counts as read when the next one is requested, so a single reader that finishes each entry (or batch) before it asks for the next misses none.
     /// </summary>
     public int PersistEvery { get; }
 

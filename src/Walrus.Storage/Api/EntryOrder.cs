@@ -1,9 +1,12 @@
 namespace Walrus.Storage;
 
-/// <summary>Finds entries by their offsets in lists of entries that follow one another.</summary>
+/// <summary>Finds entries by offset in lists of consecutive entries.</summary>
 public static class EntryOrder
 {
-    /// <summary>The place of the entry at <paramref name="at"/> or, when that offset has none, of the next one; the count when there is no such entry. Offsets in <paramref name="entries"/> ascend.</summary>
+    /// <summary>
+    /// The index of the entry at <paramref name="at"/> or, when that offset has none, of the next one; the count when there is no such entry. Offsets in
+    /// <paramref name="entries"/> ascend.
+    /// </summary>
     public static int Find(IReadOnlyList<Entry> entries, Offset at)
     {
         ArgumentNullException.ThrowIfNull(entries);

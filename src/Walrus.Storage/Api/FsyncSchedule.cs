@@ -17,7 +17,7 @@ public sealed record FsyncSchedule
     /// <summary>An append completes when it is durable; all that wait share one flush. Survives a power cut.</summary>
     public static FsyncSchedule SyncEach { get; } = new(true, null);
 
-    /// <summary>Never flushed by the clock (only at shutdown, on request, and when a journal file is full). An OS crash or a power cut may lose the unflushed end.</summary>
+    /// <summary>No periodic flush: only at shutdown, on request, and when a journal file is full. An OS crash or a power cut may lose the unflushed tail.</summary>
     public static FsyncSchedule NoFsync { get; } = new(false, null);
 
     /// <summary>True for <see cref="SyncEach"/>.</summary>

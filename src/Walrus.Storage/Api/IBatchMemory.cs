@@ -1,11 +1,11 @@
 namespace Walrus.Storage;
 
-/// <summary>Memory that ready batches lie in. Its owner uses it for something else when all who hold it have let go. Thread-safe.</summary>
+/// <summary>Reference-counted memory that holds ready batches. Its owner reuses it after the last reference is released. Thread-safe.</summary>
 public interface IBatchMemory
 {
-    /// <summary>One more holds it. For who holds it already, or its owner.</summary>
+    /// <summary>Adds a reference. The caller must be the owner or already hold one.</summary>
     void Hold();
 
-    /// <summary>Who held it looks at it no more.</summary>
+    /// <summary>Releases a reference; the caller must not touch the memory afterwards.</summary>
     void LetGo();
 }

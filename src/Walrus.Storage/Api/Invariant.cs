@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Storage;
 
-/// <summary>Checks that stay on in Release: going on after one fails would write or serve what nobody can vouch for.</summary>
+/// <summary>Checks that stay on in Release: continuing after a violation could write or serve wrong data.</summary>
 internal static class Invariant
 {
     /// <summary>Nothing when <paramref name="condition"/> holds.</summary>

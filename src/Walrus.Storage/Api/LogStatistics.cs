@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
-/// <summary>How much a partition or topic holds. A snapshot that costs a look into the index, no reading.</summary>
-/// <param name="Entries">Entries that can be read; about, where offsets have no entry and a run of them was trimmed or cut in part.</param>
-/// <param name="Bytes">What they take on the disk, overhead and all; of a run that was trimmed or cut in part, perhaps the whole.</param>
+/// <summary>How much a partition or topic holds. A snapshot from the index; reads no entries.</summary>
+/// <param name="Entries">Readable entries; approximate when a run with gaps in its offsets was partly trimmed or cut.</param>
+/// <param name="Bytes">Their size on disk, overhead included; a partly trimmed or cut run may count in full.</param>
 public readonly record struct LogStatistics(long Entries, long Bytes)
 {
     /// <summary>Both together.</summary>

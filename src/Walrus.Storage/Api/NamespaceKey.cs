@@ -16,7 +16,7 @@ public static class NamespaceKey
     /// <summary>Characters of an altered key that stay readable in front of the checksum.</summary>
     private const int ReadableCharsMax = 32;
 
-    /// <summary>128 bits of SHA-256: nobody who chooses keys finds two that meet. A CRC would be forged in a moment.</summary>
+    /// <summary>128 bits of SHA-256, so that colliding keys cannot be constructed. A CRC would be easy to forge.</summary>
     private const int ChecksumBytes = 16;
 
     /// <summary>Not allowed in a plain key, so no plain key can be the altered form of another one.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>Offsets of one partition that follow one another.</summary>
+/// <summary>A range of consecutive offsets of one partition.</summary>
 /// <param name="From">The first.</param>
 /// <param name="To">The one after the last.</param>
 public readonly record struct OffsetRange(Offset From, Offset To)

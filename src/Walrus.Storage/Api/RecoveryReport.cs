@@ -1,9 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// What opening a store found and did: how much was scanned, how much of it was valid, how much was cut and why. Corruption is not among it: a
-/// store with damage to what was durable does not open (<see cref="StoreCorruptException"/> names the place), and what
-/// <see cref="StoreInspections"/> finds answers the same questions for it.
+/// What opening a store found and did: how much was scanned, how much was valid, how much was cut and why. It never reports corruption: a store with damage to durable data
+/// does not open (<see cref="StoreCorruptException"/> names the place); use <see cref="StoreInspections"/> for such a store.
 /// </summary>
 public sealed record RecoveryReport
 {
@@ -22,15 +21,15 @@ public sealed record RecoveryReport
     /// <summary>Entries found in the journal (those in packs are not counted: packs are not scanned at open).</summary>
     public long EntriesInJournal { get; init; }
 
-    /// <summary>Bytes of a torn, never acknowledged end that were cut; 0 mostly.</summary>
+    /// <summary>Bytes of a torn, never acknowledged tail that were cut; usually 0.</summary>
     public long BytesCut { get; init; }
 
-    /// <summary>Where the torn end began, null when nothing was cut: a file and a byte position in it.</summary>
+    /// <summary>File and byte position at which the torn tail began; null when nothing was cut.</summary>
     public (string Path, long Position)? CutAt { get; init; }
 
     /// <summary>
-    /// What stood there instead of a valid record; null when nothing was cut. No later record says that it was ever on the disk, so it is a write
-    /// that a crash interrupted and nobody was told of as durable, and not corruption.
+    /// What was found instead of a valid record; null when nothing was cut. No later record shows that it was ever flushed, so it is a write that a crash interrupted before
+    /// it was acknowledged as durable, not corruption.
     /// </summary>
     public string? CutReason { get; init; }
 

@@ -1,39 +1,38 @@
 namespace Walrus.Storage;
 
-/// <summary>Whether batches of another node's log were taken over.</summary>
+/// <summary>Whether batches from another node's log were appended.</summary>
 public enum ReplicaAppendOutcome
 {
     /// <summary>All of them.</summary>
     Appended,
 
-    /// <summary>None: they do not begin where this log ended when their turn came, or not where they were said to.</summary>
+    /// <summary>Nothing was appended: the batches do not begin at this log's end, or not at the stated offset.</summary>
     WrongOffset,
 }
 
 /// <summary>What <see cref="PartitionLog.AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/> did.</summary>
 /// <param name="Outcome">Whether the batches were taken over.</param>
-/// <param name="End">The log's end behind it: what the next batches have to begin with.</param>
-/// <param name="Reached">How far what was appended had got; of no meaning when nothing was.</param>
+/// <param name="End">The log's end afterwards: the offset that the next batches must begin with.</param>
+/// <param name="Reached">The durability of what was appended; meaningless when nothing was.</param>
 public readonly record struct ReplicaAppendResult(ReplicaAppendOutcome Outcome, Offset End, Durability Reached);
 
-/// <summary>Entries from an offset on, up to the next such place, are in a store for so long.</summary>
+/// <summary>How long the entries from an offset on, up to the next such offset, have been stored.</summary>
 /// <param name="From">The first of them.</param>
 /// <param name="Age">How long the youngest of them is.</param>
 public readonly record struct StoredAge(Offset From, TimeSpan Age);
 
-/// <summary>What the node that gives batches says about them, beside their bytes.</summary>
+/// <summary>What the sending node states about replicated batches.</summary>
 public readonly record struct ReplicaOrigin
 {
-    /// <summary>
-    /// True when offsets may be left out before the first batch and between two, because they never had an entry. False refuses that: then something is missing.
-    /// </summary>
+    /// <summary>True when offsets that never had an entry may be skipped before the first batch and between batches. False rejects such gaps as missing data.</summary>
     public bool MayLeaveOut { get; init; }
 
-    /// <summary>True when the other node has looked at every entry of compressed batches, which are then not inflated for it once more.</summary>
+    /// <summary>True when the sending node has validated every entry of compressed batches, so they are not decompressed again.</summary>
     public bool HasInflated { get; init; }
 
     /// <summary>
-    /// How long ago the other node's store got them, in the order of offsets: a copy is as old as its original, so that retention treats both alike (<see cref="PartitionLog.AgesOf"/>). Null for entries that are new.
+    /// How long ago the sending node stored them, in offset order: a copy is as old as its original, so that retention treats both alike (<see cref="PartitionLog.AgesOf"/>).
+    /// Null for new entries.
     /// </summary>
     public IReadOnlyList<StoredAge>? Ages { get; init; }
 }

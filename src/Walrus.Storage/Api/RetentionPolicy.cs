@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// What a topic keeps, per partition. Bounds that are set hold together: an entry goes when any of them says so. Entries go from the
-/// oldest on, and only once they are durable; what is gone is gone for reads at once and from the disk in the background.
+/// What a topic keeps, per partition. An entry is removed when any bound that is set says so. Entries are removed oldest first, and only once they are durable; reads stop
+/// seeing them at once, and disk space is freed in the background.
 /// </summary>
 public sealed record RetentionPolicy
 {
@@ -12,7 +12,7 @@ public sealed record RetentionPolicy
     /// <summary>Everything stays until it is trimmed by hand.</summary>
     public static RetentionPolicy Keep { get; } = new();
 
-    /// <summary>Entries that the store has had for longer go, whatever their timestamps say: all before the first that is younger. Whole milliseconds, at least one; null keeps all.</summary>
+    /// <summary>Entries stored longer ago are removed, whatever their timestamps say: all before the first younger one. Whole milliseconds, at least one; null keeps all.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Below 1 ms or above <see cref="Limits.RetentionAgeMax"/>.</exception>
     public TimeSpan? AgeMax
     {
@@ -31,8 +31,8 @@ public sealed record RetentionPolicy
     }
 
     /// <summary>
-    /// Bytes that a partition keeps, as they are stored, compressed or not: the oldest go as long as so many are left, in stretches of about
-    /// <see cref="Limits.PackIndexStrideBytes"/>, so a little more than this may stay. Null keeps all.
+    /// Bytes that a partition keeps, as stored (compressed or not). The oldest entries are removed in steps of about <see cref="Limits.PackIndexStrideBytes"/> while this
+    /// many bytes remain, so a little more may stay. Null keeps all.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">Not positive.</exception>
     public long? BytesMax
@@ -49,7 +49,7 @@ public sealed record RetentionPolicy
         }
     }
 
-    /// <summary>Entries that all cursors of the partition have passed go. A partition without a cursor keeps all.</summary>
+    /// <summary>Removes entries that all cursors of the partition have passed. A partition without a cursor keeps all.</summary>
     public bool DropsConsumed { get; init; }
 
     /// <summary>True when nothing ever goes by itself.</summary>

@@ -29,7 +29,10 @@ public readonly struct ReadyBatch
     /// <summary>All of it, compressed if its maker has compressed it. Borrowed.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
 
-    /// <summary>What the bytes lie in, if that can be held: then nobody copies them, and their first ones are written to while they are stored. Null for bytes that are only lent for a call.</summary>
+    /// <summary>
+    /// The memory that holds the bytes, if it is reference-counted: then they are not copied, and their header is modified while they are stored. Null for bytes that are
+    /// only borrowed for the call.
+    /// </summary>
     public IBatchMemory? Memory { get; init; }
 
     /// <summary>Entries in it.</summary>

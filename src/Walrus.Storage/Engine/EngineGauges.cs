@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Storage;
 
-/// <summary>What an engine tells about its present state when somebody collects metrics. Costs nothing in between.</summary>
+/// <summary>Gauges of an engine's state, read when metrics are collected. They cost nothing in between.</summary>
 internal static class EngineGauges
 {
     public static void Register(Meter meter, EngineParts parts)

@@ -281,7 +281,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
 
         parts.Ring.AddUnfinished(outcome.Scan.Unfinished);
 
-        // Whoever was here before may have been killed before the names that he made or removed were durable: the file that is used now may be one of them.
+        // The previous process may have died before its new or removed file names were durable, and the file in use now may be one of them.
         FlushOwnName();
         files.FlushDirectory(_folders.Root);
         files.FlushDirectory(_folders.Journal);
@@ -311,7 +311,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         }
         catch (FileAccessException fault) when (!fault.IsTransient)
         {
-            // What this user may not read he can not flush either. Mostly somebody else has made the store's directory there, long ago.
+            // A directory that this user cannot read cannot be flushed either. Usually another user created the store's directory there long ago.
         }
     }
 

@@ -140,7 +140,7 @@ internal sealed class EngineParts
         }
     }
 
-    /// <summary>Nobody else writes any more: this thread has the committer's role.</summary>
+    /// <summary>All other writers have stopped: this thread has the committer's role.</summary>
     private void PackAndFlush()
     {
         Flusher.Flush();
@@ -177,7 +177,7 @@ internal sealed class EngineParts
         return written;
     }
 
-    /// <summary>Nobody may wait for what will not come: neither for an end that does not move any more, nor for room in the ring.</summary>
+    /// <summary>Wakes all waiters: ends will not move any more, and the ring will not get room.</summary>
     private void OnFailed(StorageException cause)
     {
         Log.Failed(cause);

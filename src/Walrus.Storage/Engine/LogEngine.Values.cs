@@ -44,10 +44,9 @@ public sealed partial class LogEngine
         _ = Run(NewSetValue(name, value, durability));
 
     /// <summary>
-    /// Calls made on this thread until the result is disposed go into the journal as one group, in their order, with one flush for all of them
-    /// (but where they are more than <see cref="Limits.FlushGroupBytesMax"/>, or the journal goes on in its next file among them). For asynchronous forms
-    /// without awaiting them: await their tasks behind the scope. A call that blocks inside waits <see cref="Limits.WriteGroupPatience"/> in vain, as does
-    /// everybody else, and ends the group.
+    /// Calls made on this thread until the result is disposed are written to the journal as one group, in order, with one flush (unless they exceed
+    /// <see cref="Limits.FlushGroupBytesMax"/>, or the journal moves to its next file among them). Use the asynchronous forms and await their tasks after the scope. Do not
+    /// block inside it: the engine stalls until <see cref="Limits.WriteGroupPatience"/> expires, and the group ends.
     /// </summary>
     public WriteGroup BeginGroup() => new(_parts.Services.Committer.Together);
 

@@ -7,8 +7,8 @@ namespace Walrus.Storage;
 /// The log on one disk: topics in one directory, made durable through one journal. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A failed flush or write is final (<see cref="EngineState.Failed"/>): every waiter and every later append gets a typed error, reads go
-/// on, and only disposing and opening again, which runs recovery, leads out. Whoever hosts the engine has to act on it.
+/// A failed flush or write is final (<see cref="EngineState.Failed"/>): every waiter and every later append gets a typed error, reads go on, and only disposing and
+/// reopening, which runs recovery, ends that state. The host has to do that.
 /// </remarks>
 public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 {
@@ -33,7 +33,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>The first cause of a failure; null while there is none.</summary>
     public StorageException? Failure => _parts.Health.Failure;
 
-    /// <summary>Completes when the engine fails, with the first cause; never when it does not. For whoever hosts it, who has to act on it.</summary>
+    /// <summary>Completes when the engine fails, with the first cause; never when it does not. The host has to act on it.</summary>
     public Task<StorageException> Failed => _parts.Health.Failed;
 
     /// <summary>Whether entries are refused because the disk is full, or nearly. Ends by itself when there is room.</summary>
@@ -97,8 +97,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Deletes the topic with its entries, cursors and segments, durably whatever the fsync schedule; false when there is none. Who still
-    /// uses it gets <see cref="TopicDeletedException"/>. Its space is freed in the background; on a full disk this works where appends do not.
+    /// Deletes the topic with its entries, cursors and segments, durably whatever the fsync schedule; false when there is none. Further use of it throws
+    /// <see cref="TopicDeletedException"/>. Its space is freed in the background; on a full disk this works where appends do not.
     /// </summary>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public ValueTask<bool> DeleteTopicAsync(TopicName name, CancellationToken cancellationToken = default) =>
@@ -130,9 +130,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         _parts.Services.Batches.Budget.WaitForRoomAsync(cancellationToken);
 
     /// <summary>
-    /// What the engine does by itself and what happens to it, as it happens: beginning with what opening did, and ending when the engine is
-    /// closed. Any number may watch; each has <see cref="Limits.EventsPerWatcherMax"/> events waiting at most, and a watcher that is slower
-    /// finds an <see cref="EngineEvent.EventsDropped"/> among them. Costs nothing while nobody watches.
+    /// The engine's events as they happen, from what opening did until the engine is closed. Any number of watchers may be active; each queues at most
+    /// <see cref="Limits.EventsPerWatcherMax"/> events, and a slower one gets an <see cref="EngineEvent.EventsDropped"/>. Costs nothing without a watcher.
     /// </summary>
     /// <remarks>A watch begins with the first step of its enumeration.</remarks>
     public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) => _parts.Events.WatchAsync(cancellationToken);

@@ -26,7 +26,7 @@ public sealed partial record LogOptions
     }
 
     /// <summary>As the other form, from the environment of this process. The engine itself never looks there.</summary>
-#pragma warning disable RS0030 // Nothing is read behind anybody's back: this is called in order to read the environment.
+#pragma warning disable RS0030 // The caller asks explicitly for the environment to be read.
     public static LogOptions FromEnvironment() => FromEnvironment(Environment.GetEnvironmentVariable);
 #pragma warning restore RS0030
 }

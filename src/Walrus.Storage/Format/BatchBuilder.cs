@@ -152,7 +152,10 @@ internal sealed class BatchBuilder : IDisposable
     /// <summary>Where the batch stands now, for <see cref="RollBack"/>.</summary>
     public Mark TakeMark() => new(Count, _end, MaxTimestamp);
 
-    /// <summary>Whether entries of <paramref name="producer"/> may join the batch: nobody's those of nobody, and a producer's those that directly follow.</summary>
+    /// <summary>
+    /// Whether entries of <paramref name="producer"/> may join the batch: entries without a producer join a batch without one, and a producer's entries join when their
+    /// sequence directly follows.
+    /// </summary>
     public bool MayJoin(ProducerStamp? producer) =>
         Producer is { } own
             ? producer is { } next && next.Id == own.Id && next.Epoch == own.Epoch && next.First == own.First + Count

@@ -80,7 +80,7 @@ internal readonly record struct BatchHeader
     /// <summary>True when the entries are compressed, as they may be in packs.</summary>
     public bool IsCompressed => (Attributes & CompressionMask) != 0;
 
-    /// <summary>What compresses the entries; 5 and 6 are numbers that nobody uses.</summary>
+    /// <summary>The compression of the entries; 5 and 6 are unused.</summary>
     public CompressionCode Compression => (CompressionCode)(Attributes & CompressionMask);
 
     /// <summary>The attributes that the batch has when its entries are not compressed.</summary>

@@ -36,7 +36,7 @@ internal sealed class ByteWindow : IDisposable
     /// The bytes from <paramref name="position"/> on: at least <paramref name="wanted"/> of them unless <see cref="End"/> comes before.
     /// Valid until the next call.
     /// </summary>
-    /// <exception cref="OperationCanceledException">Nobody wants to know any more.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ReadOnlySpan<byte> From(long position, int wanted)
     {
         if (position >= End)

@@ -6,7 +6,7 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Reads the entries of a store that nobody has open, past whatever is damaged, in the memory of one batch.</summary>
+/// <summary>Reads the entries of a store that is not open, past whatever is damaged, in the memory of one batch.</summary>
 internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IReadOnlyList<TopicName>? only)
 {
     /// <summary>Topic after topic, in the order in which they were asked for or by name; partition after partition, in order of offsets.</summary>

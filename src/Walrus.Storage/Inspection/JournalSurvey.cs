@@ -63,7 +63,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
                 continue;
             }
 
-            // The end is a failure too, unless it is where the next file takes over, or nobody knows any more where that is.
+            // The end is a failure too, unless it is where the next file takes over, or that position is no longer known.
             bool isWhole = step == ScanStep.End
                 && (scan.Position >= window.End ? file.IsEndKnown || isLast : !file.IsEndKnown && !isLast && !scan.WasBegun);
             if (!isFailed)
@@ -125,7 +125,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
         };
         if (walk.Verdict == TailVerdict.Corrupt)
         {
-            // What nobody says to have been on the disk is where the journal ends, whole or torn, however much is damaged before it.
+            // Data that no record shows to have been flushed is where the journal ends, whole or torn, however much is damaged before it.
             _damages.AddRange(walk.Suspicions.Where(found => new JournalPosition(stop.Generation, (int)Math.Min(found.Position, int.MaxValue)) < flushed));
         }
 

@@ -106,7 +106,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
             : 0;
     }
 
-    /// <summary>Without a footer, every place where a record may stand; with it, each run as far as anybody may still read it.</summary>
+    /// <summary>Without a footer, every place where a record may stand; with it, each run as far as it is still readable.</summary>
     private void Scan(IFile file, SurveyedPack pack, PieceRank rank, PackReader? reader)
     {
         using var window = new ByteWindow(file, long.MaxValue, cancellation);

@@ -26,7 +26,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     /// <inheritdoc/>
     public void CreateDirectory(string directory)
     {
-        // Whoever looks makes nothing.
+        // Inspection creates nothing.
     }
 
     /// <inheritdoc/>

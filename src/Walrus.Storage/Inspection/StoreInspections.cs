@@ -5,8 +5,8 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Looks at a store without opening it: what is there, what is damaged, what opening would make of it. Nothing is written, no lock is kept, and a
-/// store that another process has open may be looked at too, as a moving target. For tools and tests; not needed by whoever only uses a log.
+/// Looks at a store without opening it: what is there, what is damaged, what opening would make of it. Nothing is written, no lock is kept, and a store that another process
+/// has open may be looked at too, as a moving target. For tools and tests; not needed to use a log.
 /// </summary>
 public static class StoreInspections
 {
@@ -20,7 +20,7 @@ public static class StoreInspections
     {
         ArgumentNullException.ThrowIfNull(options);
         StoreUse use = StoreUse.Take(new StoreFolders(Path.GetFullPath(options.Directory)).Lock);
-        use.Dispose(); // Only to know: whoever wants to start meanwhile is not kept from it.
+        use.Dispose(); // Only a probe: do not keep an engine from opening the store meanwhile.
         return new StoreInspector(SystemFiles(), options).Run(use.IsInUse, use.HolderProcessId, cancellationToken);
     }
 
@@ -37,8 +37,8 @@ public static class StoreInspections
     }
 
     /// <summary>
-    /// Everything that can be believed, a batch at a time: topic after topic, partition after partition, in order of offsets. Where offsets jump, entries
-    /// are missing. What is whole behind a torn end comes too. Reads the store twice. Nobody can open it until the enumeration ends.
+    /// All intact entries, a batch at a time: by topic, partition and offset. Where offsets jump, entries are missing. Intact entries after a torn tail are included. Reads
+    /// the store twice. No engine can open it until the enumeration ends.
     /// </summary>
     /// <param name="directory">The store's. Nothing in it is changed.</param>
     /// <param name="topics">Of which topics, in this order; those that there are none of are left out. Null for all, by name.</param>

@@ -4,8 +4,8 @@ using Walrus.Storage.Files;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>
-/// Whether an engine has the store open, found out without writing: a shared lock on the lock file can be had exactly when nobody has the
-/// exclusive one. While it is held no engine can open the store.
+/// Whether an engine has the store open, found out without writing: a shared lock on the lock file can be had exactly when no engine holds the exclusive one. While it is
+/// held no engine can open the store.
 /// </summary>
 internal sealed class StoreUse : IDisposable
 {

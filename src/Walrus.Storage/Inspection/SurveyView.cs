@@ -36,7 +36,7 @@ internal sealed class SurveyView
             .OrderBy(pair => pair.Key.Value, StringComparer.Ordinal)
             .Select(pair => new ValueInspection(pair.Key, pair.Value))];
 
-    /// <summary>Entries that should be there and are nowhere, and entries of which nobody knows the topic; of all topics, whatever is shown.</summary>
+    /// <summary>Entries that should be there and are nowhere, and entries whose topic is unknown; of all topics, whatever is shown.</summary>
     public IEnumerable<StoreDamage> MissingEntries(string root)
     {
         foreach (RecoveredPartition partition in _survey.State.Store.Partitions)

@@ -23,8 +23,8 @@ public sealed record RepairOptions
     public RepairKeep Keep { get; init; } = RepairKeep.Oldest;
 
     /// <summary>
-    /// Whether the new store goes on under the old one's <see cref="LogEngine.StoreId"/>, told from the durable values that were found. That is for a store whose owner is alone with it: others who count on
-    /// what it confirmed must see that it is another one now, of which entries may be missing. It never does unless this is set.
+    /// Decides from the durable values that were found whether the new store keeps the old <see cref="LogEngine.StoreId"/>. That is only safe if no other node relies on
+    /// entries that this store acknowledged, because some may be missing. Unless this is set, the new store gets a new id.
     /// </summary>
     public Func<IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>>, bool> KeepsId { get; init; } = static _ => false;
 }

@@ -123,7 +123,7 @@ internal sealed class RepairPlanner
             Kept = saved.Count > 0 ? saved[0].Offsets : new OffsetRange(first, first),
             Saved = [.. saved.Skip(1)],
 
-            // What lies below the first entry may have been trimmed: nobody knows.
+            // What lies below the first entry may have been trimmed: that is unknown.
             Lost = [.. sequence.Missing.Where(range => range.From >= first)],
             CursorsMoved = [],
         }]);

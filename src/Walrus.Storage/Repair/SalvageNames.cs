@@ -15,7 +15,7 @@ internal sealed class SalvageNames(IEnumerable<TopicName> taken)
         return Take(topic.Value, string.Create(CultureInfo.InvariantCulture, $"{of}.salvaged-{from.Value}"));
     }
 
-    /// <summary>For a partition of which nobody knows the topic.</summary>
+    /// <summary>For a partition whose topic is unknown.</summary>
     public TopicName ForOrphan(uint partition) => Take(string.Create(CultureInfo.InvariantCulture, $"salvaged-partition-{partition}"), string.Empty);
 
     private TopicName Take(string stem, string suffix)

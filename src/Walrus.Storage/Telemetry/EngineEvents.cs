@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Storage.Telemetry;
 
 /// <summary>
-/// Hands an engine's events to those who watch. To add a kind: a record in <see cref="EngineEvent"/>, and where it happens
-/// <c>events.Watched?.Raise(new ...)</c>, which makes no event while nobody watches.
+/// Hands an engine's events to its watchers. To add a kind: a record in <see cref="EngineEvent"/>, and where it happens <c>events.Watched?.Raise(new ...)</c>, which
+/// allocates no event without a watcher.
 /// </summary>
 internal sealed class EngineEvents(TimeProvider time)
 {
@@ -15,10 +15,10 @@ internal sealed class EngineEvents(TimeProvider time)
     private EngineEvents? _watched;
     private bool _isEnded;
 
-    /// <summary>This object while somebody watches, else null.</summary>
+    /// <summary>This object while there is a watcher, else null.</summary>
     public EngineEvents? Watched => Volatile.Read(ref _watched);
 
-    /// <summary>Hands an event to every watcher that is there now. Never blocks, never throws, calls nobody back.</summary>
+    /// <summary>Hands an event to every watcher that is there now. Never blocks, never throws, runs no callback.</summary>
     public void Raise(EngineEvent happened)
     {
         happened.Time = time.GetUtcNow();

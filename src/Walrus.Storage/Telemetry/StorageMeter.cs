@@ -53,7 +53,7 @@ internal sealed class StorageMeter : IDisposable
         _mergedBytes.Add(bytes);
     }
 
-    /// <summary>Whether somebody wants <see cref="Acknowledged"/>: without, nobody need look at the clock.</summary>
+    /// <summary>Whether <see cref="Acknowledged"/> has a listener; without one, callers need not read the clock.</summary>
     public bool WantsDurations => _appends.Enabled;
 
     /// <summary>The spans that go with the measurements.</summary>

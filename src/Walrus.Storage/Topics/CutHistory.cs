@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// The cuts of a partition since the engine was opened, as far as somebody who was there before one may ask: a later and lower cut stands for all
-/// before it. Immutable.
+/// Truncations of a partition since the engine was opened, enough to tell an open reader the lowest one since it began: a later and lower cut replaces all before it.
+/// Immutable.
 /// </summary>
 internal sealed class CutHistory
 {
@@ -29,7 +29,7 @@ internal sealed class CutHistory
         ImmutableArray<(long Number, Offset End)> cuts = _cuts.RemoveAll(cut => cut.End >= end).Add((number, end));
         if (cuts.Length > CutsKept)
         {
-            // Who asks about the time between the two hears of a lower cut than there was: a tail then ends that could have gone on.
+            // Merging the two oldest is safe: a reader from between them sees a lower cut than there was, so at worst a tail ends that could have continued.
             cuts = cuts.RemoveAt(0).SetItem(0, (cuts[1].Number, cuts[0].End));
         }
 

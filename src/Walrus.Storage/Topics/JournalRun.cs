@@ -68,8 +68,8 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
     }
 
     /// <summary>
-    /// The run without what lies at or beyond <paramref name="end"/>, to which batches from there on may be added; null when nothing is left. This one
-    /// stays as it is for those who read it.
+    /// The run without what lies at or beyond <paramref name="end"/>, to which batches from there on may be added; null when nothing is left. This one stays as it is for its
+    /// current readers.
     /// </summary>
     public JournalRun? CutTo(Offset end)
     {
@@ -133,7 +133,7 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
 [StructLayout(LayoutKind.Auto)] // The flag goes where there was a hole: there is one slot for every batch of the ring.
 internal readonly record struct BatchSlot(Offset Base, int Span, int Position, int RecordBytes, EntryTimestamp MaxTimestamp)
 {
-    /// <summary>True when a cut went through it: the stored batch goes on behind <see cref="Next"/>, where nobody may look.</summary>
+    /// <summary>True when a cut went through it: the stored batch continues past <see cref="Next"/>, and that part must not be read.</summary>
     public bool IsCut { get; init; }
 
     /// <summary>The offset after its last entry.</summary>

@@ -13,7 +13,7 @@ internal sealed class PartitionIndex : FlushedLog
 {
     private static readonly ulong _timeStep = (ulong)Limits.StoredTimeStep.TotalMilliseconds;
 
-    /// <summary>Held by whoever moves an end other than forward by an append: cuts, and the flusher, which may be about to publish what was cut.</summary>
+    /// <summary>Held for every move of an end other than by an append: cuts, and the flusher, which may be about to publish what was cut.</summary>
     private readonly Lock _endGate = new();
     private PartitionLayout _layout;
     private int _batchesInFile;
@@ -155,9 +155,9 @@ internal sealed class PartitionIndex : FlushedLog
     }
 
     /// <summary>
-    /// The cut to <paramref name="end"/> stands in the journal: from here on nobody is shown what lay beyond it, and the next batch begins there. The
-    /// ends go down before the layout changes: who has seen the old layout on both sides of an end has seen an old end, or none beyond the cut.
-    /// Under the committer's role. A run of which nothing is left above the start goes at once: whoever packs would drop it, while it is added to.
+    /// Applies a cut to <paramref name="end"/> that is in the journal: readers no longer see what lay beyond it, and the next batch begins there. The ends are lowered before
+    /// the layout changes, so a reader that sees the old layout before and after reading an end has read an old end, or none beyond the cut. Under the committer's role. A
+    /// run with nothing left above the start is removed at once, or the packer would drop it while it is appended to.
     /// </summary>
     public void CutTo(Offset end)
     {
@@ -173,7 +173,7 @@ internal sealed class PartitionIndex : FlushedLog
         ReplaceTimes(static (present, cut) => present.CutTo(cut), end);
         TimedAt = null;
 
-        // Who waits at a place that is gone has to look again.
+        // Readers that wait at a removed offset have to check again.
         Written.Raise();
         Flushed.Raise();
     }
@@ -181,7 +181,7 @@ internal sealed class PartitionIndex : FlushedLog
     /// <summary>The topic's deletion stands in the journal. Under the committer's role.</summary>
     public void MarkDeleted() => Volatile.Write(ref _isDeleted, true);
 
-    /// <summary>The deletion is durable: nothing can be read any more, and who waits gets <paramref name="reason"/>.</summary>
+    /// <summary>The deletion is durable: nothing can be read any more, and waiters get <paramref name="reason"/>.</summary>
     public void DropAll(TopicDeletedException reason)
     {
         TrimTo(End);

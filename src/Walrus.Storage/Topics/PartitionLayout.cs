@@ -77,7 +77,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
         Cuts = Cuts.With(end),
     };
 
-    /// <summary>What of a pack's run somebody may still read, given where the partition starts; null when nothing is.</summary>
+    /// <summary>The still readable part of a pack's run, given the partition's start; null when there is none.</summary>
     public OffsetRange? AliveIn(PackReader pack, in PackRun run, Offset start)
     {
         // A run is cut at its end and trimmed at its beginning: what is left holds its first offset at or behind the start.

@@ -6,14 +6,13 @@ namespace Walrus.Storage;
 public sealed partial class PartitionLog
 {
     /// <summary>
-    /// Takes back every entry at or beyond <paramref name="end"/>, which is the partition's end then: the next entry gets that offset. Does nothing
-    /// when there is none. Durable, whatever the fsync schedule, on completion; in force before: what is appended after this call, which need not
-    /// be awaited, begins at <paramref name="end"/>, lies behind the cut and shares its flush; and nobody reads what was taken back once the record
-    /// is written. It may lie in the middle of a batch.
+    /// Truncates the partition: removes every entry at or beyond <paramref name="end"/>, so that the next entry gets that offset. Does nothing when there is no such entry.
+    /// <paramref name="end"/> may be in the middle of a batch. Durable on completion, whatever the fsync schedule, and in force earlier: an append made after this call
+    /// (which need not be awaited first) begins at <paramref name="end"/> and shares its flush, and removed entries are unreadable once the record is written.
     /// </summary>
     /// <remarks>
-    /// Cursors beyond the end go back to it, with the same record. Who waits for an offset beyond it waits until there is a new entry; a tail beyond
-    /// it ends with <see cref="OffsetOutOfRangeException"/>. Cancelling stops only the wait.
+    /// Cursors beyond the end go back to it, with the same record. A wait for an offset beyond it continues until there is a new entry; a tail beyond it ends with
+    /// <see cref="OffsetOutOfRangeException"/>. Cancelling stops only the wait.
     /// </remarks>
     /// <exception cref="CutRefusedException"><paramref name="end"/> lies below the start, in a sealed segment, or behind an offset without an entry. Nothing was changed.</exception>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>

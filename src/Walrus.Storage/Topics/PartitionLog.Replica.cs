@@ -24,7 +24,7 @@ public sealed partial class PartitionLog
     /// <exception cref="BatchRefusedException">They are no such batches. Nothing was written.</exception>
     /// <exception cref="EntryTooLargeException">They are more than the journal takes at once. Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>
-    /// <exception cref="FlushFailedException">Nobody knows whether they will be there after reopening.</exception>
+    /// <exception cref="FlushFailedException">The batches may or may not be there after reopening.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public ValueTask<ReplicaAppendResult> AppendReplicaAsync(
         Offset expected, ReadOnlySpan<byte> recordBatches, CancellationToken cancellationToken = default) =>
@@ -83,7 +83,7 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="EntryTooLargeException">It is more than the journal takes at once. Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>
-    /// <exception cref="FlushFailedException">Nobody knows whether it will be there after reopening.</exception>
+    /// <exception cref="FlushFailedException">The batch may or may not be there after reopening.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public ValueTask<AppendResult> AppendAsync(in ReadyBatch batch)
     {

@@ -58,7 +58,7 @@ public sealed partial class PartitionLog
             using ReadResult read = Read(from, bytesMax, visibility);
             if (!ReferenceEquals(now, Index.Layout.Cuts))
             {
-                continue; // Of which history this was read, nobody knows.
+                continue; // A cut intervened: this may have been read before or after it.
             }
 
             // What was given before is of the history that was read just now, unless some of that was cut since.

@@ -64,7 +64,7 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="EntryTooLargeException">Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>
-    /// <exception cref="FlushFailedException">Nobody knows whether the entry will be there after reopening.</exception>
+    /// <exception cref="FlushFailedException">The entry may or may not be there after reopening.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<byte> value, CancellationToken cancellationToken = default)
     {
@@ -137,8 +137,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// The first entry that this store got less than <paramref name="age"/> ago, or may have got since; the end when there is none. Never too late an offset; too early by a second and a sixteenth of the age at most.
-    /// By the store's own clock, not by what entries say of themselves: that counts only for those that were stored before anybody wrote down when. The start while this machine's clock is doubted.
+    /// The first entry that this store received less than <paramref name="age"/> ago, or may have; the end when there is none. The result is never too late, and too early by
+    /// at most a second plus a sixteenth of the age. Uses the store's own clock; entry timestamps count only for entries stored before times were recorded. Returns the start
+    /// while the machine's clock is in doubt.
     /// </summary>
     /// <exception cref="StoreCorruptException">What stands at the boundary is damaged.</exception>
     /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
@@ -191,7 +192,7 @@ public sealed partial class PartitionLog
         ages.AddRange(times.Spans.Where(span => span.From < end).Select(span => new StoredAge(span.From, Age(span.End))));
         return ages;
 
-        // Before anybody wrote it down: as old as the last of them says of itself, and at least as it is certain.
+        // Age of entries stored before times were recorded: that of the last one's timestamp, and at least the age that is certain.
         TimeSpan AgeOfUnknown(StoredSpan known)
         {
             try
@@ -201,7 +202,7 @@ public sealed partial class PartitionLog
             }
             catch (StorageException)
             {
-                return Age(known.Begin); // Whoever reads it will find the damage.
+                return Age(known.Begin); // A read will report the damage.
             }
         }
 

@@ -137,7 +137,7 @@ internal sealed partial class PartitionReader(PartitionIndex index, TopicName to
 
         if (intact > first)
         {
-            // What stands before a batch that failed is intact; whoever goes on reading meets that place first thing.
+            // Return the intact part before the failed batch; the next read fails at it.
             Offset next = Offset.Min(slots[intact - 1].Next, end);
             PackBatches batches = new(buffer.AsSpan(0, at), intact - first, next: 0, bytesNeeded: 0);
             if (!PackInflation.IsNeeded(batches, from, next, mayBeCompressed))

@@ -36,8 +36,8 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// Reads the header of the first batch, and moves on to the next one: to see who wrote entries, without a look at them. False at the end, and when what is there is no batch. Checks
-    /// no checksum.
+    /// Reads the header of the first batch and advances to the next one, to learn the producer without decoding entries. False at the end, or when the bytes are not a batch.
+    /// Verifies no checksum.
     /// </summary>
     public static bool TryTake(ref ReadOnlySpan<byte> batches, out BatchSummary summary)
     {

@@ -174,7 +174,7 @@ internal sealed class StagedBatch(StagedBatch.Services services) : StagedWork
         public ReplicaAppendWork.Pool Replicas =>
             Volatile.Read(ref _replicas) ?? Interlocked.CompareExchange(ref _replicas, new ReplicaAppendWork.Pool(this), null) ?? _replicas!;
 
-        /// <summary>When an append began, if somebody wants to know how long it takes, else 0.</summary>
+        /// <summary>The start time of an append if durations are measured, else 0.</summary>
         public long StartMeasuring() => Meter.WantsDurations ? Time.GetTimestamp() : 0;
 
         /// <summary>The answer to an append that did not queue.</summary>

@@ -171,7 +171,7 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
         }
     }
 
-    /// <summary>The committer takes <paramref name="batch"/>: nobody joins it any more.</summary>
+    /// <summary>The committer takes <paramref name="batch"/>: no more appends join it.</summary>
     public void Close(StagedBatch batch)
     {
         lock (_gate)
@@ -183,7 +183,7 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
         }
     }
 
-    /// <summary>Whoever opened a batch sees to it, for those who join it too, and also when its own entry was refused.</summary>
+    /// <summary>The caller that opened a batch kicks the committer, also for appends that join it, and also when its own entry was refused.</summary>
     private void KickIf(bool isNew, bool mayRunHere)
     {
         if (isNew)

@@ -23,7 +23,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     private readonly long _checkpointBytesWithPacksMax = BytesWithPacksMax(journalFileBytes, reserveBytes);
     private long _checkpointBytes;
 
-    /// <summary>By what entries grow old; null where nobody asks for that.</summary>
+    /// <summary>The clock by which entries age; null when ages are not needed.</summary>
     public StoreClock? Clock { get; init; }
 
     /// <summary>The durable values.</summary>
@@ -84,7 +84,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// <summary>All partitions, those of deleted topics included until their deletion is durable.</summary>
     public IEnumerable<PartitionLog> Partitions => _partitions.Values;
 
-    /// <summary>The partition, or null when its topic's deletion is durable: only then may anybody free what it has on disk.</summary>
+    /// <summary>The partition, or null when its topic's deletion is durable: only then may its disk space be freed.</summary>
     public PartitionLog? FindPartition(PartitionId id) => _partitions.GetValueOrDefault(id);
 
     public void Add(Topic topic)

@@ -15,7 +15,7 @@ public sealed class Topic
     /// <summary>Its name.</summary>
     public TopicName Name { get; }
 
-    /// <summary>Whether its creation is known to be on disk: before that nobody is told that it exists for good.</summary>
+    /// <summary>Whether its creation is known to be on disk; it is not acknowledged before.</summary>
     internal bool IsDurable
     {
         get => Volatile.Read(ref _isDurable);

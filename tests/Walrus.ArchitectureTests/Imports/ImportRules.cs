@@ -3,7 +3,7 @@ namespace Walrus.ArchitectureTests.Imports;
 /// <summary>Who may import whom (docs/ARCHITECTURE.md). A project that is not listed here fails the build's tests until somebody decides.</summary>
 internal static class ImportRules
 {
-    /// <summary>The table, by project. It already names the projects that the design plans, so that their place is settled.</summary>
+    /// <summary>The table, by project.</summary>
     public static readonly IReadOnlyDictionary<string, ImportRule> Table = new Dictionary<string, ImportRule>(StringComparer.Ordinal)
     {
         ["Walrus.Primitives"] = new([], [], IsPure: true),

@@ -3,7 +3,7 @@ using Walrus.Broker.Options;
 
 namespace Walrus.Node.Tests.Wire;
 
-/// <summary>Every command and every answer of wire.md over a real socket.</summary>
+/// <summary>Every command and every answer of docs/protocol.md over a real socket.</summary>
 public sealed class CommandTests
 {
     [Theory]

@@ -3,7 +3,7 @@ using Walrus.Broker.Options;
 
 namespace Walrus.Node.Tests.Wire;
 
-/// <summary>Frames, good and bad, over a real socket (wire.md, "Frames").</summary>
+/// <summary>Frames, good and bad, over a real socket (docs/protocol.md, "Frames").</summary>
 public sealed class FrameTests
 {
     private const string InvalidLength = "ERR invalid frame length";

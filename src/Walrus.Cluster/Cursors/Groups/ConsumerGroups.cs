@@ -6,8 +6,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The consumer groups of the cluster, from any node: calls go to the group's owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/> while nobody takes them. What hands
-/// out entries for good and may have been carried out is never sent again; everything else is.
+/// The consumer groups of the cluster, from any node: calls go to the group's owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/> while no owner
+/// accepts them. A call that hands out entries for good and may have been carried out is never sent again; all others are retried.
 /// </summary>
 /// <remarks>
 /// To be put together as <see cref="SharedCursors"/>. An entry is with one consumer at a time until its time has passed; when the owner changes, what consumers have is handed out again, and
@@ -64,7 +64,7 @@ public sealed class ConsumerGroups : IAsyncDisposable
     /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
     /// <param name="wait">How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OperationCanceledException">The token was cancelled. Entries may have been handed out to nobody.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled. Entries may have been consumed without reaching any caller.</exception>
     public ValueTask<GroupRead> TakeAsync(TopicId topic, CursorName group, int entriesMax, TimeSpan wait, CancellationToken cancellationToken) =>
         ReadAsync(new GroupQuestion(GroupVerb.Take, new GroupKey(topic, group)) { EntriesMax = entriesMax, Wait = wait }, cancellationToken);
 
@@ -240,7 +240,7 @@ public sealed class ConsumerGroups : IAsyncDisposable
         }
     }
 
-    /// <summary>Nobody waits for ever: who is late is unknown, but whose turn has not come is not served.</summary>
+    /// <summary>Bounds the wait: a late call that has begun ends as unknown; one whose turn has not come is never served.</summary>
     private async Task<GroupAnswer> AskHereAsync(GroupCall call, TimeSpan timeout)
     {
         GroupTurn turn = new(call.Question, _view.Own.Node, call.Cancellation);

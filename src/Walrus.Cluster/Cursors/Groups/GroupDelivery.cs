@@ -9,10 +9,10 @@ namespace Walrus.Cluster;
 /// <param name="Entry">The entry, without key and headers.</param>
 public readonly record struct GroupDelivery(DeliveryReceipt Receipt, int Count, Entry Entry);
 
-/// <summary>The end of a call for entries, to be disposed when their values are no longer looked at; who does not leaves them to the collector.</summary>
+/// <summary>The result of a call for entries. Dispose it when their values are no longer used; otherwise they are left to the collector.</summary>
 /// <param name="Fate">How it ended; empty when there was nothing to hand out.</param>
 /// <param name="Deliveries">The entries, in the order of each partition. Their values are lent until <see cref="Dispose"/>.</param>
-/// <param name="Reason">Who was asked and why it failed, for people; null when done or empty.</param>
+/// <param name="Reason">Which node failed and why, as text; null when done or empty.</param>
 public readonly record struct GroupRead(CursorFate Fate, ImmutableArray<GroupDelivery> Deliveries, string? Reason = null) : IDisposable
 {
     internal ValueHolds? Holds { get; init; }
@@ -24,12 +24,12 @@ public readonly record struct GroupRead(CursorFate Fate, ImmutableArray<GroupDel
 /// <summary>The end of a call about entries that consumers have.</summary>
 /// <param name="Fate">How it ended.</param>
 /// <param name="Late">The receipts that say nothing any more: for those nothing was done, for all others it was.</param>
-/// <param name="Reason">Who was asked and why it failed, for people; null when done.</param>
+/// <param name="Reason">Which node failed and why, as text; null when done.</param>
 public readonly record struct GroupSettlement(CursorFate Fate, ImmutableArray<DeliveryReceipt> Late, string? Reason = null);
 
 /// <summary>The end of a call that changes a group.</summary>
 /// <param name="Fate">How it ended.</param>
-/// <param name="Reason">Who was asked and why it failed, for people; null when done.</param>
+/// <param name="Reason">Which node failed and why, as text; null when done.</param>
 public readonly record struct GroupChange(CursorFate Fate, string? Reason = null);
 
 /// <summary>Where a group is in one partition.</summary>
@@ -48,11 +48,11 @@ public sealed record GroupStanding(TopicId Topic, CursorName Name, ImmutableArra
 /// <summary>The end of a question where a group is.</summary>
 /// <param name="Fate">How it ended; empty when there is no such group.</param>
 /// <param name="Places">Of each partition of which the group's owner knows something; it is at the start of the others.</param>
-/// <param name="Reason">Who was asked and why it failed, for people; null when done or empty.</param>
+/// <param name="Reason">Which node failed and why, as text; null when done or empty.</param>
 public readonly record struct GroupDescription(CursorFate Fate, ImmutableArray<GroupPlace> Places, string? Reason = null);
 
 /// <summary>The end of a question for a topic's groups.</summary>
 /// <param name="Fate">How it ended.</param>
 /// <param name="Names">Their names in the order of their characters.</param>
-/// <param name="Reason">Who was asked and why it failed, for people; null when done.</param>
+/// <param name="Reason">Which node failed and why, as text; null when done.</param>
 public readonly record struct GroupList(CursorFate Fate, ImmutableArray<CursorName> Names, string? Reason = null);

@@ -9,7 +9,7 @@ internal sealed class GroupWaits(IClusterView view, CursorHost host, INodeCalls 
 {
     private volatile bool _areOver;
 
-    /// <summary>True when nobody is to wait any more.</summary>
+    /// <summary>True when calls may no longer wait.</summary>
     public bool AreOver => _areOver;
 
     /// <inheritdoc cref="ConsumerGroups.EndWaitsAsync"/>
@@ -28,11 +28,11 @@ internal sealed class GroupWaits(IClusterView view, CursorHost host, INodeCalls 
         }
         catch (OperationCanceledException)
         {
-            // Nobody is left.
+            // No consumer is left.
         }
     }
 
-    /// <summary>Whatever comes of it: who did not hear it is asked again.</summary>
+    /// <summary>Ignores the outcome: an owner that missed the request is asked again.</summary>
     private async Task AskAsync(NodeId owner, CancellationToken cancellationToken)
     {
         using NodeAnswer answer = await calls.AskAsync(owner, ClusterChannels.Groups, GroupService.EndWaits, PeerPayload.Empty, Limits.GroupEndWaitsPause, cancellationToken);

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The cursors of one partition of the cursor topic, while this node may write its open segment. Thrown away when the lease goes, and when a move ended so
-/// that nobody knows where its cursor is: then the log is asked, by a new one.
+/// The cursors of one partition of the cursor topic, while this node may write its open segment. Thrown away when the lease goes, and when a move's outcome is unknown: then
+/// a new instance reloads the log.
 /// </summary>
 internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
 {
@@ -108,7 +108,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         }
     }
 
-    /// <summary>A group by what is acknowledged, to be kept by who asks; null when there is none.</summary>
+    /// <summary>A group's acknowledged state, which the caller may keep; null when there is none.</summary>
     public GroupState? FindGroup(in GroupKey key)
     {
         lock (_gate)
@@ -153,7 +153,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         return new GroupPlace(partition, acked?.Position ?? Offset.Zero, acked?.CountAbove ?? 0, inFlight.GetValueOrDefault(partition));
     })]);
 
-    /// <summary>Whether nobody else can have acknowledged a move until now: what is remembered here is all there is.</summary>
+    /// <summary>Whether no other node can have acknowledged a move until now, so that the state here is complete.</summary>
     public ValueTask<bool> IsStillOwnerAsync() => Parts.IsLed(_segment.Partition, Over);
 
     /// <summary>Appends a record to the log; <see cref="Finish"/> follows, unless it was refused at once.</summary>
@@ -230,9 +230,9 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     }
 
     /// <summary>
-    /// What this remembers, for the owner of the next segment, if that is this node and everything in this segment is in it: every entry up to <paramref name="end"/>
-    /// is ours and acknowledged. From then on nothing holds here any more, and no turn begins; those who wait are told by <see cref="Dispose"/>, which is left to the caller, who may hold a lock. Null when the
-    /// log has to be read.
+    /// What this remembers, for the owner of the next segment, if that is this node and everything in this segment is in it: every entry up to <paramref name="end"/> is ours
+    /// and acknowledged. From then on nothing holds here any more, and no turn begins; waiting calls are ended by <see cref="Dispose"/>, which is left to the caller because
+    /// it may hold a lock. Null when the log has to be read.
     /// </summary>
     public CursorTable? TryHandOn(Offset end)
     {
@@ -248,7 +248,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         }
     }
 
-    /// <summary>Forgets what cursors have read ahead that nobody has used for <see cref="Limits.CursorIdleMax"/>.</summary>
+    /// <summary>Drops the read-ahead of cursors that have been idle for <see cref="Limits.CursorIdleMax"/>.</summary>
     public void Sweep()
     {
         lock (_gate)

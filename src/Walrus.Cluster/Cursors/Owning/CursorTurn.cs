@@ -34,22 +34,22 @@ internal sealed class CursorTurn(CursorQuestion question, CancellationToken canc
 
     public Task<CursorAnswer> End => _end.Task;
 
-    /// <summary>True when its turn came while somebody waited for it. From then on it is carried out.</summary>
+    /// <summary>True when its turn came while the caller still waited. From then on it is carried out.</summary>
     public bool TryBegin() => !cancellation.IsCancellationRequested && Interlocked.Exchange(ref _isDecided, 1) == 0;
 
-    /// <summary>Nobody waits any more: true when its turn had not come, and never will.</summary>
+    /// <summary>The caller stops waiting: true when its turn had not come, and never will.</summary>
     public bool TryAbandon() => Interlocked.Exchange(ref _isDecided, 1) == 0;
 
     public void Complete(in CursorAnswer answer) => _end.TrySetResult(answer);
 }
 
-/// <summary>What an owner answers. <see cref="CursorFate.Unavailable"/> means that nothing was done and that somebody may be asked again.</summary>
+/// <summary>What an owner answers. <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried.</summary>
 internal readonly record struct CursorAnswer(CursorFate Fate, Offset? Position = null, Entry? Entry = null, string? Reason = null)
 {
     /// <summary>Nothing was done.</summary>
     public static CursorAnswer Unmoved(string reason) => new(CursorFate.Unavailable, Reason: reason);
 
-    /// <summary>Nobody knows.</summary>
+    /// <summary>The outcome is unknown.</summary>
     public static CursorAnswer Unknown(string reason) => new(CursorFate.Unknown, Reason: reason);
 
     /// <summary>The topic was deleted.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>The calls that wait for their turn at one cursor, in order of arrival, and whether somebody serves them.</summary>
+/// <summary>The calls that wait for their turn at one cursor, in order of arrival, and whether a loop is serving them.</summary>
 internal sealed class CursorTurns(TimeProvider time)
 {
     private readonly Lock _gate = new();
@@ -10,7 +10,7 @@ internal sealed class CursorTurns(TimeProvider time)
     private bool _isServed;
     private bool _isClosed;
 
-    /// <summary>Takes a call in; false when this is closed. <paramref name="begins"/> is true when the caller has to serve from now on, because nobody does.</summary>
+    /// <summary>Takes a call in; false when this is closed. <paramref name="begins"/> is true when the caller has to serve from now on, because no loop is running.</summary>
     public bool TryAdd(CursorTurn turn, out bool begins)
     {
         begins = false;
@@ -35,7 +35,7 @@ internal sealed class CursorTurns(TimeProvider time)
         return true;
     }
 
-    /// <summary>The first; it stays. Null when nobody waits: whoever serves has ended.</summary>
+    /// <summary>The first call, without removing it. Null when none waits: the serving loop has then ended.</summary>
     public CursorTurn? Peek()
     {
         lock (_gate)
@@ -54,10 +54,10 @@ internal sealed class CursorTurns(TimeProvider time)
         }
     }
 
-    /// <summary>Takes up to <paramref name="max"/> calls for entries out that are first in the queue; those that nobody waits for any more go without being served.</summary>
+    /// <summary>Takes up to <paramref name="max"/> calls for entries out that are first in the queue; abandoned ones are dropped.</summary>
     public List<CursorTurn> TakeNext(int max) => Take(max, isNext: true);
 
-    /// <summary>Takes the first out if it is another call; null when nobody waits for it any more.</summary>
+    /// <summary>Takes the first out if it is another call; null when it was abandoned.</summary>
     public CursorTurn? TakeOther() => Take(1, isNext: false) is [CursorTurn turn] ? turn : null;
 
     /// <summary>A move is on its way.</summary>
@@ -87,7 +87,7 @@ internal sealed class CursorTurns(TimeProvider time)
         }
     }
 
-    /// <summary>Takes nothing any more, if nothing is under way and nobody has called for <see cref="Limits.CursorIdleMax"/>.</summary>
+    /// <summary>Takes nothing any more, if nothing is under way and there was no call for <see cref="Limits.CursorIdleMax"/>.</summary>
     public bool TryCloseIdle()
     {
         lock (_gate)
@@ -97,7 +97,7 @@ internal sealed class CursorTurns(TimeProvider time)
         }
     }
 
-    /// <summary>Takes nothing any more; those who wait are told that nothing was moved.</summary>
+    /// <summary>Takes nothing any more; waiting calls are told that nothing was moved.</summary>
     public void Close(string reason)
     {
         CursorTurn[] turns;

@@ -36,7 +36,7 @@ internal sealed class LiveCursor
         return isTaken;
     }
 
-    /// <summary>True when nobody has used it for a while and nothing is under way: then it forgets what it read ahead, and takes nothing any more.</summary>
+    /// <summary>True when it has been idle for a while and nothing is under way: then it forgets what it read ahead, and takes nothing any more.</summary>
     public bool TryRetire()
     {
         if (!_turns.TryCloseIdle())
@@ -146,7 +146,7 @@ internal sealed class LiveCursor
             case ReadFate.Entries when _ahead.TryFill(_next, read.Entries):
                 return true;
             case ReadFate.OutOfRange when read.Start > _next:
-                _next = read.Start; // What was trimmed nobody gets any more; the next move says so.
+                _next = read.Start; // Skip the trimmed entries; the next move records that.
                 return false;
         }
 
@@ -309,7 +309,7 @@ internal sealed class LiveCursor
 
     private static CursorAnswer Done(CursorRecord record, Entry? entry) => new(CursorFate.Done, (record as CursorPlaced)?.To.Position, entry);
 
-    /// <summary>A move that was refused late counts as unknown, too: one after it may have been taken, and then its entries are handed out to nobody.</summary>
+    /// <summary>A move that was refused late counts as unknown, too: one after it may have been taken, and then its entries reach no caller.</summary>
     private static CursorAnswer Failed(in AppendOutcome outcome) => CursorAnswer.Unknown(outcome.Failure is { } failure
         ? $"the move of the cursor failed: {failure.Message}"
         : "the move of the cursor was not acknowledged; it may have moved");

@@ -3,8 +3,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads partitions of a topic for a cursor or a group. One that takes long, mostly because nobody answers who has it, does not hold up the others: its read goes on by itself, and what that brings is there for who looks
-/// again. One that answers, only later than that, is waited for longer from then on: else nobody would ever learn that it has no more. Not for concurrent use.
+/// Reads partitions of a topic for a cursor or a group. A slow partition, usually one whose replicas do not answer, does not hold up the others: its read continues in the
+/// background, and the next call finds the result. A partition that does answer, only late, is waited for longer from then on; otherwise its end would never be seen. Not
+/// thread-safe.
 /// </summary>
 internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areLent)
 {
@@ -78,7 +79,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
         }
     }
 
-    /// <summary>Nobody wants what late reads bring.</summary>
+    /// <summary>Discards the results of late reads.</summary>
     public void Clear()
     {
         foreach ((_, Task<PartitionRead> read) in _late.Values)

@@ -3,15 +3,13 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>One entry of the cursor topic (docs/formats/cursors.md).</summary>
-/// <param name="Segment">
-/// The segment that the writer meant to write. A record that lies in another one was written by an owner who did not know yet that it was one no longer, and says nothing.
-/// </param>
+/// <param name="Segment">The segment that the writer meant to write. A record that lies in another one was written by a deposed owner, and is ignored.</param>
 internal abstract record CursorRecord(SegmentNumber Segment);
 
 /// <summary>Everything below the position was handed out. Never moves back.</summary>
 internal sealed record CursorMoved(SegmentNumber Segment, CursorPosition To) : CursorRecord(Segment);
 
-/// <summary>Somebody put the cursor there, forwards or back.</summary>
+/// <summary>A seek of the cursor, forwards or back.</summary>
 internal sealed record CursorPlaced(SegmentNumber Segment, CursorPosition To) : CursorRecord(Segment);
 
 /// <summary>The cursor is gone.</summary>
@@ -41,5 +39,5 @@ internal readonly record struct CursorKey(PartitionId Partition, CursorName Name
 /// <summary>Where a cursor is.</summary>
 /// <param name="Key">Which.</param>
 /// <param name="Position">The next offset that it hands out.</param>
-/// <param name="Newest">The last segment that its partition had when it came there, see <see cref="PartitionMetadata.CutBelow"/>; 0 when nobody wrote that down.</param>
+/// <param name="Newest">The last segment that its partition had when it came there, see <see cref="PartitionMetadata.CutBelow"/>; 0 when it was not recorded.</param>
 internal readonly record struct CursorPosition(CursorKey Key, Offset Position, SegmentNumber Newest = default);

@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 internal static class CursorRecordCodec
 {
     private const byte Version = 2;
-    private const byte VersionWithoutNewest = 1; // Does not say which segment was the newest when somebody came to a place.
+    private const byte VersionWithoutNewest = 1; // Does not record which segment was the newest when a position was reached.
 
     private enum Kind : byte
     {

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A change to the metadata that somebody proposes. Each names what it expects to find, so that a retry finds itself done and a late rival is
-/// refused; see <see cref="MetadataResult"/>.
+/// A proposed change to the metadata. Each names the state that it expects, so that a retry is recognised as applied and a late rival is refused; see
+/// <see cref="MetadataResult"/>.
 /// </summary>
 public abstract record MetadataCommand
 {

@@ -1,8 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A node that starts says who and where it is. A new one becomes <see cref="NodeStatus.Joining"/>, a known one keeps its status, unless its store was lost: then it is <see cref="NodeStatus.Joining"/> again. An incarnation below
-/// the registered one is refused, and so is the registered one with other particulars: addresses change with a new start only.
+/// Registers the identity and addresses of a starting node. A new one becomes <see cref="NodeStatus.Joining"/>, a known one keeps its status, unless its store was lost: then
+/// it is <see cref="NodeStatus.Joining"/> again. An incarnation below the registered one is refused, and so is the registered one with other particulars: addresses change
+/// with a new start only.
 /// </summary>
 public sealed record RegisterNode : MetadataCommand
 {
@@ -16,8 +17,8 @@ public sealed record RegisterNode : MetadataCommand
     public required StoreId Store { get; init; }
 
     /// <summary>
-    /// True when somebody who knows says that the registered data directory is gone and this one takes its place. The incarnation must still be higher
-    /// than the registered one, which a refusal tells.
+    /// True when the proposer has established that the registered data directory is gone and this one takes its place. The incarnation must still be higher than the
+    /// registered one, which a refusal tells.
     /// </summary>
     public bool ReplacesStore { get; init; }
 

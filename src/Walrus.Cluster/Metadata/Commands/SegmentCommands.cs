@@ -3,13 +3,13 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Failover, step 1: from here on the leader and every earlier coordinator have lost (design 6.3). The segment gets a new epoch, which the coordinator
+/// Failover, step 1: from here on the leader and every earlier coordinator are fenced (docs/cluster.md, "Failover"). The segment gets a new epoch, which the coordinator
 /// shows to the replicas. A segment that is being sealed already can be taken over by naming its present epoch.
 /// </summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The segment.</param>
 /// <param name="Expected">The epoch that the coordinator has seen; another present one refuses.</param>
-/// <param name="Coordinator">Who seals; must be registered in this incarnation.</param>
+/// <param name="Coordinator">The node that seals; must be registered in this incarnation.</param>
 public sealed record BeginSeal(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Expected, NodeLife Coordinator) : MetadataCommand;
 
 /// <summary>
@@ -28,7 +28,7 @@ public sealed record CompleteSeal : MetadataCommand
     /// <summary>Its epoch: that of the coordinator, or the open one.</summary>
     public required SegmentEpoch Epoch { get; init; }
 
-    /// <summary>The coordinator of a segment that is being sealed, the leader of an open one; anybody else is refused.</summary>
+    /// <summary>The coordinator of a segment that is being sealed, the leader of an open one; any other node is refused.</summary>
     public required NodeLife Proposer { get; init; }
 
     /// <summary>The offset after its last entry.</summary>
@@ -40,7 +40,7 @@ public sealed record CompleteSeal : MetadataCommand
     /// <summary>What its replicas know of its content.</summary>
     public SegmentFacts Facts { get; init; }
 
-    /// <summary>Who leads and holds the segment that is opened. The leader's incarnation must be the registered one.</summary>
+    /// <summary>Leader and replicas of the segment that is opened. The leader's incarnation must be the registered one.</summary>
     public required SegmentAssignment Next { get; init; }
 }
 
@@ -51,15 +51,15 @@ public sealed record CompleteSeal : MetadataCommand
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The segment.</param>
 /// <param name="Epoch">The coordinator's.</param>
-/// <param name="Coordinator">Who has the copy's promise.</param>
-/// <param name="Leader">Who writes it from here on: the node that holds it.</param>
+/// <param name="Coordinator">The node that has the copy's promise.</param>
+/// <param name="Leader">Its leader from here on: the node that holds it.</param>
 public sealed record ContinueSegment(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Coordinator, NodeLife Leader) : MetadataCommand;
 
 /// <summary>Other nodes hold a sealed segment: after a repair, or to free a node. Those that are new must have it already.</summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The sealed segment.</param>
-/// <param name="Expected">Who holds it as the proposer has seen; others refuse, unless it is already so.</param>
-/// <param name="Replicas">Who holds it from now on. At least one of the expected stays, since all copies come from them.</param>
+/// <param name="Expected">The replicas as the proposer saw them; if they differ, the command is refused unless it is already applied.</param>
+/// <param name="Replicas">The replicas from now on. At least one of the expected stays, since all copies come from them.</param>
 public sealed record SetReplicas(PartitionId Partition, SegmentNumber Segment, ReplicaSet Expected, ReplicaSet Replicas) : MetadataCommand;
 
 /// <summary>Gives up a partition's oldest sealed segments. Only after this may a node delete their data.</summary>
@@ -71,18 +71,21 @@ public sealed record TrimSegments(PartitionId Partition, SegmentNumber Through) 
 /// Gives up what partitions have below an exact place, also inside a segment, the open one too. The one door for that: a partition that is gone, or begins there or later already, is left as it is. Only after this may
 /// a node delete the data.
 /// </summary>
-/// <param name="Starts">The new starts, each partition once, in ascending order; 1 to <see cref="Limits.StartsAtOnceMax"/>. Whoever proposes has made sure that each is at most what readers see as the end.</param>
+/// <param name="Starts">
+/// The new starts, each partition once, in ascending order; 1 to <see cref="Limits.StartsAtOnceMax"/>. The proposer must make sure that each is at most what readers see as
+/// the end.
+/// </param>
 public sealed record AdvanceStarts(ImmutableArray<PartitionStart> Starts) : MetadataCommand;
 
 /// <summary>Where a partition is to begin.</summary>
 public readonly record struct PartitionStart(PartitionId Partition, Offset Start);
 
 /// <summary>
-/// From here on the open segment may hold entries of producers whose retries are recognised, and what was known of them at its base is on an ack quorum of its replicas: whoever opens a
-/// later segment has to ask for it (docs/decisions/0010-producer-state.md). Only its leader says so.
+/// From here on the open segment may hold entries of producers whose retries are recognised, and what was known of them at its base is on an ack quorum of its replicas: the
+/// leader of a later segment has to ask for it (docs/decisions/0010-producer-state.md). Only its leader may propose this.
 /// </summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The open segment.</param>
 /// <param name="Epoch">Its epoch.</param>
-/// <param name="Leader">Who leads it; anybody else is refused.</param>
+/// <param name="Leader">Its leader; any other node is refused.</param>
 public sealed record MarkSequenced(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Leader) : MetadataCommand;

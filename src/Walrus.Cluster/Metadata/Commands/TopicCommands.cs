@@ -11,10 +11,10 @@ public sealed record CreateTopic : MetadataCommand
     /// <summary>Its name; internal ones are for the platform, which clients are refused before they come here.</summary>
     public required TopicName Name { get; init; }
 
-    /// <summary>Random, from whoever proposes it: <see cref="TopicUuid.Of(Guid)"/>. None leaves it to the cluster's seed, and at the first level there is none.</summary>
+    /// <summary>Random, chosen by the proposer: <see cref="TopicUuid.Of(Guid)"/>. None leaves it to the cluster's seed, and at the first level there is none.</summary>
     public TopicUuid Uuid { get; init; }
 
-    /// <summary>Who leads and holds the first segment of each partition, by number; their count is the number of partitions.</summary>
+    /// <summary>Leader and replicas of the first segment of each partition, by number; their count is the number of partitions.</summary>
     public required ImmutableArray<SegmentAssignment> Partitions { get; init; }
 
     /// <summary>The first offset of each partition, by number, for a topic that goes on from another one; empty when all begin at 0.</summary>
@@ -27,10 +27,10 @@ public sealed record CreateTopic : MetadataCommand
     public TopicConfiguration Configuration { get; init; } = TopicConfiguration.Default;
 }
 
-/// <summary>Gives a topic more partitions, behind those that it has. Not when somebody else has done so meanwhile.</summary>
+/// <summary>Appends partitions to a topic, unless another command has done so meanwhile.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Present">How many it has.</param>
-/// <param name="Partitions">Who leads and holds the first segment of each new one; at least 1.</param>
+/// <param name="Partitions">Leader and replicas of the first segment of each new one; at least 1.</param>
 public sealed record AddPartitions(TopicId Topic, int Present, ImmutableArray<SegmentAssignment> Partitions) : MetadataCommand;
 
 /// <summary>Changes what a topic wants otherwise than the defaults. Segments that are there keep their replicas.</summary>

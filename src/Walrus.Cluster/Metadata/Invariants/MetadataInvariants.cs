@@ -142,7 +142,7 @@ public static class MetadataInvariants
         ? segment.Serial == SegmentSerial.None && segment.LeaderEpoch.Value == segment.Number.Value && segment.Holes == 0 && segment.Facts.IsUnknown
         : segment.Serial >= SegmentSerial.First && segment.Serial < state.NextSerial;
 
-    /// <summary>Single writer: a segment that may get entries has one leader, who holds it himself.</summary>
+    /// <summary>Single writer: a segment that may get entries has one leader, which is one of its replicas.</summary>
     private static bool IsKnown(ClusterMetadata state, SegmentMetadata segment) =>
         segment.Number.Value >= 1 && segment.Epoch.Value >= 1 && segment.SealedLength >= 0
         && segment.LeaderEpoch >= LeaderEpoch.First && segment.Facts.IsValid && (segment.Holes == 0 || (segment.Holes > 0 && segment.Holes < segment.SealedLength))

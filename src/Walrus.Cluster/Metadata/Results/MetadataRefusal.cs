@@ -24,7 +24,7 @@ public enum MetadataRefusal
     /// <summary>A configuration with a value outside its range.</summary>
     InvalidConfiguration = 6,
 
-    /// <summary>Somebody changed the configuration meanwhile; <see cref="MetadataResult.Version"/> is the present one.</summary>
+    /// <summary>The configuration was changed meanwhile; <see cref="MetadataResult.Version"/> is the present one.</summary>
     ConfigurationChanged = 7,
 
     /// <summary>A name, address, id, incarnation or offset outside its range.</summary>

@@ -6,7 +6,7 @@ public enum MetadataOutcome
     /// <summary>It was applied.</summary>
     Done = 0,
 
-    /// <summary>What it asks for holds already: a retry, or a rival who asked for the same. A success.</summary>
+    /// <summary>What it asks for holds already: a retry, or a rival that asked for the same. A success.</summary>
     AlreadyApplied = 1,
 
     /// <summary>Nothing changed; <see cref="MetadataResult.Refusal"/> says why.</summary>

@@ -52,7 +52,7 @@ public sealed record ClusterMetadata
     /// <summary>The id of the next node that brings none: above every id that was ever registered.</summary>
     public NodeId NextNode { get; init; } = new(1);
 
-    /// <summary>The next producer id that nobody has had.</summary>
+    /// <summary>The next unused producer id.</summary>
     public ProducerId NextProducer { get; init; } = new(1);
 
     /// <summary>Which clients are served, and what each may do.</summary>

@@ -51,7 +51,7 @@ public sealed class KeptSettings : IEquatable<KeptSettings>
         return text.Length == 0 ? None : text.Length <= Limits.KeptSettingsCharsMax ? new KeptSettings(text, sorted.ToFrozenDictionary(StringComparer.Ordinal)) : null;
     }
 
-    /// <summary>What <see cref="Text"/> says; null when it is nobody's.</summary>
+    /// <summary>Parses <see cref="Text"/>; null when the text is not of that form.</summary>
     public static KeptSettings? TryParse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

@@ -54,7 +54,7 @@ public sealed record NodeMetadata
 /// <summary>A node from one start to the next: what leads a segment, and what coordinates a seal. A restarted node is another life and inherits neither.</summary>
 public readonly record struct NodeLife(NodeId Node, Incarnation Incarnation)
 {
-    /// <summary>Nobody.</summary>
+    /// <summary>No node.</summary>
     public static NodeLife None => default;
 
     /// <summary>True for <see cref="None"/>.</summary>

@@ -24,7 +24,7 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
         return index >= 0 && index < Segments.Count ? Segments[index] : null;
     }
 
-    /// <summary>The last sealed segment that producers have written to whose retries are recognised: who leads the next one asks for what is known of them there. Null when there is none.</summary>
+    /// <summary>The last sealed segment with idempotent writes: the leader of the next one asks its replicas for the producer state. Null when there is none.</summary>
     internal SegmentMetadata? Witness
     {
         get
@@ -62,8 +62,9 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     internal PartitionMetadata With(SegmentMetadata segment) => this with { Segments = Segments.SetItem(segment.Number.Value - First.Number.Value, segment) };
 
     /// <summary>
-    /// Where the entries end that still count, of those below <paramref name="place"/>, to which somebody had come when <paramref name="newest"/> was the last segment; null when all of them do, and when
-    /// that segment is not known. One ends before entries that were read when its only copy was lost: others take their offsets then (truncation, in KIP-320).
+    /// Detects truncation (as in KIP-320) for a consumer that reached <paramref name="place"/> while <paramref name="newest"/> was the last segment: the end of the entries
+    /// below it that still exist; null when all do, and when that segment is not known. A segment ends before entries that were already read when its only copy was lost; new
+    /// entries then reuse their offsets.
     /// </summary>
     public Offset? CutBelow(Offset place, SegmentNumber newest)
     {

@@ -6,7 +6,7 @@ public enum SegmentStatus
     /// <summary>Its leader appends.</summary>
     Open = 0,
 
-    /// <summary>A coordinator is finding out where it ends; nobody may append.</summary>
+    /// <summary>A coordinator is finding out where it ends; appends are refused.</summary>
     Sealing = 1,
 
     /// <summary>Its length is fixed for ever.</summary>
@@ -28,7 +28,7 @@ public sealed record SegmentMetadata
     /// <summary>The epoch in which it is written, being sealed, or was sealed: the highest that this segment has had.</summary>
     public required SegmentEpoch Epoch { get; init; }
 
-    /// <summary>Who alone writes it, or wrote it. Never changes.</summary>
+    /// <summary>Its only writer. Never changes.</summary>
     public required NodeLife Leader { get; init; }
 
     /// <summary>Where it lies: the nodes that hold it. Fixed until it is sealed; then repair may change it.</summary>
@@ -49,7 +49,7 @@ public sealed record SegmentMetadata
     /// <summary>What else is known of its content, once sealed.</summary>
     public SegmentFacts Facts { get; init; }
 
-    /// <summary>Who coordinates the seal, while sealing; nobody otherwise.</summary>
+    /// <summary>The coordinator of the seal while sealing; otherwise none.</summary>
     public NodeLife Coordinator { get; init; }
 
     /// <summary>
@@ -67,5 +67,5 @@ public sealed record SegmentMetadata
     public long SealedEntries => SealedLength - Holes;
 }
 
-/// <summary>Who is to write a new segment and who is to hold it. The leader is one of the replicas.</summary>
+/// <summary>Leader and replicas of a new segment. The leader is one of the replicas.</summary>
 public sealed record SegmentAssignment(NodeLife Leader, ReplicaSet Replicas);

@@ -65,7 +65,7 @@ public sealed record RetentionBounds(TimeSpan? AgeMax, long? BytesMax)
         && BytesMax is null or (> 0 and <= Limits.MetadataNumberMax);
 }
 
-/// <summary>Counts the changes of a configuration, from 1: who changes one says which it has seen.</summary>
+/// <summary>Counts the changes of a configuration, from 1: a change names the version that it is based on.</summary>
 public readonly record struct ConfigurationVersion(long Value)
 {
     /// <summary>A configuration that has not changed yet.</summary>

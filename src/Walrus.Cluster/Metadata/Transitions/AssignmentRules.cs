@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Who may lead and hold a segment.</summary>
+/// <summary>Which nodes may lead and hold a segment.</summary>
 internal static class AssignmentRules
 {
     /// <summary>

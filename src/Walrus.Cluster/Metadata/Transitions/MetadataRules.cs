@@ -51,7 +51,7 @@ public static class MetadataRules
 
 /// <summary>What a command made of a state.</summary>
 /// <param name="State">The state after it; the same object as before, but for its version, when nothing changed.</param>
-/// <param name="Result">The answer for whoever proposed it.</param>
+/// <param name="Result">The answer for the proposer.</param>
 /// <param name="Events">What happened, in order.</param>
 public sealed record MetadataTransition(ClusterMetadata State, MetadataResult Result, ImmutableArray<MetadataEvent> Events)
 {

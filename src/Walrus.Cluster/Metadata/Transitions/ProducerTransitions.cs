@@ -40,7 +40,7 @@ internal static class ProducerTransitions
         }
 
         SegmentMetadata marked = segment with { IsSequenced = true };
-        PartitionMetadata after = partition.With(marked).Tidied(); // Nobody asks earlier segments any more.
+        PartitionMetadata after = partition.With(marked).Tidied(); // Earlier segments are no longer asked for producer state.
         return new MetadataTransition(
             state.With(command.Partition, after) with { SegmentCount = state.SegmentCount + after.Segments.Count - partition.Segments.Count },
             new MetadataResult(MetadataOutcome.Done) { Segment = marked },

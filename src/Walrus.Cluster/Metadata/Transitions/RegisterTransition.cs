@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Registration: who may be which node, and since when.</summary>
+/// <summary>Registration: which store may be which node, and from which incarnation.</summary>
 internal static class RegisterTransition
 {
     public static MetadataTransition Register(ClusterMetadata state, RegisterNode command, MetadataBounds bounds)

@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Sealing and rollover (design 6.3):
+/// Sealing and rollover (docs/cluster.md, "Rollover" and "Failover"):
 /// <code>
 /// Open (epoch e) ── CompleteSeal by the leader in e ────────────────────► Sealed (e), next Open (e+1)
 ///      └─ BeginSeal ─► Sealing (e+1) ── CompleteSeal by its coordinator ─► Sealed (e+1), next Open (e+2)
@@ -80,7 +80,8 @@ internal static class SealTransitions
     }
 
     /// <summary>
-    /// Of a segment with one copy only: what was acknowledged was on that one, which has promised that it has never had anything. The life that led it is over, so nobody is left to be kept from it.
+    /// Of a segment with one copy only: what was acknowledged was on that one, which has promised that it has never had anything. The incarnation that led it has ended, so
+    /// there is no leader left to fence.
     /// </summary>
     public static MetadataTransition Continue(ClusterMetadata state, ContinueSegment command)
     {

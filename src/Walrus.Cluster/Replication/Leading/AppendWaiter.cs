@@ -61,8 +61,8 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     }
 
     /// <summary>
-    /// The end. Who waited for a quorum goes on elsewhere: an answer of a follower comes on the link's own thread, which must go on. Others were resumed by the local log on a thread that is there for
-    /// it, and what they do next runs within this call; no lock may be held.
+    /// Completes the append. A caller that waited for a quorum resumes on the thread pool, because a follower's answer arrives on the link's thread, which must not be held
+    /// up. Other callers were already resumed by the local log on a suitable thread, and their continuation runs within this call; no lock may be held.
     /// </summary>
     public void Complete(in AppendOutcome outcome)
     {
@@ -121,7 +121,7 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     {
         private readonly FreeList<AppendWaiter> _free = new(Limits.ReplicationPooledWaitersMax);
 
-        /// <summary>Where those wait for a thread who waited for a quorum.</summary>
+        /// <summary>Resumes the callers that waited for a quorum.</summary>
         public AwakeningQueue Awakening { get; } = new();
 
         public AppendWaiter Rent(SegmentLeader leader, bool isForQuorum)

@@ -12,7 +12,7 @@ internal sealed class FollowerLane(SegmentLeader leader, int index, NodeId node)
     /// <summary>Which follower.</summary>
     public int Index => index;
 
-    /// <summary>Who.</summary>
+    /// <summary>The follower.</summary>
     public NodeId Node => node;
 
     /// <inheritdoc/>

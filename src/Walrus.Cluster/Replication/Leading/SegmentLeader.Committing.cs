@@ -29,7 +29,7 @@ internal sealed partial class SegmentLeader
 
         if (here is not null)
         {
-            _fence.Exit(); // Before anybody's code runs.
+            _fence.Exit(); // Before any continuation runs.
         }
 
         Finish(done, hasMoved, wanted);

@@ -58,7 +58,7 @@ internal sealed partial class SegmentLeader
 
         if (_fence.IsClosed)
         {
-            _copy.Moved.Raise(); // Who drains it waits for followers, too.
+            _copy.Moved.Raise(); // A drain waits for followers, too.
         }
 
         if (outcome == AnswerOutcome.Contradiction)
@@ -305,7 +305,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>A bit for each follower for whom there is something to send. Under the lock.</summary>
+    /// <summary>A bit for each follower that has something to be sent. Under the lock.</summary>
     private int Wanted()
     {
         int wanted = 0;

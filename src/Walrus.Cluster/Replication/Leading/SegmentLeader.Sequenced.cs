@@ -99,7 +99,8 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>
-    /// Said only by who leads: one that was replaced and has not heard of it lacks what the producer wrote since, and would take its next batch for one that came too early, which no retry mends.
+    /// Only a confirmed leader may refuse: one that was replaced without knowing it lacks what the producer wrote since, and would reject its next batch as out of order,
+    /// which no retry fixes.
     /// </summary>
     private async ValueTask<AppendOutcome> RefuseAsync(AppendOutcome refusal)
     {
@@ -123,7 +124,7 @@ internal sealed partial class SegmentLeader
         return outcome;
     }
 
-    /// <summary>What the local log made of a batch, before anybody hears of it.</summary>
+    /// <summary>Records the local log's result for a batch, before any caller sees it.</summary>
     private void Settle(LocalAppend append, in AppendResult result, bool isStored)
     {
         if (isStored)

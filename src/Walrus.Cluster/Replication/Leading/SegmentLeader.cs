@@ -102,7 +102,7 @@ internal sealed partial class SegmentLeader
 
             _storage = log;
             _opening.Release(value => Append(log, value));
-            Volatile.Write(ref _log, log); // Last: who sees it goes past the queue.
+            Volatile.Write(ref _log, log); // Last: an append that sees it bypasses the queue.
         }
 
         if (_step is not null)

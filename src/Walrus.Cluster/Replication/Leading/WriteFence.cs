@@ -14,8 +14,8 @@ internal enum FenceState
 }
 
 /// <summary>
-/// The write fence: counts the appends of a segment that are under way, and lets no new one begin once it is closed. What was let in before is waited for, so that
-/// nobody appends behind a length that was read afterwards. Without a lock for those who append.
+/// The write fence: counts the appends of a segment that are under way, and lets no new one begin once it is closed. Closing waits for admitted appends, so that none lands
+/// after a length that is read afterwards. Appends take no lock.
 /// </summary>
 internal sealed class WriteFence
 {
@@ -30,7 +30,7 @@ internal sealed class WriteFence
     /// <summary>True once it has ended.</summary>
     public bool IsEnded => (Volatile.Read(ref _state) & EndedFlag) != 0;
 
-    /// <summary>True while it lets nobody in.</summary>
+    /// <summary>True while it admits no append.</summary>
     public bool IsClosed => (Volatile.Read(ref _state) & Flags) != 0;
 
     /// <summary>Lets an append in, or not.</summary>
@@ -56,7 +56,7 @@ internal sealed class WriteFence
         }
     }
 
-    /// <summary>Lets nobody in any more; the task completes when all who are in have left.</summary>
+    /// <summary>Admits no more appends; the task completes when all admitted ones have left.</summary>
     public Task CloseAsync() => CloseAsync(ClosedFlag);
 
     /// <summary>As <see cref="CloseAsync()"/>, for good.</summary>
@@ -81,7 +81,7 @@ internal sealed class WriteFence
         lock (_gate)
         {
             TaskCompletionSource empty = _empty ?? new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            Volatile.Write(ref _empty, empty); // Before the flag: whoever leaves after it finds whom to tell.
+            Volatile.Write(ref _empty, empty); // Before the flag: an append that leaves after it must find the task to complete.
             long before = Interlocked.Or(ref _state, flag);
             if ((before & ~Flags) == 0)
             {

@@ -21,7 +21,7 @@ internal sealed record BootMark(bool IsEach, string BootId)
         new(fsync.IsEach, bootId.Length > Limits.BootIdCharsMax ? bootId[..Limits.BootIdCharsMax] : bootId);
 
     /// <summary>
-    /// Whether what was acknowledged under <paramref name="before"/> is there for certain. Null, when no copies were ever kept or nobody knows, vouches for nothing.
+    /// Whether what was acknowledged under <paramref name="before"/> is there for certain. Null, when no copies were ever kept or the mark is unknown, vouches for nothing.
     /// </summary>
     public static bool Vouches(BootMark? before, bool wasClean, string bootId) =>
         before is not null && (before.IsEach || wasClean || (before.BootId.Length > 0 && string.Equals(before.BootId, bootId, StringComparison.Ordinal)));

@@ -22,7 +22,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
 
     /// <summary>Finds what the store has, and what must be known of it: promises and doubts. Durable before it completes.</summary>
     /// <exception cref="StorageException">The store cannot be read or written.</exception>
-    /// <exception cref="InvalidDataException">It holds notes that nobody here wrote.</exception>
+    /// <exception cref="InvalidDataException">The store holds notes that this program did not write.</exception>
     public async Task LoadAsync(BootMark now, CancellationToken cancellationToken)
     {
         foreach (Topic topic in parts.Engine.EnumerateTopics())
@@ -82,8 +82,8 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     }
 
     /// <summary>
-    /// A copy that never held anything, and has promised so, takes entries of another leader: the promise is over, durably, before its log is there for anybody. Returns the copy as it is from here on;
-    /// <paramref name="onLog"/> is called as with <see cref="Make"/>.
+    /// A copy that never held anything, and has promised so, takes entries of another leader: the promise is over, durably, before its log becomes visible. Returns the copy
+    /// as it is from here on; <paramref name="onLog"/> is called as with <see cref="Make"/>.
     /// </summary>
     public SegmentCopy Continue(SegmentCopy former, Action<SegmentCopy> onLog)
     {
@@ -196,7 +196,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         }
     }
 
-    /// <summary>Deletes a copy, in the background; nobody finds it from here on.</summary>
+    /// <summary>Deletes a copy, in the background; it cannot be found from here on.</summary>
     public void Delete(SegmentCopy copy, string reason)
     {
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);

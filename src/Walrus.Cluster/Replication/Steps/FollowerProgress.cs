@@ -25,7 +25,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     private readonly Queue<(Offset End, int Bytes, TimeSpan SentAt)> _window = new();
     private TimeSpan _pause = Limits.ReplicationPauseMin;
 
-    /// <summary>Who.</summary>
+    /// <summary>The follower.</summary>
     public NodeId Node { get; } = node;
 
     /// <summary>How it is treated.</summary>

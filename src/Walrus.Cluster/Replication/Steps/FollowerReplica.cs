@@ -14,7 +14,7 @@ internal enum TakeOutcome
 }
 
 /// <summary>A leader's message, without its bytes.</summary>
-/// <param name="From">Who sent it.</param>
+/// <param name="From">The sender.</param>
 /// <param name="Epoch">In which epoch it writes.</param>
 /// <param name="Attempt">To be echoed.</param>
 /// <param name="Base">Where its entries begin.</param>
@@ -23,7 +23,7 @@ internal enum TakeOutcome
 internal readonly record struct LeaderMessage(NodeLife From, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed);
 
 /// <summary>
-/// A follower's side of one segment (design 6.2), pure: takes what its leader sends if nobody sealed it, in order, and says where it is. Not thread-safe.
+/// A follower's side of one segment (docs/cluster.md, "Replication"), pure: accepts its leader's batches in order unless it is fenced, and reports its end. Not thread-safe.
 /// </summary>
 internal sealed class FollowerReplica
 {
@@ -41,7 +41,7 @@ internal sealed class FollowerReplica
         Committed = start;
     }
 
-    /// <summary>Who alone may send.</summary>
+    /// <summary>The only node whose messages are accepted.</summary>
     public NodeLife Leader { get; }
 
     /// <summary>In which epoch.</summary>
@@ -77,7 +77,7 @@ internal sealed class FollowerReplica
     {
         if (message.From != Leader || message.Epoch != Epoch)
         {
-            // A late message of somebody else: the answer is for who wrote it, and must not look like one to the present leader.
+            // A late message of another leader: the answer is for its sender, and must not look like one to the present leader.
             return TakeOutcome.Drop;
         }
 

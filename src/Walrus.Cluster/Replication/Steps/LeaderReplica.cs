@@ -10,7 +10,7 @@ internal readonly record struct SendPlan(long Attempt, Offset From, bool IsEmpty
 /// <summary>What an answer did.</summary>
 internal enum AnswerOutcome
 {
-    /// <summary>It moved nothing that anybody else has to know of.</summary>
+    /// <summary>It changed nothing that needs an action.</summary>
     Noted = 0,
 
     /// <summary>It was for an earlier life of the follower, or comes from no follower.</summary>
@@ -24,8 +24,8 @@ internal enum AnswerOutcome
 }
 
 /// <summary>
-/// The leader's side of one segment (design 6.2), pure: who has how much, what to send next, and what is committed. Time comes in as a parameter, and whoever
-/// drives it does the sending. Not thread-safe.
+/// The leader's side of one segment (docs/cluster.md, "Replication"), pure: each follower's progress, what to send next, and what is committed. Time comes in as a parameter,
+/// and the caller does the sending. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// Committed is the ack quorum's highest durable end among the replicas, the leader counting as one, and never goes back. A follower's word counts in the life
@@ -202,7 +202,7 @@ internal sealed class LeaderReplica
         }
     }
 
-    /// <summary>Ends pauses and asks again who has not answered for too long. True when there is something to send.</summary>
+    /// <summary>Ends pauses and probes followers that have not answered for too long. True when there is something to send.</summary>
     public bool Tick(TimeSpan now)
     {
         bool any = false;

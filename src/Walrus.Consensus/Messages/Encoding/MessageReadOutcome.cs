@@ -9,7 +9,7 @@ public enum MessageReadOutcome
     /// <summary>Its first byte names a format that this code does not know.</summary>
     OtherVersion = 1,
 
-    /// <summary>Its kind is not known: from a newer node, or rubbish.</summary>
+    /// <summary>Its kind is not known: from a newer node, or garbage.</summary>
     UnknownKind = 2,
 
     /// <summary>Its fields do not fit its bytes, it is longer than <see cref="Limits.MessageBytesMax"/>, or a count is out of range.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>Somebody in this process has claimed that name of this engine and not given it free (<see cref="LogEngine.Claim"/>).</summary>
+/// <summary>Another owner in this process holds this name of this engine (<see cref="LogEngine.Claim"/>).</summary>
 public sealed class AlreadyClaimedException(string name)
     : StorageException($"'{name}' of this engine is in use by another owner in this process. Dispose that one first, or open an engine of your own in another directory.")
 {

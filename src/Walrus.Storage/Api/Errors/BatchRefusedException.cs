@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>Bytes that were to be appended as record batches are none that this store can keep as they are. Nothing was written.</summary>
+/// <summary>The bytes are not record batches that this store can keep unchanged. Nothing was written.</summary>
 public sealed class BatchRefusedException(TopicName topic, int position, string reason)
     : StorageException($"Topic '{topic}': the batch at byte {position} was rejected: {reason}.")
 {

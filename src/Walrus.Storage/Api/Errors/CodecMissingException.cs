@@ -2,9 +2,7 @@ using System.ComponentModel;
 
 namespace Walrus.Storage;
 
-/// <summary>
-/// Is not thrown any more: all codecs come with the program. Release 0.1.0 threw it where entries were compressed and the system's library for that was not installed.
-/// </summary>
+/// <summary>No longer thrown: all codecs ship with the program. Release 0.1.0 threw it for compressed entries whose system library was not installed.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CodecMissingException(string library, string package, string path, long position, TopicName topic, Offset offset)
     : StorageException(
@@ -14,7 +12,7 @@ public sealed class CodecMissingException(string library, string package, string
     /// <summary>What is missing, such as <c>libzstd</c>.</summary>
     public string Library { get; } = library;
 
-    /// <summary>The package of Debian and Ubuntu that brings it.</summary>
+    /// <summary>The Debian and Ubuntu package that provides it.</summary>
     public string Package { get; } = package;
 
     /// <summary>The pack.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>The cursor was deleted. Ask its partition for one of that name again: it begins at the start.</summary>
+/// <summary>The cursor was deleted. Getting a cursor of that name from its partition creates a new one at the start.</summary>
 public sealed class CursorDeletedException(TopicName topic, CursorName cursor) : StorageException($"Cursor '{cursor}' of topic '{topic}' was deleted.")
 {
     /// <summary>The topic.</summary>

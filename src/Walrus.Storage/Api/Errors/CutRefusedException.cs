@@ -3,17 +3,17 @@ namespace Walrus.Storage;
 /// <summary>Why a cut was refused.</summary>
 public enum CutRefusal
 {
-    /// <summary>It would end below the partition's start: what lay there is gone already.</summary>
+    /// <summary>The new end is below the partition's start: those entries are already trimmed.</summary>
     BelowStart,
 
-    /// <summary>It would go into a sealed segment, whose end never changes.</summary>
+    /// <summary>The new end is inside a sealed segment, whose end never changes.</summary>
     SealedSegment,
 
-    /// <summary>No entry lies directly before it: the partition's end is always that of an entry.</summary>
+    /// <summary>The offset before the new end has no entry; a partition always ends with an entry.</summary>
     Hole,
 }
 
-/// <summary>A cut would take what must stay, or leave what is gone. Nothing was changed.</summary>
+/// <summary>A partition cannot be truncated at that offset. Nothing was changed.</summary>
 public sealed class CutRefusedException(TopicName topic, Offset end, CutRefusal reason, Offset endMin)
     : StorageException($"Topic '{topic}' cannot be cut to {end}: {Why(reason, endMin)}.")
 {

@@ -13,7 +13,7 @@ public sealed class DiskFullException : StorageException
     {
     }
 
-    /// <summary>Less than <paramref name="keptBytes"/> are left, which entries may not take.</summary>
+    /// <summary>Less than <paramref name="keptBytes"/> are free, and those are reserved: entries may not use them.</summary>
     internal DiskFullException(string path, long keptBytes, Exception? inner = null)
         : base(Text(path, keptBytes), inner)
     {
@@ -27,7 +27,7 @@ public sealed class DiskFullException : StorageException
     /// <inheritdoc/>
     public override bool IsTransient => true;
 
-    /// <summary>For another caller who is refused for the same reason.</summary>
+    /// <summary>A copy of this exception for another caller that is refused for the same reason.</summary>
     internal DiskFullException Again() => new(Path, _keptBytes, InnerException);
 
     private static string Text(string path, long keptBytes)

@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>The engine met a broken invariant of its own and stopped writing. A defect: report it with the inner exception. Reopening runs recovery.</summary>
+/// <summary>An invariant of the engine was violated, and it has stopped writing. This is a defect: report it with the inner exception. Reopening runs recovery.</summary>
 public sealed class InternalFaultException(Exception inner)
     : StorageException($"The engine stopped on an internal fault: {inner?.Message}", inner)
 {

@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// A tail stands where nothing can be read: below the start, because what was there is gone, or beyond the end. Single reads say the same as
-/// <see cref="ReadOutcome.OutOfRange"/>. Go on at <see cref="Start"/>, knowing that entries were missed.
+/// A tail is positioned outside the readable range: below the start, where entries were trimmed, or beyond the end. Single reads report this as
+/// <see cref="ReadOutcome.OutOfRange"/>. Resume at <see cref="Start"/> if missing entries is acceptable.
 /// </summary>
 public sealed class OffsetOutOfRangeException(TopicName topic, Offset offset, Offset start, Offset end)
     : StorageException($"Topic '{topic}': offset {offset} is outside the readable range, {start} to {end}.")

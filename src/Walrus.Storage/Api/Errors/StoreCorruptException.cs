@@ -6,7 +6,7 @@ namespace Walrus.Storage;
 /// </summary>
 public sealed class StoreCorruptException : StorageException
 {
-    /// <summary>Says what failed in <paramref name="path"/> at byte <paramref name="position"/>, and whose data it is where that is known.</summary>
+    /// <summary>Says what failed in <paramref name="path"/> at byte <paramref name="position"/>, and the topic and offset, if known.</summary>
     public StoreCorruptException(string path, long position, string reason, TopicName? topic = null, Offset? offset = null)
         : base(Describe(path, position, reason, topic, offset))
     {
@@ -26,16 +26,16 @@ public sealed class StoreCorruptException : StorageException
     /// <summary>The topic whose data is damaged, when known.</summary>
     public TopicName? Topic { get; }
 
-    /// <summary>The first offset that cannot be vouched for, when known.</summary>
+    /// <summary>The first offset that may be affected, when known.</summary>
     public Offset? Offset { get; }
 
     /// <inheritdoc/>
     public override bool IsTransient => false;
 
-    /// <summary>What is wrong there, without the place and the owner.</summary>
+    /// <summary>What is wrong, without file, position and topic.</summary>
     internal string Reason { get; }
 
-    /// <summary>The same damage, by someone who knows whose data it is: a pack knows partitions by number only.</summary>
+    /// <summary>The same damage with its topic and offset: a pack knows partitions by number only.</summary>
     internal StoreCorruptException Of(TopicName topic, Offset offset) => new(Path, Position, Reason, topic, Offset ?? offset);
 
     private static string Describe(string path, long position, string reason, TopicName? topic, Offset? offset)
@@ -52,7 +52,7 @@ public sealed class StoreCorruptException : StorageException
             + "move the folder away and start it with --join and the same --node-id.";
     }
 
-    /// <summary>The store's folder, for the commands that help: files lie in a folder of it.</summary>
+    /// <summary>The store's directory, for the suggested commands: files are in subdirectories of it.</summary>
     private static string StoreOf(string path)
     {
         string? folder = System.IO.Path.GetDirectoryName(path);

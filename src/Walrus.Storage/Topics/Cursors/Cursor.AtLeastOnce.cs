@@ -3,11 +3,11 @@ using Walrus.Storage.Topics.Cursors;
 namespace Walrus.Storage;
 
 /// <content>Handing out entries ahead of their record, as far as <see cref="CursorPace"/> allows.</content>
-#pragma warning disable CA1001 // A semaphore whose wait handle nobody asks for has nothing to dispose of, and cursors live as long as their engine.
+#pragma warning disable CA1001 // A semaphore whose wait handle is never requested has nothing to dispose of, and cursors live as long as their engine.
 public sealed partial class Cursor
 #pragma warning restore CA1001
 {
-    /// <summary>Who waits for a record before it may read on, under <see cref="ConsistencyMode.AtLeastOnce"/>: one at a time, others after it.</summary>
+    /// <summary>Serialises readers that must wait for a record before they read on, under <see cref="ConsistencyMode.AtLeastOnce"/>.</summary>
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     private ValueTask<T?> TakeInTurnAsync<TRead, T>(TRead read, CancellationToken cancellationToken)

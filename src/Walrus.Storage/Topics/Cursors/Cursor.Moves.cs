@@ -7,7 +7,9 @@ public sealed partial class Cursor
 {
     private static readonly Offset Furthest = new(long.MaxValue);
 
-    /// <summary>Whoever reads to claim. Entries are read under it and outside of <see cref="_gate"/>, which the committer takes: no append may wait for a disk read.</summary>
+    /// <summary>
+    /// Held while reading entries to claim. Entries are read under it and outside of <see cref="_gate"/>, which the committer takes: no append may wait for a disk read.
+    /// </summary>
     private readonly Lock _readGate = new();
     private readonly Lock _gate = new();
 
@@ -109,7 +111,7 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>A move to <paramref name="to"/> that nobody waits for. Under the gate.</summary>
+    /// <summary>Stages a move to <paramref name="to"/> without a waiter. Under the gate.</summary>
     private void Stage(Offset to)
     {
         if (OpenMove(to, out CursorMoveWork move))
@@ -118,7 +120,7 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>The move to <paramref name="to"/>, joined by a caller who waits for it. Under the gate.</summary>
+    /// <summary>Stages a move to <paramref name="to"/> and returns its completion. Under the gate.</summary>
     private ValueTask<AppendResult> StageAndWait(Offset to, bool isSeek)
     {
         bool isNew = OpenMove(to, out CursorMoveWork move);

@@ -10,8 +10,8 @@ namespace Walrus.Storage;
 /// it, and no two of them get the same entry. When a move is recorded is the engine's <see cref="ConsistencyMode"/>.
 /// </summary>
 /// <remarks>
-/// When a move can not be recorded (a full disk), the callers who wait for it get the error and no entry, and the cursor stands where it was
-/// recorded last; under <see cref="ConsistencyMode.AtLeastOnce"/> a read leaves it where it was.
+/// When a move can not be recorded (a full disk), its waiting callers get the error and no entry, and the cursor stands where it was recorded last; under
+/// <see cref="ConsistencyMode.AtLeastOnce"/> a read leaves it where it was.
 /// </remarks>
 public sealed partial class Cursor
 {

@@ -3,10 +3,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics.Cursors;
 
-/// <summary>
-/// Moves of one cursor that wait for the committer: those that come together become one record with the last position, and all who wait
-/// are answered together.
-/// </summary>
+/// <summary>Moves of one cursor that wait for the committer: concurrent moves become one record with the last position, and complete together.</summary>
 internal sealed class CursorMoveWork(Cursor cursor, AppendRequest.Pool requests, bool flushesEach) : StagedWork
 {
     private readonly List<AppendRequest> _requests = [];
@@ -15,7 +12,7 @@ internal sealed class CursorMoveWork(Cursor cursor, AppendRequest.Pool requests,
     /// <summary>Where the cursor goes. Set under the cursor's gate until the work is closed.</summary>
     public Offset Target { get; set; }
 
-    /// <summary>Whether somebody asked for the move itself, not for entries. Set under the cursor's gate.</summary>
+    /// <summary>True for an explicit seek, false for a move by reading. Set under the cursor's gate.</summary>
     public bool IsSeek { get; set; }
 
     /// <inheritdoc/>
@@ -41,13 +38,13 @@ internal sealed class CursorMoveWork(Cursor cursor, AppendRequest.Pool requests,
             return true;
         }
 
-        // Open until there is room: whoever comes while the ring is full joins this move, and fails or succeeds with it.
+        // Open until there is room: a caller that arrives while the ring is full joins this move, and fails or succeeds with it.
         if (!writer.TryReserve(RecordFrame.Bytes + new CursorMovedBody(cursor.Name, Target).Bytes))
         {
             return false;
         }
 
-        // First closed, then looked at: until then a caller who was let in before a cut may still set a place beyond the end.
+        // Close before reading the target: until then a caller admitted before a cut may still set it beyond the end.
         cursor.CloseMove(this);
         if (Target > cursor.LogEnd)
         {

@@ -39,7 +39,7 @@ internal sealed class DeleteCursorWork(PartitionLog log, CursorName name, Partit
 
         writer.AppendControl(RecordKind.CursorDeleted, log.Id, body);
 
-        // First the object, then the name: whoever gets a new cursor of that name finds that no move of the old one follows.
+        // Mark the object before freeing the name: no move of the old cursor may follow once a new cursor has that name.
         cursor.MarkDeleted();
         log.ForgetCursor(name);
         _isDeleted = true;

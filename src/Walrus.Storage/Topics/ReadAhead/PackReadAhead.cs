@@ -80,7 +80,9 @@ internal sealed class PackReadAhead(bool isWanted)
         }
     }
 
-    /// <summary>One reader: where it will go on, how much beyond was asked for, and when it was seen. By the pack's number: the pack itself, with its table, may be gone long before somebody needs this place.</summary>
+    /// <summary>
+    /// One reader: where it will go on, how much beyond was asked for, and when it was seen. Keyed by pack id, so that a removed pack and its table are not kept in memory.
+    /// </summary>
     private readonly record struct Stream(PackId Pack, long Next, long AheadBytes, long Used)
     {
         public bool IsAt(PackedRun run, long from) => Pack == run.Pack.Id && Next == from;

@@ -3,8 +3,9 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics.Times;
 
 /// <summary>
-/// The store's own clock, by which entries grow old: it goes on where the store last stood, by what the machine's clock has moved since, and by elapsed time while the store is open.
-/// Whoever sets the machine's clock makes no entry old or young. Only where that clock has moved by more than a day since the newest entry, it is doubted for an hour, in which nothing goes by age, and asked again at the end.
+/// The store's own clock, by which entries grow old: it goes on where the store last stood, by what the machine's clock has moved since, and by elapsed time while the store
+/// is open. Setting the machine's clock changes no entry's age. Only where that clock has moved by more than a day since the newest entry, it is doubted for an hour, in
+/// which nothing goes by age, and asked again at the end.
 /// </summary>
 internal sealed class StoreClock
 {
@@ -40,10 +41,10 @@ internal sealed class StoreClock
     /// <summary>What the machine's clock says.</summary>
     public EntryTimestamp Machine => EntryTimestamp.From(_time.GetUtcNow());
 
-    /// <summary>What it would say, had nobody set it since the store was opened.</summary>
+    /// <summary>What the machine's clock would say had it not been set since the store was opened.</summary>
     public EntryTimestamp Wall => new(_openedWall + Elapsed);
 
-    /// <summary>True while nothing may go by age: the clock may be wrong, and whoever looks after the store has been told.</summary>
+    /// <summary>True while retention by age is suspended: the clock may be wrong, and a warning was logged.</summary>
     public bool IsDoubted => _isDoubted;
 
     private long Elapsed => (long)_time.GetElapsedTime(_opened).TotalMilliseconds;

@@ -3,7 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics.Times;
 
 /// <summary>
-/// When a partition's entries were stored: few spans, finer the younger they are. Of what lies before the first span nobody wrote down when it was; it was there when that span began. Immutable.
+/// When a partition's entries were stored: few spans, finer the younger they are. Entries before the first span have no recorded time; they existed when that span began.
+/// Immutable.
 /// </summary>
 internal sealed class StoredTimes
 {

@@ -33,7 +33,7 @@ internal sealed class SetValueWork(ValueName name, ReadOnlyMemory<byte> value, D
 
         int more = (value.IsEmpty ? 0 : CheckpointSize.OfValue(name, value.Length)) - before;
 
-        // One that is there may grow also where there is no room for anything new: whoever keeps its state in it has to go on.
+        // An existing value may grow even when there is no room for a new one: its owner keeps state in it and must be able to continue.
         if ((!value.IsEmpty && !values.HasPlaceFor(name)) || (more > 0 && !catalog.TryTakeCheckpointRoom(more, isEssential: before > 0)))
         {
             Refusal = new TooManyValuesException(name);

@@ -40,7 +40,7 @@ public sealed class SealTests
     }
 
     [Fact]
-    public async Task StandsBy_OfTheLeaderAndItsFollowers_EndsWithDrainsAndPromises()
+    public async Task AcceptsLeader_OfTheLeaderAndItsFollowers_EndsWithDrainsAndPromises()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
@@ -77,7 +77,7 @@ public sealed class SealTests
     }
 
     [Fact]
-    public async Task Seal_WithAnEpochBelowAPromise_IsOutbidAlsoAfterARestart()
+    public async Task Seal_WithAnEpochBelowAPromise_IsFencedAlsoAfterARestart()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);

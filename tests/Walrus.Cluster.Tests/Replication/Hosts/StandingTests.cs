@@ -10,7 +10,7 @@ public sealed class StandingTests
     private static readonly SegmentEpoch Two = new(2);
 
     [Fact]
-    public async Task StandsBy_OfALeaderThatStartedAgain_IsNoWordForItsEarlierLife()
+    public async Task AcceptsLeader_OfALeaderThatStartedAgain_IsNoWordForItsEarlierLife()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         (_, SegmentId segment) = await FilledAsync(cluster);
@@ -28,7 +28,7 @@ public sealed class StandingTests
 
     /// <summary>It had promised, and the next segment had begun; both are forgotten in the metadata that it sees first.</summary>
     [Fact]
-    public async Task StandsBy_OfAFollowerThatStartedAgainWithOlderMetadata_WaitsForThatOfItsOwnLife()
+    public async Task AcceptsLeader_OfAFollowerThatStartedAgainWithOlderMetadata_WaitsForThatOfItsOwnLife()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         (PartitionId partition, SegmentId segment) = await FilledAsync(cluster);
@@ -49,7 +49,7 @@ public sealed class StandingTests
     }
 
     [Fact]
-    public async Task StandsBy_OfAFollowerThatStartedAgain_GoesOnOnceItKnowsItsLife()
+    public async Task AcceptsLeader_OfAFollowerThatStartedAgain_GoesOnOnceItKnowsItsLife()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         (_, SegmentId segment) = await FilledAsync(cluster);
@@ -61,7 +61,7 @@ public sealed class StandingTests
     }
 
     [Fact]
-    public async Task StandsBy_OfAStoreThatReplacedALostOne_IsNoWordAlsoAfterAnotherStart()
+    public async Task AcceptsLeader_OfAStoreThatReplacedALostOne_IsNoWordAlsoAfterAnotherStart()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         (_, SegmentId segment) = await FilledAsync(cluster);

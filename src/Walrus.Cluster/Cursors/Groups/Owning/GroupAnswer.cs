@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>What an owner answers. <see cref="CursorFate.Unavailable"/> means that nothing was done and that somebody may be asked again.</summary>
+/// <summary>What an owner answers. <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried.</summary>
 internal sealed record GroupAnswer(CursorFate Fate, string? Reason = null)
 {
     /// <summary>Entries that were handed out.</summary>
     public ImmutableArray<GroupDelivery> Deliveries { get; init; } = [];
 
-    /// <summary>Holds the values of the entries, until whoever has the answer disposes it; null when they are the answer's own.</summary>
+    /// <summary>Holds the values of the entries, until the answer's receiver disposes it; null when they are the answer's own.</summary>
     public ValueHolds? Holds { get; init; }
 
     /// <summary>Which receipts, by their place in the question, say nothing any more.</summary>
@@ -32,7 +32,7 @@ internal sealed record GroupAnswer(CursorFate Fate, string? Reason = null)
     /// <summary>Nothing was done.</summary>
     public static GroupAnswer Unmoved(string reason) => new(CursorFate.Unavailable, reason);
 
-    /// <summary>Nobody knows.</summary>
+    /// <summary>The outcome is unknown.</summary>
     public static GroupAnswer Unknown(string reason) => new(CursorFate.Unknown, reason);
 
     /// <summary>Not done, and not to be tried again as it is.</summary>

@@ -7,7 +7,8 @@ namespace Walrus.Cluster;
 internal readonly record struct FoundEntry(ReadFate Fate, Entry? Entry, Offset Start, string? Reason);
 
 /// <summary>
-/// Finds the entries that a group hands out: keeps what one read of a partition brought until the last of it was found. Values are lent: whoever looks says where it holds them. Not for concurrent use.
+/// Finds the entries that a group hands out: keeps the result of one read of a partition until its last entry was found. Values are borrowed: the caller says where it holds
+/// them. Not thread-safe.
 /// </summary>
 internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
 {
@@ -27,7 +28,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
 
         PartitionRead read = await _reads.ReadAsync(partition, at, Limits.GroupAnswerBytes, cancellationToken);
 
-        // What is left of the read before is done with or with consumers, so that nobody comes to the last of it: it goes also when there is nothing new yet.
+        // The rest of the previous read is acknowledged or in flight, so its last entry will never be looked up: drop it even if there is nothing new yet.
         Forget(partition);
         if (read.Fate != ReadFate.Entries)
         {

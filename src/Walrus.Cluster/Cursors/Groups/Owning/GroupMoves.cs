@@ -50,7 +50,7 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
 
     private async Task ServeAsync()
     {
-        // Whoever added the first one holds the group's lock.
+        // The caller that added the first move holds the group's lock.
         await Task.Yield();
         while (TryNext(out Move move))
         {
@@ -129,8 +129,8 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     }
 
     /// <summary>
-    /// A move without a record is answered as it is, if what was before holds. What was not written does not, though the group has taken it for done already: who repeats an acknowledgement must not be
-    /// told that it is.
+    /// A move without a record is answered as it is, provided the moves before it hold. A move that was not written does not hold, although the group already counts it as
+    /// done: a repeated acknowledgement must not be confirmed by it.
     /// </summary>
     private async Task AnswerAsync(Move move, Task before)
     {

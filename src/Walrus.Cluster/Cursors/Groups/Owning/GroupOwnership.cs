@@ -61,7 +61,7 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         return live.ToDictionary(static group => group.Key, static group => group.Value.InFlight);
     }
 
-    /// <summary>Forgets groups that nobody uses.</summary>
+    /// <summary>Forgets idle groups.</summary>
     public void Sweep()
     {
         lock (_gate)

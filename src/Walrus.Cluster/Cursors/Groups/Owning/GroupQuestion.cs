@@ -62,7 +62,7 @@ internal sealed record GroupQuestion(GroupVerb Verb, GroupKey Key)
     /// <summary>True when entries are wanted.</summary>
     public bool IsForEntries => Verb is GroupVerb.Take or GroupVerb.Receive;
 
-    /// <summary>True when it changes nothing, also when nobody knows whether it was answered.</summary>
+    /// <summary>True when it changes nothing, even if its outcome is unknown.</summary>
     public bool OnlyAsks => Verb is GroupVerb.Describe or GroupVerb.List;
 
     /// <summary>

@@ -16,13 +16,13 @@ internal sealed class GroupTurn(GroupQuestion question, NodeId from, Cancellatio
 
     public Task<GroupAnswer> End => _end.Task;
 
-    /// <summary>True when nobody waits for it any more.</summary>
+    /// <summary>True when the caller has stopped waiting.</summary>
     public bool IsAbandoned => cancellation.IsCancellationRequested || Volatile.Read(ref _isDecided) != 0;
 
-    /// <summary>True when its turn came while somebody waited for it. From then on it is carried out.</summary>
+    /// <summary>True when its turn came while the caller still waited. From then on it is carried out.</summary>
     public bool TryBegin() => !cancellation.IsCancellationRequested && Interlocked.Exchange(ref _isDecided, 1) == 0;
 
-    /// <summary>Nobody waits any more: true when its turn had not come, and never will.</summary>
+    /// <summary>The caller stops waiting: true when its turn had not come, and never will.</summary>
     public bool TryAbandon() => Interlocked.Exchange(ref _isDecided, 1) == 0;
 
     public void Complete(GroupAnswer answer) => _end.TrySetResult(answer);

@@ -104,8 +104,8 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// Which of the receipts are for entries that are not there. Most are known to have been handed out; those that a former owner handed out are looked for, the last of each partition: a receipt
-    /// that somebody made up must not acknowledge what is still to come.
+    /// Which of the receipts are for entries that are not there. Most are known to have been handed out; those that a former owner handed out are looked for, the last of
+    /// each partition: a forged receipt must not acknowledge future entries.
     /// </summary>
     private async Task<(HashSet<(PartitionNumber Partition, Offset At)> Missing, string? Problem)> FindMissingAsync(ImmutableArray<DeliveryReceipt> receipts)
     {
@@ -176,7 +176,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Whoever asks may know of a newer segment than this node does; what is noted of the place would be an older one, and it would look cut (<see cref="Renew"/>).</summary>
+    /// <summary>The caller may know of a newer segment than this node does; what is noted of the place would be an older one, and it would look cut (<see cref="Renew"/>).</summary>
     private async Task<bool> IsUnknownAsync(PartitionNumber partition, Offset position) =>
         position > Offset.Zero && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Fate == ReadFate.AtEnd;
 
@@ -220,7 +220,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Who hands nothing out does not find out by reading what retention has removed: the metadata says it.</summary>
+    /// <summary>A call that hands nothing out does not read, so it learns from the metadata what retention has removed.</summary>
     private GroupPlace PlaceOf(PartitionNumber partition)
     {
         Deliveries part = _book.Of(partition);

@@ -7,7 +7,7 @@ internal sealed partial class LiveGroup
 {
     private int _turn;
 
-    /// <summary>Serves <paramref name="head"/>, or tells those who will not wait that there is nothing. False when nothing could be done.</summary>
+    /// <summary>Serves <paramref name="head"/>, or tells the calls that do not wait that there is nothing. False when nothing could be done.</summary>
     private async Task<bool> ServeAsync(GroupTurn head)
     {
         int waiting;

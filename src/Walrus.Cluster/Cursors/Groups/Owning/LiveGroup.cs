@@ -87,7 +87,7 @@ internal sealed partial class LiveGroup
         return true;
     }
 
-    /// <summary>Clients of <paramref name="node"/> wait no longer: whoever serves next tells them what there is, or that there is nothing.</summary>
+    /// <summary>Clients of <paramref name="node"/> wait no longer: the next pass of the serving loop tells them what there is, or that there is nothing.</summary>
     public void EndWaits(NodeId node)
     {
         lock (_gate)
@@ -101,7 +101,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>True when nobody has used it for a while and nothing is in flight, or its topic was deleted: then it takes nothing any more. What it has read goes sooner.</summary>
+    /// <summary>True when it has been idle for a while and nothing is in flight, or its topic was deleted: then it takes nothing any more. What it has read goes sooner.</summary>
     public bool TryRetire()
     {
         lock (_gate)
@@ -125,7 +125,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Takes nothing any more; those who wait are told that nothing was done.</summary>
+    /// <summary>Takes nothing any more; waiting calls are told that nothing was done.</summary>
     public void Retire(string reason)
     {
         GroupTurn[] turns;
@@ -148,7 +148,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Serves those who want entries, until nobody does.</summary>
+    /// <summary>Serves calls for entries until none is left.</summary>
     private async Task RunAsync()
     {
         bool wasAnnounced = false;
@@ -172,7 +172,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>The first of those who wait; null when there is none, and then nobody serves any more. <paramref name="woken"/> completes with whatever happens from now on.</summary>
+    /// <summary>The first waiting call; null when there is none, and then the serving loop ends. <paramref name="woken"/> completes at the next event from now on.</summary>
     private GroupTurn? Begin(out Task woken)
     {
         lock (_gate)
@@ -191,7 +191,7 @@ internal sealed partial class LiveGroup
                 return null;
             }
 
-            // When no more may be in flight, who takes for good can still be served.
+            // When no more entries may be in flight, a TAKE can still be served.
             _book.Expire(Now);
             bool isFull = _book.Tracked >= Limits.GroupInFlightMax || _owner.Parts.Groups.Room == 0;
             return (isFull ? _waiting.Find(static turn => turn.Question.Verb == GroupVerb.Take) : null) ?? _waiting[0];
@@ -209,7 +209,7 @@ internal sealed partial class LiveGroup
         return false;
     }
 
-    /// <summary>Waits until there may be something to hand out, or somebody has waited long enough. True when entries were announced.</summary>
+    /// <summary>Waits until there may be something to hand out, or a call's wait has expired. True when entries were announced.</summary>
     private async Task<bool> WaitAsync(Task woken, bool wasAnnounced)
     {
         TimeSpan due;
@@ -238,14 +238,14 @@ internal sealed partial class LiveGroup
         await over.CancelAsync();
         foreach (Task wait in waits.Skip(1))
         {
-            // Whatever ended it, a cancelled wait or a store that closes: who reads finds out.
+            // However the wait ended (cancelled, or the store closes), the next read finds out.
             await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
 
         return first != woken && first != timer;
     }
 
-    /// <summary>Whoever serves looks again.</summary>
+    /// <summary>Wakes the serving loop.</summary>
     private void Wake() => _woken.TrySetResult();
 
     /// <summary>Counts what is kept in mind, for all groups together.</summary>

@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 /// <param name="Partition">Which.</param>
 /// <param name="Position">Everything below.</param>
 /// <param name="Ranges">And these: in order, none empty, not touching one another.</param>
-/// <param name="Newest">The last segment that the partition had then, see <see cref="PartitionMetadata.CutBelow"/>; 0 when nobody wrote that down.</param>
+/// <param name="Newest">The last segment that the partition had then, see <see cref="PartitionMetadata.CutBelow"/>; 0 when it was not recorded.</param>
 internal readonly record struct AckedPart(PartitionNumber Partition, Offset Position, ImmutableArray<OffsetRange> Ranges, SegmentNumber Newest = default)
 {
     /// <summary>Notes it.</summary>

@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 /// <summary>What a receipt is worth.</summary>
 internal enum ReceiptVerdict
 {
-    /// <summary>The entry is its consumer's, or nobody's: what is asked for may be done.</summary>
+    /// <summary>The entry is with this consumer or with none: the request may be carried out.</summary>
     Good = 0,
 
     /// <summary>The entry is done with already: there is nothing to do.</summary>
@@ -55,7 +55,7 @@ internal sealed class Deliveries
     /// <summary>Past the last entry that was handed out or is done with.</summary>
     public Offset Reached => Acked.Above is [.., var last] ? Offset.Max(Next, last.To) : Next;
 
-    /// <summary>The last segment that the partition had when the group came so far, see <see cref="PartitionMetadata.CutBelow"/>; 0 when nobody knows.</summary>
+    /// <summary>The last segment that the partition had when the group came so far, see <see cref="PartitionMetadata.CutBelow"/>; 0 when unknown.</summary>
     public SegmentNumber Newest { get; set; }
 
     /// <summary>Entries that consumers have.</summary>
@@ -150,7 +150,7 @@ internal sealed class Deliveries
         return _flying.TryGetValue(at, out Flight flight) && flight.Stamp != stamp ? ReceiptVerdict.Late : ReceiptVerdict.Good;
     }
 
-    /// <summary>The entries are done with, whoever has them.</summary>
+    /// <summary>The entries are acknowledged, whichever consumer has them.</summary>
     public void Acknowledge(OffsetRange range)
     {
         for (Offset at = range.From; at < range.To && _flying.Count + _returned.Count > 0; at = at.Next)
@@ -162,7 +162,7 @@ internal sealed class Deliveries
         Next = Offset.Max(Next, Acked.Position);
     }
 
-    /// <summary>The consumer gives the entry back. Late when it does not have it any more and somebody else does, or it is done with.</summary>
+    /// <summary>The consumer gives the entry back. Late when another consumer has it by now, or it is acknowledged.</summary>
     public ReceiptVerdict Release(Offset at, HandOutStamp stamp)
     {
         ReceiptVerdict verdict = Judge(at, stamp);
@@ -187,7 +187,7 @@ internal sealed class Deliveries
         return ReceiptVerdict.Good;
     }
 
-    /// <summary>Somebody put the group there: everything that was handed out is forgotten.</summary>
+    /// <summary>A seek: everything that was handed out is forgotten.</summary>
     public void Place(Offset position, HandOutStamp era)
     {
         _flying.Clear();
@@ -199,7 +199,7 @@ internal sealed class Deliveries
         Next = position;
     }
 
-    /// <summary>What lies below <paramref name="start"/> is gone and nobody gets it any more.</summary>
+    /// <summary>Entries below <paramref name="start"/> are trimmed and never handed out.</summary>
     public void TrimTo(Offset start)
     {
         foreach (Offset gone in _flying.Keys.Concat(_returned).Where(at => at < start).ToArray())

@@ -8,7 +8,7 @@ internal sealed class GroupDeliveries
     private readonly Dictionary<PartitionNumber, Deliveries> _parts = [];
     private GroupState? _state;
 
-    /// <summary>Takes over from what the log says, which nobody else changes any more; null when there is no such group.</summary>
+    /// <summary>Takes over from what the log says, which this object owns from now on; null when there is no such group.</summary>
     public GroupDeliveries(GroupState? state) => _state = state;
 
     /// <summary>True when the group is there, or its making is on its way.</summary>
@@ -71,7 +71,7 @@ internal sealed class GroupDeliveries
         }
     }
 
-    /// <summary>Somebody put it there; made when it was not.</summary>
+    /// <summary>A seek; creates the group if it does not exist.</summary>
     public void Place(PartitionNumber partition, Offset position, HandOutStamp stamp)
     {
         if (!IsCreated)

@@ -118,7 +118,7 @@ internal sealed record GroupCreated(SegmentNumber Segment, GroupKey Key, HandOut
 /// <summary>Entries are done with: acknowledged, or handed out for good.</summary>
 internal sealed record GroupAcknowledged(SegmentNumber Segment, GroupKey Key, ImmutableArray<AckedPart> Parts) : CursorRecord(Segment);
 
-/// <summary>Somebody put the group there, in one partition. Makes the group when there is none.</summary>
+/// <summary>A seek of the group in one partition. Creates the group if it does not exist.</summary>
 internal sealed record GroupPlaced(SegmentNumber Segment, GroupKey Key, PartitionNumber Partition, HandOutStamp Stamp, Offset Position, SegmentNumber Newest)
     : CursorRecord(Segment);
 

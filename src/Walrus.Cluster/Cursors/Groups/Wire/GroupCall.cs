@@ -33,7 +33,7 @@ internal sealed class GroupCall(ConsumerGroups groups, GroupQuestion question, C
         Question = Question with { Wait = Question.Wait - waited };
     }
 
-    /// <summary>Whoever is asked from now on is not to wait. That does not lengthen the time in which an owner must be found.</summary>
+    /// <summary>Further attempts ask the owner not to wait. That does not lengthen the time in which an owner must be found.</summary>
     public void StopWaiting() => Question = Question with { Wait = TimeSpan.Zero };
 
     /// <summary>An attempt may have been carried out, and is to be repeated.</summary>
