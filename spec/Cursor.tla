@@ -1,7 +1,7 @@
 -------------------------------- MODULE Cursor --------------------------------
 (***************************************************************************)
 (* A shared cursor: it is moved through the segments of the cursor topic   *)
-(* by whoever leads the open one, and nodes learn late who that is. The    *)
+(* by the leader of the open one, and nodes learn late which that is. The  *)
 (* topic's log is what DataPlane makes of it: records become acknowledged  *)
 (* in order, and a seal keeps all that are, and any number behind them.    *)
 (***************************************************************************)
@@ -22,7 +22,7 @@ VARIABLES
     known,      \* known[n]: so many segments of the chain node n knows of
     owner,      \* owner[n]: [state, seg, position, next, written, loaded, load, moves]
     handedOut,  \* handedOut[e]: how many callers got entry e
-    unknown,    \* entries whose callers were told that nobody knows
+    unknown,    \* entries whose callers were told that the outcome is unknown
     changes, failures
 
 vars == <<chain, end, known, owner, handedOut, unknown, changes, failures>>
@@ -109,7 +109,7 @@ Release(n) ==
     /\ owner' = [owner EXCEPT ![n].state = "None"]
     /\ UNCHANGED <<chain, end, known, handedOut, unknown, changes, failures>>
 
-\* An append goes to the segment that is open by now, whoever leads it.
+\* An append goes to the segment that is open by now, whichever node leads it.
 Appended(record) == [chain EXCEPT ![Len(chain)].records = Append(@, record)]
 
 \* It writes what it has read into its segment.
@@ -138,7 +138,7 @@ HandOut(n) ==
        /\ owner' = [owner EXCEPT ![n].next = entry, ![n].moves = Append(@, [own |-> owner[n].seg, seg |-> s, index |-> Len(chain[s].records) + 1, entry |-> entry])]
     /\ UNCHANGED <<end, known, handedOut, unknown, changes, failures>>
 
-\* The moves of node n that were made by the ownership of segment s are over, and their callers are told that nobody knows.
+\* The moves of node n that were made by the ownership of segment s are over, and their callers are told that the outcome is unknown.
 OfOwner(moves, s) == SelectSeq(moves, LAMBDA move : move.own = s)
 NotOfOwner(moves, s) == SelectSeq(moves, LAMBDA move : move.own # s)
 Breaks(n, s) ==
@@ -162,7 +162,7 @@ Finish(n) ==
                /\ UNCHANGED handedOut
     /\ UNCHANGED <<chain, end, known, changes, failures>>
 
-\* Nobody knows what became of a move: cut off, or not heard of. What its owner remembers may not be so, and it has to load again.
+\* A move's outcome is unknown: cut off, or not heard of. What its owner remembers may not be so, and it has to load again.
 Broken(n) ==
     /\ Len(owner[n].moves) > 0
     /\ LET move == owner[n].moves[1]
@@ -213,11 +213,11 @@ ReadCursorBounds ==
 \* No two callers get one entry.
 HandedOutOnce == \A e \in Entries : handedOut[e] <= 1
 
-\* Below an entry that somebody got, there is none that was left out: each was handed out, or its caller was told that nobody knows, or still waits.
+\* Below an entry that a caller got, there is none that was left out: each was handed out, or its caller was told that the outcome is unknown, or still waits.
 Waits(e) == \E n \in Nodes : e \in EntriesOf(owner[n].moves)
 NothingSkipped == \A e \in Entries : handedOut[e] > 0 => \A below \in 1..(e - 1) : handedOut[below] > 0 \/ below \in unknown \/ Waits(below)
 
-\* What is committed is handed out, as long as callers ask, or somebody was told that nobody knows.
+\* What is committed is handed out, as long as callers ask, or a caller was told that the outcome is unknown.
 ReadProgress == \A e \in Entries : (end >= e) ~> (handedOut[e] > 0 \/ e \in unknown)
 
 =============================================================================

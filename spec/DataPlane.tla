@@ -36,7 +36,7 @@ VARIABLES
     sealedEnd,  \* sealedEnd[n][s]: the length that the node has learnt, -1 before
     follow,     \* follow[n][s]: whom it follows
     led,        \* led[n][s]: "No", "Led", or "Ended"
-    closed,     \* closed[n][s]: the fence lets nobody in
+    closed,     \* closed[n][s]: the fence admits no append
     committed,  \* committed[n][s]: what the node shows of an unsealed segment
     durableOf,  \* durableOf[n][s][m]: what leader n knows that m holds durably
     heard,      \* heard[n][s][m]: in which life of m
@@ -197,7 +197,7 @@ NodeRegistered(n) ==
     /\ UNCHANGED <<nodeVars, copyVars, roleVars, coord, msgs, ghostVars, budgetVars>>
 
 \* A node learns a later state of the metadata, and becomes what it says. After its start that may be an older one than it had known before:
-\* by one that does not have its start yet it follows nobody.
+\* by one that does not have its start yet it follows no leader.
 Reconcile(n, v) ==
     /\ up[n] /\ v \in (applied[n] + 1)..Len(history)
     /\ applied' = [applied EXCEPT ![n] = v]
@@ -328,7 +328,7 @@ GiveUp(n) ==
     /\ coord' = [coord EXCEPT ![n] = NoCoord]
     /\ UNCHANGED <<history, nodeVars, copyVars, roleVars, msgs, ghostVars, budgetVars>>
 
-\* Clean rollover: the leader lets nobody in any more.
+\* Clean rollover: the leader admits no more appends.
 DrainAsync(n, s) ==
     /\ up[n] /\ led[n][s] = "Led" /\ ~closed[n][s] /\ s < MaxSegments /\ rollovers < MaxRollovers
     /\ rollovers' = rollovers + 1
@@ -456,7 +456,7 @@ DomainConsistency ==
 SingleWriterPerSegment ==
     \A s \in Segs : \A w \in writers[s] : w = <<Agreed.segs[s].leader, Agreed.segs[s].life>>
 
-\* Nobody writes a segment that is not opened yet, and nothing behind a fixed length is shown.
+\* No node writes a segment that is not opened yet, and nothing behind a fixed length is shown.
 NoWritesPastOpenSegment ==
     \A n \in Nodes, s \in Segs :
         /\ Agreed.segs[s].status = "None" => log[n][s] = <<>>

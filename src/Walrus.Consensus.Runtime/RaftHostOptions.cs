@@ -56,7 +56,7 @@ public enum RaftStart
     Found = 1,
 
     /// <summary>
-    /// This node is to be added to a running cluster under an id that was never used before. An empty store waits to be contacted; a store of another node
+    /// This node is to be added to a running cluster as a member that it never was before. An empty store waits to be contacted; a store of another node
     /// id (one that was lost, say) is emptied of Raft's memory first.
     /// </summary>
     Join = 2,

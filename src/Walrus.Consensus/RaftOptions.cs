@@ -8,7 +8,7 @@ public sealed record RaftOptions
 
     /// <summary>
     /// False for a node that cannot vouch for the votes it gave or the entries it acknowledged: it receives the log and applies it, but neither votes nor
-    /// stands for election, and nothing that it says counts towards a commit or a read. It stays so until it starts again under a new node id.
+    /// stands for election, and nothing that it says counts towards a commit or a read. It stays so until it starts again as a new member, with an empty store.
     /// </summary>
     public bool MayVote { get; init; } = true;
 

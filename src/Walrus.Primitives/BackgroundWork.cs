@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <summary>Starts work that goes on beside its starter, where the starter itself runs.</summary>
+/// <summary>Starts background work on the caller's scheduler.</summary>
 public static class BackgroundWork
 {
     /// <summary>

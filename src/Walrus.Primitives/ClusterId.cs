@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <summary>Names a cluster for ever: made once, when its first node starts. Nodes of different clusters do not talk to each other.</summary>
+/// <summary>Identifies a cluster: created once, when its first node starts. Nodes of different clusters do not talk to each other.</summary>
 public readonly record struct ClusterId(Guid Value)
 {
     /// <summary>No cluster.</summary>

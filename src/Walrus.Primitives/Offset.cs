@@ -25,7 +25,7 @@ public readonly record struct Offset : IComparable<Offset>
     /// <summary>The offset <paramref name="entries"/> further on.</summary>
     public static Offset operator +(Offset offset, long entries) => new(offset.Value + entries);
 
-    /// <summary>How many entries lie between two offsets; negative when <paramref name="left"/> comes first.</summary>
+    /// <summary>The number of offsets between two; negative when <paramref name="left"/> comes first.</summary>
     public static long operator -(Offset left, Offset right) => left.Value - right.Value;
 
     /// <inheritdoc cref="CompareTo"/>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>A producer whose retries are recognised (KIP-98), from 1. Given out by the cluster and never twice.</summary>
+/// <summary>An idempotent producer (KIP-98), from 1. Assigned by the cluster, never twice.</summary>
 public readonly record struct ProducerId(long Value) : IComparable<ProducerId>
 {
     /// <inheritdoc cref="CompareTo"/>
@@ -24,7 +24,7 @@ public readonly record struct ProducerId(long Value) : IComparable<ProducerId>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>Which of those that use one <see cref="ProducerId"/> is the present one, 0 to 32767: a lower one is refused (KIP-98, KIP-360).</summary>
+/// <summary>The generation of a <see cref="ProducerId"/>, 0 to 32767: a lower one than the current is fenced (KIP-98, KIP-360).</summary>
 public readonly record struct ProducerEpoch(short Value) : IComparable<ProducerEpoch>
 {
     /// <inheritdoc cref="CompareTo"/>
@@ -46,7 +46,7 @@ public readonly record struct ProducerEpoch(short Value) : IComparable<ProducerE
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>What a producer writes on a batch, so that a second one like it is recognised (KIP-98).</summary>
+/// <summary>What a producer writes on a batch so that a retry is recognised (KIP-98).</summary>
 /// <param name="Id">The producer.</param>
 /// <param name="Epoch">In which epoch.</param>
 /// <param name="First">Its number of the batch's first entry; the others follow.</param>

@@ -2,10 +2,7 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>
-/// A producer's number of an entry in one partition, from 0 to 2^31 - 1, after which comes 0 again, as in Kafka. So two of them have no order of their own: only how far it is from
-/// one to the next can be said.
-/// </summary>
+/// <summary>A producer's number of an entry in one partition, from 0 to 2^31 - 1, wrapping to 0 as in Kafka. Sequence numbers therefore have a distance but no order.</summary>
 public readonly record struct SequenceNumber
 {
     /// <summary>Wraps <paramref name="value"/>.</summary>

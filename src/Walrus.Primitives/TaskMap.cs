@@ -3,8 +3,8 @@ using System.Threading.Tasks.Sources;
 namespace Walrus;
 
 /// <summary>
-/// Turns the results of tasks into others without an object for each. An async method does the same, but allocates for every call that waits, also with the runtime's pooling, which keeps one object a
-/// processor: thousands of requests that wait for one flush are then garbage all at once. Thread-safe.
+/// Maps the results of tasks without allocating for each. An async method allocates for every call that waits, even with the runtime's pooling, which keeps one object per
+/// processor: thousands of requests that wait for one flush would become garbage at once. Thread-safe.
 /// </summary>
 /// <typeparam name="TFrom">What the tasks give.</typeparam>
 /// <typeparam name="TWith">What the caller knows beside it.</typeparam>
@@ -15,7 +15,7 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
 {
     private readonly FreeList<Waiter> _free = new(keptMax);
 
-    /// <summary>A task with what is made of the result of <paramref name="task"/>, or with its exception. To be awaited once, like that one.</summary>
+    /// <summary>A task with the mapped result of <paramref name="task"/>, or with its exception. Await it once.</summary>
     public ValueTask<TTo> Apply(ValueTask<TFrom> task, TWith with)
     {
         if (task.IsCompletedSuccessfully)

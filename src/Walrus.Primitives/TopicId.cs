@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>A topic of a cluster, from 1, never used again: a topic that is deleted and made anew under its name is another topic.</summary>
+/// <summary>A topic of a cluster, from 1, never reused: a topic that is deleted and created again under its name is another topic.</summary>
 public readonly record struct TopicId(long Value) : IComparable<TopicId>
 {
     /// <summary>No topic.</summary>

@@ -59,10 +59,10 @@ public static class ErrorTexts
     /// <summary>LEVEL without a decimal number from 0 to 65535.</summary>
     public const string LevelRequiresNumber = "LEVEL requires a number";
 
-    /// <summary>The node serves as many connections as it may. It closes this one, and did nothing of what came on it.</summary>
+    /// <summary>The node has reached its limit of connections. It closes this one without having run any of its requests.</summary>
     public const string TooManyConnections = "too many connections";
 
-    /// <summary>What needs a partition's end while its leader is gone: nothing was done, and trying again later may help.</summary>
+    /// <summary>The request needs a partition's end while its leader is gone: nothing was done, and a later retry may succeed.</summary>
     public const string EndUnavailable = "unavailable: nobody can tell at the moment where the partition ends";
 
     private const string OutcomeUnknownStart = "outcome unknown";
@@ -94,7 +94,7 @@ public static class ErrorTexts
     /// <summary>No node of this id is or was a member.</summary>
     public static string UnknownNode(NodeId node) => $"unknown node {node}";
 
-    /// <summary><c>GET takes no further arguments</c> and its like: something stands behind the last argument that the command knows.</summary>
+    /// <summary><c>GET takes no further arguments</c> and its like: text follows the command's last argument.</summary>
     public static string TooManyArguments(RequestKind kind) => kind switch
     {
         RequestKind.Put or RequestKind.Configure or RequestKind.SetDefaults or RequestKind.Produce or RequestKind.Append =>
@@ -135,7 +135,7 @@ public static class ErrorTexts
     /// <summary>Nothing was done, and a later retry may succeed: the responsible node does not answer, or there is no leader at the moment.</summary>
     public static string Unavailable(string? why) => why is null ? "unavailable" : $"unavailable: {why}";
 
-    /// <summary>It may have been done, now or later, or never: the answer was lost. Trying again may do it twice.</summary>
+    /// <summary>The request may or may not take effect, now or later: the answer was lost. A retry may apply it twice.</summary>
     public static string OutcomeUnknown(string? why) => why is null ? OutcomeUnknownStart : $"{OutcomeUnknownStart}: {why}";
 
     /// <summary>Whether an error says that it may have been done all the same (<see cref="OutcomeUnknown"/>).</summary>

@@ -10,8 +10,8 @@ namespace Walrus.Cluster;
 /// <para>Why the copies suffice: the whole segment is on <see cref="ReplicaSet.AckQuorum"/> replicas before the end is proposed. Where the number of replicas is even,
 /// the seal quorum is smaller, and it may be that no more answer: after <see cref="Limits.SealCopiesPatience"/> the seal quorum is enough. It survives the loss of any
 /// minority, since fewer than half are fewer than <see cref="ReplicaSet.SealQuorum"/>.</para>
-/// <para>When too few can vouch (a power cut of all nodes under a schedule that flushes later), but every replica has promised and told what it holds, or belongs to a removed node, nobody is left who
-/// could know better: the longest of all counts (<see cref="IsDoubtful"/>). A copy that turned out unreadable is not among them: then an operator has to look.</para>
+/// <para>When too few can vouch (a power cut of all nodes under a schedule that flushes later), but every replica has promised and told what it holds, or belongs to a removed node, no replica is left that
+/// could know more: the longest of all counts (<see cref="IsDoubtful"/>). A copy that turned out unreadable is not among them: then an operator has to look.</para>
 /// </remarks>
 internal sealed class SealCoordinator
 {

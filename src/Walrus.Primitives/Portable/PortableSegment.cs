@@ -4,7 +4,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// Which entries a portable segment holds: those of one segment of a partition, or a run of them. Named by what it is and never by its bytes, because the copies of two nodes differ in how their entries are put into batches.
+/// Identifies the entries of a portable segment: one segment of a partition, or a range of it. It does not depend on the bytes, because copies on two nodes may group their
+/// entries into different batches.
 /// </summary>
 /// <param name="Topic">The topic's id among those of all clusters.</param>
 /// <param name="Partition">The partition.</param>

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Walrus;
 
 /// <summary>
-/// Follows the batches of a portable segment as they go into its file, or come out of it, and gives what stands behind them. So a file is checked by following its batches once more: then index and trailer must be what
-/// the file has. Memory: 16 bytes for every 64 KiB of batches.
+/// Tracks the batches of a portable segment as they are written or read, and produces the index and trailer that follow them. A file is verified by adding its batches again
+/// and comparing index and trailer. Memory: 16 bytes for every 64 KiB of batches.
 /// </summary>
 /// <param name="segment">What the file's header says.</param>
 public sealed class PortableSegmentBuilder(PortableSegment segment)
@@ -26,8 +26,8 @@ public sealed class PortableSegmentBuilder(PortableSegment segment)
     public long BatchBytes => _so.BatchBytes;
 
     /// <summary>
-    /// Takes the next batches, whole ones. False when they are damaged, or do not lead on from those before; then the file is not to be used. A batch may begin before <see cref="End"/>, since nodes put entries into other
-    /// batches in the course of time: readers leave out what they have had.
+    /// Adds the next whole batches. False when they are damaged or do not continue the previous ones; the file must then not be used. A batch may begin before
+    /// <see cref="End"/>, since nodes regroup entries over time: readers skip the entries that they already have.
     /// </summary>
     public bool TryAdd(ReadOnlySpan<byte> batches)
     {

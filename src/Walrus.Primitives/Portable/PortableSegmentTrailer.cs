@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Walrus;
 
-/// <summary>What stands at the end of a portable segment: how long it is, and the checksums.</summary>
+/// <summary>The end of a portable segment: its length and checksums.</summary>
 /// <param name="End">The offset behind the last entry.</param>
 /// <param name="Entries">How many entries the batches have.</param>
 /// <param name="BatchBytes">Bytes of all batches.</param>
@@ -26,7 +26,7 @@ public readonly record struct PortableSegmentTrailer(Offset End, long Entries, l
     /// <summary>Bytes of the whole file.</summary>
     public long FileBytes => PortableSegment.HeaderBytes + BatchBytes + ((long)IndexCount * IndexItemBytes) + Bytes;
 
-    /// <summary>Reads a trailer; false for bytes that are none, or do not fit to a file of that length: half a copy has none.</summary>
+    /// <summary>Reads a trailer; false when the bytes are not one, or do not match the file's length, as in a truncated copy.</summary>
     /// <param name="trailer">The last <see cref="Bytes"/> of the file.</param>
     /// <param name="fileBytes">The file's length.</param>
     /// <param name="read">The trailer.</param>

@@ -24,7 +24,7 @@ public sealed record UserDocument(string Name, bool IsAdministrator, IReadOnlyLi
 /// <param name="IsDenied">It may not: that wins over every grant that allows it.</param>
 public sealed record GrantDocument(string User, string Operation, string Resource, string Name, bool IsPrefix = false, string Host = "*", bool IsDenied = false);
 
-/// <summary>The argument of ACCESS when it changes something: all of it, or nothing. What is left out stays.</summary>
+/// <summary>The argument of an ACCESS that changes something; applied atomically. Omitted fields stay unchanged.</summary>
 public sealed record AccessPatch
 {
     /// <summary><c>open</c> or <c>required</c>.</summary>
@@ -47,7 +47,7 @@ public sealed record AccessPatch
 /// <param name="Name">The name.</param>
 public sealed record UserPatch(string Name)
 {
-    /// <summary>True makes it, and refuses when there is one of that name; false changes it, and refuses when there is none; null does either.</summary>
+    /// <summary>True creates it and fails when the name exists; false changes it and fails when it does not; null does either.</summary>
     public bool? IsNew { get; init; }
 
     /// <summary>Whether it may do everything; null leaves that.</summary>

@@ -4,7 +4,7 @@ namespace Walrus.Protocol;
 /// <param name="Value">Null for a tombstone, which text commands show as empty.</param>
 public readonly record struct BatchRecord(ReadOnlyMemory<byte>? Value)
 {
-    /// <summary>The entry's offset; not looked at when a batch is written, because the broker gives it.</summary>
+    /// <summary>The entry's offset; ignored when a batch is written, because the broker assigns it.</summary>
     public Offset Offset { get; init; }
 
     /// <summary>When it was made, by its producer's clock.</summary>

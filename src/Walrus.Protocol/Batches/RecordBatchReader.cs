@@ -9,7 +9,10 @@ public static class RecordBatchReader
     private const short CompressionBits = 0b111;
     private const short AppendTimeBit = 0b1000;
 
-    /// <summary>The entries of one or more batches, one behind the other, whose keys, values and headers are slices of <paramref name="batches"/>. Null when they are not whole, plain and intact.</summary>
+    /// <summary>
+    /// The entries of one or more batches, concatenated, whose keys, values and headers are slices of <paramref name="batches"/>. Null when they are not whole, plain and
+    /// intact.
+    /// </summary>
     public static IReadOnlyList<BatchRecord>? TryRead(ReadOnlyMemory<byte> batches)
     {
         List<BatchRecord> records = [];

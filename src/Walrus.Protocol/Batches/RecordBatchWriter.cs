@@ -36,7 +36,7 @@ public static class RecordBatchWriter
 
     /// <summary>The batch, its entries in the order of the list.</summary>
     /// <param name="records">1 to <see cref="Limits.BatchEntriesMax"/>.</param>
-    /// <param name="producer">The producer and the number of the first entry; null for a batch that is not recognised when it comes again.</param>
+    /// <param name="producer">The producer and the first entry's sequence number; null for a batch whose retries are not recognised.</param>
     /// <exception cref="ArgumentException">There are none or too many, or a header's name has a lone surrogate.</exception>
     public static byte[] Write(IReadOnlyList<BatchRecord> records, ProducerStamp? producer = null)
     {

@@ -19,7 +19,7 @@ public sealed record SavedClusterDocument(
 /// <param name="Kept">Settings that Kafka's clients gave it, a line <c>name=value</c> for each.</param>
 public sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Partitions, OwnSettingsDocument Settings, string Kept);
 
-/// <summary>The answer to <c>SAVE share</c>: where consumers have come to. RESTORE takes it back.</summary>
+/// <summary>The answer to <c>SAVE share</c>: the consumers' positions. RESTORE accepts it.</summary>
 /// <param name="Cursors">Cursors, the shared one of GET among them.</param>
 /// <param name="Groups">Consumer groups, an item for each partition.</param>
 /// <param name="KafkaGroups">Positions that Kafka's clients have committed.</param>

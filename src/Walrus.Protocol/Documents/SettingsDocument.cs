@@ -1,6 +1,6 @@
 namespace Walrus.Protocol;
 
-/// <summary>What holds for a topic, or is the cluster's default. Names and units as <see cref="SettingNames"/> says.</summary>
+/// <summary>The settings in effect for a topic, or the cluster's defaults. Names and units: <see cref="SettingNames"/>.</summary>
 /// <param name="ReplicationFactor">Copies of each new segment.</param>
 /// <param name="Acks"><c>none</c>, <c>leader</c> or <c>quorum</c>.</param>
 /// <param name="SegmentEntries">Entries from which a segment is rolled over.</param>
@@ -10,7 +10,7 @@ namespace Walrus.Protocol;
 public sealed record SettingsDocument(
     int ReplicationFactor, string Acks, long SegmentEntries, long SegmentBytes, long RetentionAge, long RetentionBytes);
 
-/// <summary>What a topic has of its own; null where it follows the cluster's default as that changes.</summary>
+/// <summary>A topic's own settings; null where it follows the cluster's default.</summary>
 /// <param name="ReplicationFactor">Copies of each new segment.</param>
 /// <param name="Acks"><c>none</c>, <c>leader</c> or <c>quorum</c>.</param>
 /// <param name="SegmentEntries">Entries from which a segment is rolled over.</param>

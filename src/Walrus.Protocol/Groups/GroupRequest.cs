@@ -28,7 +28,7 @@ public sealed record GroupRequest
     /// <summary>RECEIVE, EXTEND: how long entries are their consumer's, in whole milliseconds, <see cref="Limits.GroupVisibilityMin"/> to <see cref="Limits.GroupVisibilityMax"/>.</summary>
     public TimeSpan Visibility { get; init; }
 
-    /// <summary>ACK, RELEASE, EXTEND: 1 to <see cref="Limits.GroupReceiptsMax"/> words as they came, not looked at.</summary>
+    /// <summary>ACK, RELEASE, EXTEND: 1 to <see cref="Limits.GroupReceiptsMax"/> words as received, not validated.</summary>
     public IReadOnlyList<string> Receipts { get; init; } = [];
 
     /// <summary>SEEK: where to.</summary>

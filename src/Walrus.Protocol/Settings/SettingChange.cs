@@ -17,6 +17,6 @@ public readonly record struct SettingChange<T>
     /// <summary>The new value; null follows the default. Means something only when <see cref="IsGiven"/>.</summary>
     public T? Value { get; }
 
-    /// <summary>What the setting is after the change, if it is <paramref name="own"/> before.</summary>
+    /// <summary>The setting after the change, given that it was <paramref name="own"/> before.</summary>
     public T? Over(T? own) => IsGiven ? Value : own;
 }

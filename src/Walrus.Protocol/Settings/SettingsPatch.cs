@@ -24,7 +24,7 @@ public sealed record SettingsPatch
     /// <summary>True when nothing is given.</summary>
     public bool IsEmpty => this == new SettingsPatch();
 
-    /// <summary>What is out of its range, as a sentence for a person; null when nothing is.</summary>
+    /// <summary>A message that says which value is out of range; null when none is.</summary>
     public string? Problem =>
         Outside(SettingNames.ReplicationFactor, ReplicationFactor.Value, 1, Limits.ReplicationFactorMax)
         ?? Outside(SettingNames.SegmentEntries, SegmentEntries.Value, 1, Limits.MetadataNumberMax)

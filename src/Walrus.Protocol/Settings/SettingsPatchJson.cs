@@ -5,8 +5,7 @@ using System.Text.Json;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// A <see cref="SettingsPatch"/> as a JSON object: a field for each setting that changes, null for one that follows the default again. Strict: what a node does
-/// not understand it does not guess at.
+/// A <see cref="SettingsPatch"/> as a JSON object: a field for each setting that changes, null for one that follows the default again. Strict: unknown fields are rejected.
 /// </summary>
 public static class SettingsPatchJson
 {
@@ -37,7 +36,7 @@ public static class SettingsPatchJson
     }
 
     /// <summary>Reads a change. Never throws for what it holds.</summary>
-    /// <param name="json">At most <see cref="Limits.SettingsJsonBytesMax"/> bytes; more are refused without a look.</param>
+    /// <param name="json">At most <see cref="Limits.SettingsJsonBytesMax"/> bytes; longer input is rejected unparsed.</param>
     /// <param name="patch">The change; its values are in their ranges.</param>
     /// <param name="error">What is wrong, for a person.</param>
     public static bool TryRead(in ReadOnlySequence<byte> json, [NotNullWhen(true)] out SettingsPatch? patch, [NotNullWhen(false)] out string? error)

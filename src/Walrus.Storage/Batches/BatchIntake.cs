@@ -43,19 +43,19 @@ public readonly record struct IntakeRules()
     /// <summary>Each entry must have a key.</summary>
     public bool NeedsKeys { get; init; }
 
-    /// <summary>The time that all entries get, whatever their producer says; null leaves them theirs.</summary>
+    /// <summary>The timestamp that all entries get, overriding the producer's; null keeps theirs.</summary>
     public EntryTimestamp? AppendTime { get; init; }
 }
 
 /// <summary>The end of a check.</summary>
 /// <param name="Fault">None when there is a batch.</param>
 /// <param name="Batch">The batch.</param>
-/// <param name="Refused">The places in the batch, from 0, of entries that are to blame; empty when it is not single ones.</param>
+/// <param name="Refused">Indexes in the batch, from 0, of the offending entries; empty when the fault is not in single entries.</param>
 public readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, IReadOnlyList<int> Refused);
 
 /// <summary>
-/// Checks batches that clients have made, each once and to its last entry, before they become part of a log: a wrong one that was stored would be damage to every later reader. Bounded in memory, whatever the bytes
-/// claim. Thread-safe.
+/// Validates clients' batches once, down to the last entry, before they become part of a log: a malformed batch that was stored would break every later reader. Memory is
+/// bounded, whatever the bytes claim. Thread-safe.
 /// </summary>
 public sealed class BatchIntake : IDisposable
 {
@@ -67,7 +67,7 @@ public sealed class BatchIntake : IDisposable
     /// <summary>An intake with the codecs of this machine.</summary>
     public BatchIntake() => _inflater = new BatchDecompressor(_codecs);
 
-    /// <summary>Checks <paramref name="bytes"/>. A good batch borrows them, compressed or not, unless something had to be changed in its header.</summary>
+    /// <summary>Validates <paramref name="bytes"/>. A valid batch borrows them, compressed or not, unless its header had to be changed.</summary>
     public IntakeResult Take(ReadOnlyMemory<byte> bytes, in IntakeRules rules)
     {
         ReadOnlySpan<byte> span = bytes.Span;

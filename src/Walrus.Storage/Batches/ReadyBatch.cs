@@ -47,7 +47,7 @@ public readonly struct ReadyBatch
     /// <summary>The idempotent producer that sent it, with its number of the first entry; null for a plain one.</summary>
     public ProducerStamp? Producer { get; }
 
-    /// <summary>A batch that another node of the cluster has checked before it sent it on. False when the bytes are no whole batch.</summary>
+    /// <summary>Accepts a batch that another node of the cluster has already validated. False when the bytes are not a whole batch.</summary>
     public static bool TryTrust(ReadOnlyMemory<byte> bytes, out ReadyBatch batch)
     {
         bool isWhole = BatchHeader.TryRead(bytes.Span, out BatchHeader header) && header.TotalBytes == bytes.Length && header.Count > 0;

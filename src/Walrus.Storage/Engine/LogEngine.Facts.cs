@@ -6,12 +6,12 @@ namespace Walrus.Storage;
 public sealed partial class LogEngine
 {
     /// <summary>
-    /// Drawn when the store was made, and in all its files. A store that <c>repair</c> made has another one, which is how a user of the store finds out that
-    /// part of it may be missing.
+    /// Chosen at random when the store was created, and recorded in all its files. A store made by <c>repair</c> has a different id, which tells its owner that data may be
+    /// missing.
     /// </summary>
     public Guid StoreId => _parts.Writer.Store.Id;
 
-    /// <summary>The level of formats that the store is at: what it holds every build reads that knows this level.</summary>
+    /// <summary>The store's format level: every build that knows this level can read it.</summary>
     public FormatLevel Level => _parts.Writer.Level;
 
     /// <summary>

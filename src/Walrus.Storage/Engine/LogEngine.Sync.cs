@@ -6,7 +6,7 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage;
 
-/// <content>The synchronous forms. They block the calling thread and no other, and need no thread of the caller's to go on.</content>
+/// <content>The synchronous forms. They block only the calling thread and do not depend on its synchronisation context.</content>
 public sealed partial class LogEngine
 {
     /// <summary>As <see cref="OpenAsync"/>, on the calling thread.</summary>

@@ -9,16 +9,15 @@ public sealed partial class LogEngine
     public IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> Values => _parts.Services.Catalog.Values.All;
 
     /// <summary>
-    /// What the journal says of the value last, or null when it has none: durable once the call that set it has completed. After opening, what was
-    /// acknowledged last or a later call's.
+    /// The value's latest contents in the journal, or null when it has none; durable once the call that set it has completed. After opening, the last acknowledged contents
+    /// or those of a later call.
     /// </summary>
     public ReadOnlyMemory<byte>? FindValue(ValueName name) => _parts.Services.Catalog.Values.Find(name);
 
     /// <summary>
-    /// Sets a durable value, or removes it when <paramref name="value"/> is empty; completes when that is on the disk, whatever the fsync schedule. The last
-    /// call wins. The bytes are copied before this returns its task. Calls made one after another, awaited or not, are written in that order, and
-    /// what is appended to any partition after this call lies behind it: when that has survived a crash, so has this. Cancelling stops only the
-    /// wait.
+    /// Sets a durable value, or removes it when <paramref name="value"/> is empty; completes when that is on the disk, whatever the fsync schedule. The last call wins. The
+    /// bytes are copied before this returns its task. Calls made one after another, awaited or not, are written in that order, and what is appended to any partition after
+    /// this call is ordered after it: if that append survives a crash, so does this value. Cancelling stops only the wait.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes.</exception>
     /// <exception cref="TooManyValuesException">There is no room for it: nothing changed.</exception>

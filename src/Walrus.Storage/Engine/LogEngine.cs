@@ -36,10 +36,10 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>Completes when the engine fails, with the first cause; never when it does not. The host has to act on it.</summary>
     public Task<StorageException> Failed => _parts.Health.Failed;
 
-    /// <summary>Whether entries are refused because the disk is full, or nearly. Ends by itself when there is room.</summary>
+    /// <summary>Whether entries are refused because the disk is full, or nearly full. Clears by itself when there is space.</summary>
     public bool IsDiskFull => _parts.Services.Reserve.Refusal is not null;
 
-    /// <summary><see cref="IsDiskFull"/> has changed. Raised by a thread of the engine, which waits: take note and return.</summary>
+    /// <summary><see cref="IsDiskFull"/> has changed. Raised on a thread of the engine: handlers must return quickly.</summary>
     public event EventHandler? DiskFullChanged
     {
         add => _parts.Services.Reserve.Changed += value;
@@ -49,7 +49,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>All topics, ordered by name. A snapshot.</summary>
     public IReadOnlyList<Topic> Topics => _parts.Services.Catalog.Topics;
 
-    /// <summary>All topics in no order and without a copy, for stores of very many. One that is made or deleted meanwhile may come or not.</summary>
+    /// <summary>All topics, unordered and without a copy, for very large stores. A topic created or deleted meanwhile may or may not be included.</summary>
     public IEnumerable<Topic> EnumerateTopics() => _parts.Services.Catalog.Unordered;
 
     /// <summary>Opens the store in a directory, or makes one there, after recovery.</summary>
@@ -64,9 +64,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         return Task.Run(Opener(options).Open, cancellationToken);
     }
 
-    /// <summary>
-    /// Makes the topic, durably whatever the fsync schedule, or returns the one that exists, whatever its number of partitions.
-    /// </summary>
+    /// <summary>Creates the topic, durably whatever the fsync schedule, or returns the one that exists, whatever its number of partitions.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="partitions"/> is not from 1 to <see cref="Limits.TopicPartitionsMax"/>.</exception>
     /// <exception cref="TooManyTopicsException">The store has no room for another.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
@@ -82,8 +80,9 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Makes a topic of one partition whose first entry gets offset <paramref name="start"/>, durably whatever the fsync schedule, or returns the one that
-    /// exists, wherever it starts. An essential one is made also where the store has no room for others (<see cref="TooManyTopicsException"/>): for the few topics without which none can be deleted.
+    /// Creates a topic of one partition whose first entry gets offset <paramref name="start"/>, durably whatever the fsync schedule, or returns the existing one, wherever it
+    /// starts. An essential topic is created even when the store has no room for others (<see cref="TooManyTopicsException"/>); use that only for topics that are needed to
+    /// delete others.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond <see cref="Limits.StartOffsetMax"/>.</exception>
     /// <exception cref="TooManyTopicsException">The store has no room for another.</exception>
@@ -104,7 +103,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public ValueTask<bool> DeleteTopicAsync(TopicName name, CancellationToken cancellationToken = default) =>
         RunAsync(new DeleteTopicWork(name, _parts.Services), cancellationToken);
 
-    /// <summary>Changes what the topic keeps, durably whatever the fsync schedule; what is due goes at the next look (<see cref="LogOptions.RetentionInterval"/>).</summary>
+    /// <summary>Changes the topic's retention, durably whatever the fsync schedule; it is applied at the next check (<see cref="LogOptions.RetentionInterval"/>).</summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public async ValueTask SetRetentionAsync(Topic topic, RetentionPolicy retention, CancellationToken cancellationToken = default)
@@ -123,8 +122,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         _ = await RunAsync(new FlushWork(), cancellationToken);
 
     /// <summary>
-    /// Completes when an append would not have to wait for memory: appends that nobody awaits are bounded, and above the bound the append
-    /// call itself blocks. A server awaits this before it takes more from a connection.
+    /// Completes when an append would not have to wait for memory: queued appends are bounded, and above the bound the append call itself blocks. A server awaits this before
+    /// it takes more from a connection.
     /// </summary>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken = default) =>
         _parts.Services.Batches.Budget.WaitForRoomAsync(cancellationToken);
@@ -137,8 +136,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) => _parts.Events.WatchAsync(cancellationToken);
 
     /// <summary>
-    /// Clean shutdown: finishes what was staged, flushes, packs the journal, and gives the directory free. Appends that come later fail.
-    /// Never throws for a failed engine: what was acknowledged is in the journal.
+    /// Clean shutdown: finishes what was staged, flushes, packs the journal, and releases the directory. Later appends fail. Never throws for a failed engine: what was
+    /// acknowledged is in the journal.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

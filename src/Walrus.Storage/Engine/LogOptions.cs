@@ -6,19 +6,16 @@ namespace Walrus.Storage;
 /// <summary>How to open a <see cref="LogEngine"/>. Read once, at open.</summary>
 public sealed partial record LogOptions
 {
-    /// <summary>
-    /// The store's directory. Made when missing. Files in it that are not the engine's are left alone and named in
-    /// <see cref="RecoveryReport.ForeignFiles"/>.
-    /// </summary>
+    /// <summary>The store's directory. Created when missing. Files in it that are not the engine's are left alone and named in <see cref="RecoveryReport.ForeignFiles"/>.</summary>
     public required string Directory { get; init; }
 
     /// <summary>
-    /// Scopes the store: several keys share nothing but the <see cref="Directory"/>, in which each has its own. Null or empty for none. Any text is a
-    /// key; <see cref="NamespaceKey"/> says what becomes of it.
+    /// Scopes the store: each key has its own store below <see cref="Directory"/>. Null or empty for none. Any text is a key; <see cref="NamespaceKey"/> maps it to a
+    /// directory name.
     /// </summary>
     public string? InstanceKey { get; init; }
 
-    /// <summary>Where the store lies: <see cref="Directory"/> with the <see cref="InstanceKey"/> applied.</summary>
+    /// <summary>The store's location: <see cref="Directory"/> with the <see cref="InstanceKey"/> applied.</summary>
     public string StoreDirectory => NamespaceKey.Directory(Directory, InstanceKey);
 
     /// <summary>When appends become durable. Default <see cref="FsyncSchedule.SyncEach"/>.</summary>
@@ -27,7 +24,7 @@ public sealed partial record LogOptions
     /// <summary>When cursors record that entries were read. Default <see cref="ConsistencyMode.AtMostOnce"/>.</summary>
     public ConsistencyMode Consistency { get; init; } = ConsistencyMode.AtMostOnce;
 
-    /// <summary>Bytes of one journal file, a multiple of 4096. Applies to files made from now on; recycled ones are made anew when it changes.</summary>
+    /// <summary>Bytes of one journal file, a multiple of 4096. Applies to files created from now on; recycled ones are recreated when it changes.</summary>
     public long JournalFileBytes { get; init; } = Limits.JournalFileBytesDefault;
 
     /// <summary>Files in the journal ring: when all wait for packing, appends wait too.</summary>
@@ -49,15 +46,15 @@ public sealed partial record LogOptions
     public PackCompression PackCompression { get; init; } = PackCompression.None;
 
     /// <summary>
-    /// How the journal is written and read. Null, the default, takes what measures best for <see cref="Fsync"/> on this system
-    /// (docs/decisions/0001 and 0002). What does not work here is replaced by the next best, which <see cref="LogEngine.Backend"/> then names.
+    /// How the journal is written and read. Null, the default, takes what measures best for <see cref="Fsync"/> on this system (docs/decisions/0001 and 0002). A backend that
+    /// does not work here is replaced by the next best, which <see cref="LogEngine.Backend"/> then names.
     /// </summary>
     public JournalBackend? Backend { get; init; }
 
     /// <summary>False keeps the engine from using io_uring, whatever <see cref="Backend"/> says.</summary>
     public bool MayUseIoUring { get; init; } = true;
 
-    /// <summary>How often retention is looked at: what is due goes at most about this late.</summary>
+    /// <summary>How often retention is checked: expired entries are removed at most about this late.</summary>
     public TimeSpan RetentionInterval { get; init; } = Limits.RetentionIntervalDefault;
 
     /// <summary>Bytes a second that merging and rewriting packs may read and write beside appends.</summary>
@@ -69,7 +66,7 @@ public sealed partial record LogOptions
     /// <summary>From which sizes on journal files are kept as they are: tests have small ones.</summary>
     internal Packing.HistoryBounds Keeping { get; init; } = new();
 
-    /// <summary>A disk that fails on command, for tests of the program; null for the disk as it is.</summary>
+    /// <summary>Injects disk faults, for an application's tests; null for the real disk.</summary>
     public DiskFaults? Faults { get; init; }
 
     /// <summary>The clock of timestamps, intervals and measurements.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>A scope in which one thread hands over calls that share a flush: <see cref="LogEngine.BeginGroup"/>. To be disposed on the same thread, soon.</summary>
+/// <summary>A scope in which one thread makes calls that share a flush: <see cref="LogEngine.BeginGroup"/>. Dispose it promptly, on the same thread.</summary>
 public ref struct WriteGroup
 {
     private Lock.Scope _scope;

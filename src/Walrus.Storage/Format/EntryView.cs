@@ -35,7 +35,7 @@ public readonly ref struct EntryView
     /// <summary>The key's bytes; empty when there is none.</summary>
     public ReadOnlySpan<byte> Key { get; }
 
-    /// <summary>The value's bytes. Kafka's null value (a tombstone, which this store never writes) reads as empty.</summary>
+    /// <summary>The value's bytes. A null value (Kafka's tombstone) reads as empty.</summary>
     public ReadOnlySpan<byte> Value { get; }
 
     /// <summary>How many headers <see cref="ToEntry()"/> will copy.</summary>

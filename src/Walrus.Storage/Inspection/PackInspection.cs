@@ -55,7 +55,7 @@ public sealed record PackInspection
     /// <summary>Entries by the footer's rows.</summary>
     public long Entries { get; init; }
 
-    /// <summary>The footer's rows, of the topic asked for or of all; empty when the footer can not be believed.</summary>
+    /// <summary>The footer's rows, of the topic asked for or of all; empty when the footer is damaged.</summary>
     public IReadOnlyList<PackRunInspection> Runs { get; init; } = [];
 }
 

@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>One place where a store is not as it was written, or is not there at all.</summary>
+/// <summary>One place where a store's data is damaged or missing.</summary>
 /// <param name="Path">The file, or the folder where something is missing.</param>
 /// <param name="Position">Bytes from the file's start to the first that is wrong; 0 for a whole file or a missing range.</param>
 /// <param name="Reason">What is wrong.</param>

@@ -43,7 +43,7 @@ public sealed record StoreInspection
     public bool IsIntact => Damages.Count == 0;
 }
 
-/// <summary>What opening a store would make of it, found out with the engine's own recovery on files that can not be written.</summary>
+/// <summary>What opening the store would do, determined by running the engine's recovery on read-only files.</summary>
 /// <param name="Opens">The engine would open it.</param>
 /// <param name="Refusal">Why it would not; null when it would.</param>
 /// <param name="Report">What recovery would report: what was scanned, what is valid, what would be cut; null when it would refuse, and when a store in use was written too fast to tell.</param>

@@ -5,8 +5,8 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Looks at a store without opening it: what is there, what is damaged, what opening would make of it. Nothing is written, no lock is kept, and a store that another process
-/// has open may be looked at too, as a moving target. For tools and tests; not needed to use a log.
+/// Inspects a store without opening it: its contents, its damage, and what opening would do. Nothing is written, no lock is kept, and a store that another process has open
+/// can be inspected too, though it changes meanwhile. For tools and tests; not needed to use a log.
 /// </summary>
 public static class StoreInspections
 {
@@ -41,7 +41,7 @@ public static class StoreInspections
     /// the store twice. No engine can open it until the enumeration ends.
     /// </summary>
     /// <param name="directory">The store's. Nothing in it is changed.</param>
-    /// <param name="topics">Of which topics, in this order; those that there are none of are left out. Null for all, by name.</param>
+    /// <param name="topics">The topics, in this order; unknown ones are skipped. Null for all, by name.</param>
     /// <param name="cancellationToken">Ends the enumeration.</param>
     /// <exception cref="DirectoryInUseException">An engine has the store open: read through it.</exception>
     /// <exception cref="StorageException">As of <see cref="Inspect"/>.</exception>

@@ -40,7 +40,7 @@ public sealed record RepairedPartition
     /// <summary>Its place in the topic, from 0.</summary>
     public required int Number { get; init; }
 
-    /// <summary>Where the damaged store's partition started and ended, as far as anything tells.</summary>
+    /// <summary>The start and end of the partition in the damaged store, as far as they can be determined.</summary>
     public required OffsetRange Before { get; init; }
 
     /// <summary>What is in the new store under the topic's name, at the same offsets; empty when from and to are equal.</summary>

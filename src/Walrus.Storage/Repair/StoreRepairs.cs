@@ -9,9 +9,8 @@ namespace Walrus.Storage;
 public static class StoreRepairs
 {
     /// <summary>
-    /// Reads everything in <see cref="RepairOptions.Directory"/> that can be believed and writes a whole new store, entries at the offsets that they
-    /// have, byte for byte. Blocks while it copies. On return the new store is on the disk and was read back. The damaged one is not changed, and
-    /// is kept from being opened meanwhile.
+    /// Reads everything intact in <see cref="RepairOptions.Directory"/> and writes a new store with the entries at their original offsets, byte for byte. Blocks while it
+    /// copies. On return the new store is durable and has been verified. The damaged store is not changed, and cannot be opened meanwhile.
     /// </summary>
     /// <param name="options">What and where to.</param>
     /// <param name="time">The clock for the new files' headers.</param>
@@ -32,7 +31,7 @@ public static class StoreRepairs
     }
 }
 
-/// <summary>A repair came to nothing: the damaged store is as it was, and what had been written of the new one was removed.</summary>
+/// <summary>A repair failed: the damaged store is unchanged, and the partly written new one was removed.</summary>
 public sealed class RepairFailedException(string reason) : StorageException(reason)
 {
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ public sealed partial class PartitionLog
 {
     private readonly ConcurrentDictionary<CursorName, Cursor> _cursors = new();
 
-    /// <summary>The names of the cursors that there are, in no order: those that were asked for since the store was opened, and those that moved before.</summary>
+    /// <summary>The names of the cursors, unordered: those requested since the store was opened, and those that moved before.</summary>
     public IReadOnlyCollection<CursorName> CursorNames => [.. _cursors.Keys];
 
     internal IEnumerable<Cursor> Cursors => _cursors.Values;
@@ -46,7 +46,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Deletes the cursor of that name, durably, whatever the fsync schedule. False when there is none. It has no say any more in what was consumed
+    /// Deletes the cursor of that name, durably, whatever the fsync schedule. False when there is none. It no longer holds back retention
     /// (<see cref="RetentionPolicy.DropsConsumed"/>); readers that still hold it get <see cref="CursorDeletedException"/>; the name may be used again and begins at
     /// <see cref="Start"/>. Cancelling stops only the wait.
     /// </summary>

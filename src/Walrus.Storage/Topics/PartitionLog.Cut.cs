@@ -14,7 +14,9 @@ public sealed partial class PartitionLog
     /// Cursors beyond the end go back to it, with the same record. A wait for an offset beyond it continues until there is a new entry; a tail beyond it ends with
     /// <see cref="OffsetOutOfRangeException"/>. Cancelling stops only the wait.
     /// </remarks>
-    /// <exception cref="CutRefusedException"><paramref name="end"/> lies below the start, in a sealed segment, or behind an offset without an entry. Nothing was changed.</exception>
+    /// <exception cref="CutRefusedException">
+    /// <paramref name="end"/> lies below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.
+    /// </exception>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask<CutResult> CutAsync(Offset end, CancellationToken cancellationToken = default)
     {
@@ -27,7 +29,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>As <see cref="CutAsync"/>, blocking.</summary>
-    /// <exception cref="CutRefusedException"><paramref name="end"/> lies below the start, in a sealed segment, or behind an offset without an entry. Nothing was changed.</exception>
+    /// <exception cref="CutRefusedException">
+    /// <paramref name="end"/> lies below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.
+    /// </exception>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public CutResult Cut(Offset end)
     {

@@ -52,11 +52,10 @@ public sealed partial class PartitionLog
         SyncWait.For(HandOver(expected, recordBatches, default, mayRunHere: true));
 
     /// <summary>
-    /// Reads stored batches as bytes, from an offset on: whole ones up to <paramref name="bytesMax"/> bytes, one at least when one is visible, each checked.
-    /// They are the stored bytes, but for two cases in which a batch is encoded anew, key, value, headers and time of every entry staying as they
-    /// are: the first begins with <paramref name="from"/>, or the next entry if there is none, also where that lies in the middle of a stored batch (packs join small ones), and of one
-    /// that a cut went through only what is left is given. Compressed batches are given plain. Otherwise as <see cref="Read"/>. The
-    /// caller disposes the result.
+    /// Reads stored batches as bytes, from an offset on: whole, verified batches up to <paramref name="bytesMax"/> bytes, at least one when one is visible. A batch is
+    /// re-encoded, keeping every entry's key, value, headers and time, in two cases: when <paramref name="from"/> is in the middle of it (packs join small batches), it
+    /// begins at that entry, or the next if the offset has none; and when it was truncated, only the remaining part is returned. Compressed batches are returned
+    /// decompressed. Otherwise as <see cref="Read"/>. The caller disposes the result.
     /// </summary>
     /// <exception cref="StoreCorruptException">What is stored there is damaged; it is never skipped.</exception>
     /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
@@ -67,7 +66,7 @@ public sealed partial class PartitionLog
         return BatchReadResult.Of(read, bytesMax);
     }
 
-    /// <summary>As <see cref="ReadBatches"/>, but what is compressed as Kafka's clients know it stays so, unless only a part of a batch is given.</summary>
+    /// <summary>As <see cref="ReadBatches"/>, but batches compressed with one of Kafka's codecs stay compressed, unless only part of one is returned.</summary>
     /// <exception cref="StoreCorruptException">What is stored there is damaged; it is never skipped.</exception>
     /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
     public BatchReadResult ReadStoredBatches(Offset from, int bytesMax, Visibility visibility)
@@ -78,8 +77,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends a batch as it is, behind the last entry of the log, and waits until it is as durable as the engine's schedule says. Its bytes are copied before this returns its task. Otherwise as
-    /// <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
+    /// Appends a batch as it is, after the last entry of the log, and waits until it is as durable as the engine's schedule says. Its bytes are copied before this returns
+    /// its task. Otherwise as <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="EntryTooLargeException">It is more than the journal takes at once. Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>

@@ -8,8 +8,8 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage;
 
 /// <summary>
-/// One totally ordered sequence of entries: append, read, wait, cursors, segments. Thread-safe. Entries of appends that a caller makes one
-/// after another (awaited or not) lie in that order; concurrent ones in some order.
+/// One totally ordered sequence of entries: append, read, wait, cursors, segments. Thread-safe. Entries of appends that a caller makes one after another (awaited or not) are
+/// stored in that order; concurrent ones in some order.
 /// </summary>
 public sealed partial class PartitionLog
 {
@@ -44,8 +44,8 @@ public sealed partial class PartitionLog
     public Offset DurableEnd => Index.DurableEnd;
 
     /// <summary>
-    /// Whether entries are taken also while only the part of the volume is free that is kept from entries (a little more than the journal ring may hold). For small ones without which nothing could be freed, such as
-    /// a cluster's metadata. Not remembered; false after each opening.
+    /// Whether appends may use the disk reserve (a little more than the journal ring's size). For small records without which no space could be freed, such as a cluster's
+    /// metadata. Not persisted; false after each opening.
     /// </summary>
     public bool UsesDiskReserve { get; set; }
 
@@ -163,7 +163,10 @@ public sealed partial class PartitionLog
         return Offset.Max(Start, Offset.Min(times.FirstAfter(limit) ?? end, end));
     }
 
-    /// <summary>The latest offset from which on the log has at least <paramref name="bytes"/>, as they are stored; some 64 KiB earlier where that takes no reading. The start when it has no more.</summary>
+    /// <summary>
+    /// The highest offset from which the log still holds at least <paramref name="bytes"/> as stored; up to some 64 KiB earlier where that avoids a read. The start when the
+    /// log is no larger.
+    /// </summary>
     /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
     public Offset FindWithin(long bytes)
     {
@@ -259,9 +262,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Gives up all entries below <paramref name="start"/> and returns the start then: reads below it are out of range from now on, and
-    /// their space is freed in the background. Does nothing when they are gone already. Durable whatever the fsync schedule. On a full disk
-    /// this works where appends do not.
+    /// Removes all entries below <paramref name="start"/> and returns the new start: reads below it are out of range from now on, and their space is freed in the background.
+    /// Does nothing when they are already gone. Durable whatever the fsync schedule. Works on a full disk.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond the end.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>

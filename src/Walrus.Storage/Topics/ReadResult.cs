@@ -44,7 +44,7 @@ public sealed class ReadResult : IDisposable
     /// <summary>Bytes read: plain records, the overhead of batches included; what is compressed on disk counts with its plain size.</summary>
     public int Bytes => _bytes;
 
-    /// <summary>The entries in order. What they lend is valid until <see cref="Dispose"/>.</summary>
+    /// <summary>The entries in order. Their memory is valid until <see cref="Dispose"/>.</summary>
     public EntryViews Entries => new(_buffer.AsSpan(0, _bytes), From, Next);
 
     /// <summary>Copies of the entries, which own their memory. To be called before <see cref="Dispose"/>.</summary>

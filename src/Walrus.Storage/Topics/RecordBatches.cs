@@ -5,9 +5,10 @@ using Walrus.Storage.Topics.Replicas;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Record batches that are not in this store: bytes as <see cref="PartitionLog.ReadBatches"/> of another node gave them. Any bytes get an answer, never an exception.
+/// Operates on record batches outside this store, as <see cref="PartitionLog.ReadBatches"/> of another node returned them. Malformed bytes yield a result, never an
+/// exception.
 /// </summary>
-/// <remarks>A batch's own checksum leaves out its first 21 bytes, offset and length among them: those are as good as what carried them here.</remarks>
+/// <remarks>A batch's checksum excludes its first 21 bytes, including offset and length: those rely on the transport's integrity.</remarks>
 public static class RecordBatches
 {
     /// <summary>True when they are one or more whole, intact batches whose offsets ascend. Those that are compressed are not looked into.</summary>
@@ -56,8 +57,8 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// The whole batches that end at <paramref name="until"/> or before, of bytes that were checked: a part of them. When already the first one reaches beyond, it is a batch of its own with the entries before. Empty
-    /// when there are none.
+    /// The prefix of validated <paramref name="batches"/> that ends at or before <paramref name="until"/>. If the first batch already reaches beyond, a new batch with its
+    /// entries before <paramref name="until"/>. Empty when there are none.
     /// </summary>
     public static ReadOnlyMemory<byte> Until(ReadOnlyMemory<byte> batches, Offset until)
     {
@@ -82,7 +83,7 @@ public static class RecordBatches
         return batches[..whole];
     }
 
-    /// <summary>Writes the epoch of the leader that took them into batches, which their checksums leave out: consumers tell by it whether what they have read is still there.</summary>
+    /// <summary>Writes the accepting leader's epoch into batches; their checksums exclude that field. Consumers use it to detect truncation.</summary>
     public static void WriteLeaderEpoch(Span<byte> batches, int epoch)
     {
         while (BatchHeader.TryRead(batches, out BatchHeader header) && header.TotalBytes <= batches.Length)
@@ -106,12 +107,13 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// As <see cref="TryRead"/>, of batches that <see cref="PartitionLog.ReadBatches"/> has just given in this process: it has checked them, and they are not checked again. What is no whole batch gives nothing.
+    /// As <see cref="TryRead"/>, for batches that <see cref="PartitionLog.ReadBatches"/> has just returned and verified in this process: they are not verified again. An
+    /// incomplete batch yields nothing.
     /// </summary>
     public static IReadOnlyList<Entry> ReadChecked(ReadOnlySpan<byte> batches, Offset from, Offset until) =>
         Entries(Whole(batches, out int count), count, from, until, lender: null);
 
-    /// <summary>As <see cref="ReadChecked"/>, but values are not copied: the entries are good for as long as <paramref name="batches"/> stay what they are.</summary>
+    /// <summary>As <see cref="ReadChecked"/>, without copying values: the entries are valid as long as <paramref name="batches"/> are unchanged.</summary>
     public static IReadOnlyList<Entry> LendChecked(ReadOnlyMemory<byte> batches, Offset from, Offset until) =>
         Entries(Whole(batches.Span, out int count), count, from, until, batches);
 
