@@ -18,11 +18,11 @@ internal static class CliProgram
         return end.ExitCode == 0 ? end.Output : throw new InvalidOperationException($"walrus-cli failed.\n{end.Errors}");
     }
 
-    /// <summary>PRODUCE as fast as it goes over four connections, to a topic that is deleted afterwards.</summary>
+    /// <summary>PRODUCE as fast as it goes over four connections, to a topic that is deleted afterwards. It warms up for as long as it measures.</summary>
     public static async Task<(double EntriesPerSecond, double P99Milliseconds)> ProduceAsync(string address, int batch, TimeSpan time)
     {
-        string words = string.Create(CultureInfo.InvariantCulture, $"bench produce -c 4 -s {ProducedBytes} --batch {batch} --warm-up 1s --duration {time.TotalMilliseconds:F0}ms --json --quiet");
-        JsonElement load = JsonElement.Parse(await RunAsync(address, time, words.Split(' '))).GetProperty("loads")[0];
+        string words = string.Create(CultureInfo.InvariantCulture, $"bench produce -c 4 -s {ProducedBytes} --batch {batch} --warm-up {time.TotalMilliseconds:F0}ms --duration {time.TotalMilliseconds:F0}ms --json --quiet");
+        JsonElement load = JsonElement.Parse(await RunAsync(address, time * 2, words.Split(' '))).GetProperty("loads")[0];
         return (load.GetProperty("entries_per_second").GetDouble(), load.GetProperty("p99_ms").GetDouble());
     }
 }

@@ -18,22 +18,27 @@ internal sealed class ProduceHandler(TopicLookup topics, PartitionRouter router)
 
     public ValueTask<Reply> HandleAsync(in Request request)
     {
-        Batch batch = new(request);
-
         // As with PUT: order is decided here.
-        if (!_unknown.IsLooking(batch.Topic) && topics.Find(batch.Topic) is { } topic)
+        if (_unknown.IsLooking(request.Topic) || topics.Find(request.Topic) is not { } topic)
         {
-            return AppendAsync(topic, batch);
+            return LookAndAppendAsync(request.Topic, request.Partition, new SequencedEntries(request.Producer, request.Lengths, request.Payload.ToArray()));
         }
 
-        return _unknown.RunAsync(batch.Topic, () => topics.FindAsync(batch.Topic), search => topics.Find(batch.Topic) is { } late
-            ? AppendAsync(late, batch)
-            : new ValueTask<Reply>(search.NotFound));
+        // The router has its own copy when it returns.
+        int bytes = (int)request.Payload.Length;
+        byte[] values = ArrayPool<byte>.Shared.Rent(bytes);
+        request.Payload.CopyTo(values);
+        ValueTask<Reply> reply = AppendAsync(topic, request.Partition, new SequencedEntries(request.Producer, request.Lengths, values.AsMemory(0, bytes)));
+        ArrayPool<byte>.Shared.Return(values);
+        return reply;
     }
 
-    private ValueTask<Reply> AppendAsync(TopicMetadata topic, Batch batch) => batch.Partition < topic.Partitions.Length
-        ? CompleteAsync(topic.Name, router.AppendAsync(topic.PartitionId(batch.Partition), batch.Entries))
-        : new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownPartition(topic.Name, batch.Partition)));
+    private ValueTask<Reply> LookAndAppendAsync(TopicName name, int partition, SequencedEntries entries) =>
+        _unknown.RunAsync(name, () => topics.FindAsync(name), search => topics.Find(name) is { } topic ? AppendAsync(topic, partition, entries) : new ValueTask<Reply>(search.NotFound));
+
+    private ValueTask<Reply> AppendAsync(TopicMetadata topic, int partition, in SequencedEntries entries) => partition < topic.Partitions.Length
+        ? CompleteAsync(topic.Name, router.AppendAsync(topic.PartitionId(partition), entries))
+        : new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownPartition(topic.Name, partition)));
 
     private static async ValueTask<Reply> CompleteAsync(TopicName name, ValueTask<RoutedAppend> append)
     {
@@ -53,14 +58,4 @@ internal sealed class ProduceHandler(TopicLookup topics, PartitionRouter router)
         RouteFate.TooManyProducers => Reply.Error(ProducerTexts.TooManyProducers),
         _ => Reply.Error(ErrorTexts.Unavailable(end.Reason)),
     };
-
-    /// <summary>A request with a copy of its payload: one of several pieces has to be put together anyway.</summary>
-    private sealed class Batch(in Request request)
-    {
-        public TopicName Topic { get; } = request.Topic;
-
-        public int Partition { get; } = request.Partition;
-
-        public SequencedEntries Entries { get; } = new(request.Producer, request.Lengths, request.Payload.ToArray());
-    }
 }

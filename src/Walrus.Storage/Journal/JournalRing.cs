@@ -213,7 +213,7 @@ internal sealed class JournalRing : IDisposable
     {
         try
         {
-            _spare ??= Make();
+            _spare ??= Make(fills: false); // Zeroes now would delay the first flushes of every start.
         }
         catch (StorageException fault) when (fault.IsTransient)
         {
@@ -284,8 +284,7 @@ internal sealed class JournalRing : IDisposable
             _files.Delete(old.Path);
         }
 
-        string made = (mayTakeSpare ? _spare : null) ?? Make();
-        _spare = made == _spare ? null : _spare;
+        string made = (mayTakeSpare ? TakeSpare() : null) ?? Make(FillsFiles);
         string path = made[..^JournalFileName.UnfinishedSuffix.Length];
         try
         {
@@ -307,15 +306,37 @@ internal sealed class JournalRing : IDisposable
         }
     }
 
-    /// <summary>Fills a file under a name of its own, which it gives: a file of the ring's name always has its full length, so a shorter one was damaged.</summary>
-    private string Make()
+    /// <summary>The spare file, filled where files are filled and the volume allows it; null when there is none.</summary>
+    private string? TakeSpare()
+    {
+        string? spare = _spare;
+        _spare = null;
+        try
+        {
+            if (spare is not null && FillsFiles)
+            {
+                using IFile file = _files.Open(spare, FileOpening.Existing);
+                file.Allocate(_fileBytes);
+                file.Flush();
+            }
+        }
+        catch (StorageException full) when (full is DiskFullException or FlushFailedException)
+        {
+            // A volume that copies on write wants room even for this. The file serves as it is, with slower flushes.
+        }
+
+        return spare;
+    }
+
+    /// <summary>Makes a file under a name of its own, which it gives: a file of the ring's name always has its full length, so a shorter one was damaged.</summary>
+    private string Make(bool fills)
     {
         string unfinished = Path.Combine(_directory, JournalFileName.Of(_nextSlot) + JournalFileName.UnfinishedSuffix);
         _nextSlot++;
         try
         {
             using IFile file = _files.Open(unfinished, FileOpening.New);
-            if (FillsFiles)
+            if (fills)
             {
                 file.Allocate(_fileBytes);
             }
