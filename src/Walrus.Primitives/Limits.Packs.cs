@@ -24,6 +24,9 @@ public static partial class Limits
     /// <summary>Mean bytes of a batch in such a file: below that, what frames it is a fifth of what is stored, and joining batches is worth a second write.</summary>
     public const int KeptBatchBytesMin = 512;
 
+    /// <summary>Bytes of the newest kept journal files that stay in the page cache.</summary>
+    public const int KeptCachedBytes = 256 * 1024 * 1024;
+
     /// <summary>
     /// Bytes to which address, position and length of a write past the page cache are multiples: the largest logical block of common disks.
     /// </summary>

@@ -12,6 +12,9 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
     private const int ManyTopics = 1_000;
     private const int ReadBytes = 1_000;
 
+    /// <summary>Runs that do not count: the runtime compiles for the first seconds of each kind of load.</summary>
+    private const int WarmUps = 2;
+
     public static async Task MeasureAsync(BenchOptions options, GoalTable table)
     {
         if (options.OlderProgram is null)
@@ -117,9 +120,16 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
 
     private async Task CompareAsync(string what, Func<BenchCluster, Task<double>> rate, double wanted = 1)
     {
-        List<(double Newer, double Older)> runs = await Series.MeasureAsync(options.Runs, async _ => (await rate(newer), await rate(older)));
+        List<(double Newer, double Older)> runs = (await Series.RepeatAsync(WarmUps + options.Runs, async run => await BothAsync(rate, isNewerFirst: run % 2 == 0)))[WarmUps..];
         table.Line(
             what, $"{runs.Select(static run => run.Newer).Median():N0}/s", $"{runs.Select(static run => run.Older).Median():N0}/s: the older build",
             runs.Select(static run => run.Newer / run.Older).Median(), Goal.AtLeast(wanted));
+    }
+
+    private async Task<(double Newer, double Older)> BothAsync(Func<BenchCluster, Task<double>> rate, bool isNewerFirst)
+    {
+        double first = await rate(isNewerFirst ? newer : older);
+        double second = await rate(isNewerFirst ? older : newer);
+        return isNewerFirst ? (first, second) : (second, first);
     }
 }

@@ -40,6 +40,11 @@ internal interface IFile : IReadOnlyFile
     /// <param name="bytes">How many, at least one.</param>
     bool PunchHole(long position, long bytes);
 
+    /// <summary>Advises the system to drop the file's flushed pages from its cache.</summary>
+    void LeaveCache()
+    {
+    }
+
     /// <summary>Makes all that was written durable (fdatasync). Throws <see cref="FlushFailedException"/>; see the type's remark.</summary>
     void Flush();
 }

@@ -159,6 +159,15 @@ internal sealed class OsFile : IFile
     }
 
     /// <inheritdoc/>
+    public void LeaveCache()
+    {
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
+        {
+            _ = LibC.Advise(_handle, 0, Length, LibC.AdviceNotNeeded);
+        }
+    }
+
+    /// <inheritdoc/>
     public void Dispose() => _handle.Dispose();
 
     /// <summary>

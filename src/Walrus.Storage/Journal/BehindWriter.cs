@@ -3,14 +3,10 @@ namespace Walrus.Storage.Journal;
 /// <summary>
 /// Has the kernel write the journal file to the disk on the thread pool, while appends go on: telling it takes as long as the disk needs to take the bytes. Only a help: a writer that is too far ahead does it itself.
 /// </summary>
-/// <param name="forgets">Whether what has been written may leave the page cache.</param>
-internal sealed class BehindWriter(Func<bool> forgets) : IThreadPoolWorkItem
+internal sealed class BehindWriter : IThreadPoolWorkItem
 {
     private JournalFile? _file;
     private int _isQueued;
-
-    /// <summary>Whether what has been written may leave the page cache.</summary>
-    public bool Forgets() => forgets();
 
     /// <summary>Queues a look at <paramref name="file"/> unless one is queued already. Allocates nothing.</summary>
     public void WriteSoon(JournalFile file)

@@ -196,13 +196,13 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
     {
         lock (_behindGate)
         {
-            while (WritesBehind is { } behind && Written - _begun >= Limits.JournalBehindBytes)
+            while (WritesBehind is not null && Written - _begun >= Limits.JournalBehindBytes)
             {
                 File.BeginWriting(_begun, Limits.JournalBehindBytes);
                 Volatile.Write(ref _begun, _begun + Limits.JournalBehindBytes);
                 if (_begun - _awaited > Limits.JournalBehindBytesMax / 2)
                 {
-                    File.AwaitWriting(_awaited, Limits.JournalBehindBytes, behind.Forgets());
+                    File.AwaitWriting(_awaited, Limits.JournalBehindBytes);
                     Volatile.Write(ref _awaited, _awaited + Limits.JournalBehindBytes);
                 }
             }

@@ -58,9 +58,6 @@ internal sealed class JournalRing : IDisposable
         }
     }
 
-    /// <summary>Whether the last full file was kept as history: the next is probably, too, and is not read again soon then.</summary>
-    public bool KeepsFiles { get; private set; }
-
     /// <summary>False for files that are mostly written once: then their room is only reserved. Where a flush follows each append, blocks that were written before take three times as many.</summary>
     public bool FillsFiles { get; init; } = true;
 
@@ -142,7 +139,6 @@ internal sealed class JournalRing : IDisposable
         {
             Invariant.Holds(_full.Count > 0 && ReferenceEquals(_full.Peek(), file), "journal files are released in order");
             _ = _full.Dequeue();
-            KeepsFiles = false;
             if (_all.Count <= _filesMax)
             {
                 _free.Enqueue(file.File);
@@ -166,7 +162,6 @@ internal sealed class JournalRing : IDisposable
             Invariant.Holds(_full.Count > 0 && ReferenceEquals(_full.Peek(), file), "journal files are kept in order");
             _ = _full.Dequeue();
             _ = _all.Remove(file.File);
-            KeepsFiles = true;
         }
 
         file.File.Dispose();

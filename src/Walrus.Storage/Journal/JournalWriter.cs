@@ -23,7 +23,7 @@ internal sealed class JournalWriter
     private readonly Func<IEnumerable<CheckpointItem>> _checkpoint;
     private readonly TimeProvider _time;
     private readonly EngineEvents _events;
-    private readonly BehindWriter _behind;
+    private readonly BehindWriter _behind = new();
     private readonly int _reserveBytes;
     private readonly int _freeingReserveBytes;
     private readonly Lock _dirtyGate = new();
@@ -45,7 +45,6 @@ internal sealed class JournalWriter
         _checkpoint = checkpoint;
         _time = time;
         _events = events;
-        _behind = new BehindWriter(() => ring.KeepsFiles);
         _reserveBytes = ReserveBytes(ring.FilesEverMax, ring.FileBytes);
         _freeingReserveBytes = FreeingReserveBytes(ring.FileBytes);
     }

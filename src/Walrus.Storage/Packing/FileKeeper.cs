@@ -12,6 +12,8 @@ namespace Walrus.Storage.Packing;
 /// </summary>
 internal sealed class FileKeeper(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackShelf shelf, Flusher flusher)
 {
+    private readonly Queue<string> _cached = new();
+
     /// <summary>Writes the indexes of <paramref name="file"/>, durable with their directory entry but not yet published.</summary>
     /// <exception cref="CheckpointTooLargeException">There are as many packs as the checkpoint can name.</exception>
     /// <exception cref="StorageException">The disk is full or failed. Nothing is left behind.</exception>
@@ -19,7 +21,7 @@ internal sealed class FileKeeper(IFileSystem files, PackTarget packs, StoreCatal
     {
         // First of all: the record that publishes the pack must never reach the disk before what the pack stands for.
         flusher.FlushFull(file);
-        file.File.AwaitWriting(0, file.File.Length, forgets: true);
+        KeepCached(file);
         catalog.TakePackRoom();
         string? path = null;
         try
@@ -42,6 +44,26 @@ internal sealed class FileKeeper(IFileSystem files, PackTarget packs, StoreCatal
             catalog.ReturnCheckpointRoom(CheckpointSize.OfPack);
             DeleteLeftover(path);
             throw;
+        }
+    }
+
+    /// <summary>
+    /// The newest kept files stay in the page cache, for followers and consumers that are a little behind. Older ones leave it, because the kernel gives their pages to the next file more cheaply than fresh ones.
+    /// </summary>
+    private void KeepCached(JournalFile file)
+    {
+        _cached.Enqueue(file.File.Path);
+        try
+        {
+            while (_cached.Count * file.File.Length > Limits.KeptCachedBytes && _cached.TryDequeue(out string? oldest))
+            {
+                using IFile history = files.Open(oldest, FileOpening.ExistingReadOnly);
+                history.LeaveCache();
+            }
+        }
+        catch (StorageException)
+        {
+            // Retention or a merge has deleted the file, and its pages went with it.
         }
     }
 

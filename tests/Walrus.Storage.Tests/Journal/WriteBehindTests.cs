@@ -7,13 +7,11 @@ namespace Walrus.Storage.Tests.Journal;
 public sealed class WriteBehindTests
 {
     /// <summary>So a flush that comes behind a burst has little to write, whatever the burst was.</summary>
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void JournalFile_WrittenAsFastAsItGoes_HasLittleOnItsWayToTheDisk(bool forgets)
+    [Fact]
+    public void JournalFile_WrittenAsFastAsItGoes_HasLittleOnItsWayToTheDisk()
     {
         using RecordingFile file = new();
-        var journal = new JournalFile(file, new Generation(1), JournalFileHeader.Bytes) { WritesBehind = new BehindWriter(() => forgets) };
+        var journal = new JournalFile(file, new Generation(1), JournalFileHeader.Bytes) { WritesBehind = new BehindWriter() };
         byte[] records = new byte[300_000];
         for (int i = 0; i < 200; i++)
         {
@@ -24,7 +22,6 @@ public sealed class WriteBehindTests
         journal.WriteBehind();
         (journal.Written - file.Begun).ShouldBeLessThan(Limits.JournalBehindBytes);
         file.Awaited.ShouldBeGreaterThan(50_000_000);
-        file.Forgotten.ShouldBe(forgets ? file.Awaited : 0);
     }
 
     [Fact]
@@ -45,8 +42,6 @@ public sealed class WriteBehindTests
         /// <summary>Read beside the thread that waits.</summary>
         public long Awaited => Volatile.Read(ref _awaited);
 
-        public long Forgotten { get; private set; }
-
         public string Path => "journal";
 
         public long Length => Limits.JournalFileBytesDefault;
@@ -59,11 +54,10 @@ public sealed class WriteBehindTests
             Begun += bytes;
         }
 
-        public void AwaitWriting(long position, long bytes, bool forgets)
+        public void AwaitWriting(long position, long bytes)
         {
             position.ShouldBe(Awaited);
             Volatile.Write(ref _awaited, _awaited + bytes);
-            Forgotten += forgets ? bytes : 0;
         }
 
         public void Write(long position, ReadOnlySpan<byte> bytes)

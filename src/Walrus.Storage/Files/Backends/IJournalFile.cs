@@ -32,8 +32,8 @@ internal interface IJournalFile : IDisposable
     {
     }
 
-    /// <summary>Waits until these bytes, which it was asked to write, are no longer on their way; with <paramref name="forgets"/> they leave the page cache then. Tells nothing of errors: the next flush does.</summary>
-    void AwaitWriting(long position, long bytes, bool forgets)
+    /// <summary>Waits until these bytes, which it was asked to write, are no longer on their way. Tells nothing of errors: the next flush does.</summary>
+    void AwaitWriting(long position, long bytes)
     {
     }
 

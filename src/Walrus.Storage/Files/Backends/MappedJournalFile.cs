@@ -22,7 +22,6 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     private readonly OsFile? _writes;
     private readonly WrittenPages? _pages;
     private volatile bool _isOwn;
-    private long _forgottenTo;
 
     /// <summary>
     /// Takes <paramref name="handle"/> over, also when it throws: <see cref="StoreCorruptException"/> for another length than
@@ -86,16 +85,11 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     }
 
     /// <inheritdoc/>
-    public void AwaitWriting(long position, long bytes, bool forgets)
+    public void AwaitWriting(long position, long bytes)
     {
         if (OperatingSystem.IsLinux())
         {
-            if (forgets)
-            {
-                Volatile.Write(ref _forgottenTo, Math.Max(_forgottenTo, position + bytes)); // Before it is so.
-            }
-
-            _pages?.Await(position, bytes, forgets);
+            _pages?.Await(position, bytes);
         }
     }
 
@@ -107,11 +101,6 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         {
             // Whoever writes a header begins to use the file anew.
             _isOwn |= position == 0;
-            if (position == 0)
-            {
-                Volatile.Write(ref _forgottenTo, 0);
-            }
-
             _writes.Write(position, bytes);
             return;
         }
@@ -124,9 +113,9 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     public void Read(long position, Span<byte> into)
     {
         JournalRange.Check(position, into.Length, Length);
-        if (_writes is not null && (!_isOwn || into.Length >= MappedReadBytesMax || position < Volatile.Read(ref _forgottenTo)))
+        if (_writes is not null && (!_isOwn || into.Length >= MappedReadBytesMax))
         {
-            // What an earlier process wrote, and what may have left the page cache, may lie in a sector that cannot be read any more: that is an error here, and the end of the process in a map.
+            // What an earlier process wrote may lie in a sector that cannot be read any more: that is an error here, and the end of the process in a map.
             if (_writes.Read(position, into) < into.Length)
             {
                 throw new StoreCorruptException(Path, position, $"the file ends here; it was opened with {Length} bytes");

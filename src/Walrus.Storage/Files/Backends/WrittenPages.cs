@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files.Backends;
 
 /// <summary>
-/// Says when the kernel writes the pages of a file and when it may forget them. Through an open file of its own: the kernel reports a page that it could not write once to each, and the journal's flush must be one
+/// Says when the kernel writes the pages of a file. Through an open file of its own: the kernel reports a page that it could not write once to each, and the journal's flush must be one
 /// of those that hear of it.
 /// </summary>
 [SupportedOSPlatform("linux")]
@@ -25,12 +25,11 @@ internal sealed class WrittenPages(string path) : IDisposable
     }
 
     /// <summary>Waits for what was begun.</summary>
-    public void Await(long position, long bytes, bool forgets)
+    public void Await(long position, long bytes)
     {
         if (_handle is not null)
         {
             _ = LibC.WriteRange(_handle, position, bytes, LibC.WaitForWrites);
-            _ = forgets ? LibC.Advise(_handle, position, bytes, LibC.AdviceNotNeeded) : 0;
         }
     }
 
