@@ -190,8 +190,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             Stage = stage,
             Flusher = flusher,
             Keeper = new JournalKeeper(
-                ring, writer, committer, history, pack => new PublishPackWork(pack.Body, catalog),
-                new KeeperServices(health, time, log, events) { AfterPack = tender.Notice, Reserve = reserve, Workers = _workers }),
+                ring, writer, committer, history, pack => new PublishPackWork(pack.Body, catalog, flushes: !pack.IsKept),
+                new KeeperServices(health, time, log, events) { AfterPack = tender.Notice, Flusher = flusher, Reserve = reserve, Workers = _workers }),
             History = history,
             Codecs = codecs,
             Shelf = shelf,

@@ -166,7 +166,7 @@ internal sealed class EngineParts
     {
         if (written is { } pack)
         {
-            var publication = new PublishPackWork(pack.Body, Services.Catalog);
+            var publication = new PublishPackWork(pack.Body, Services.Catalog, flushes: false);
             Invariant.Holds(publication.TryWrite(Writer), "the reserve holds the publications of all files");
             Writer.WriteOut();
             Flusher.Flush();

@@ -210,14 +210,28 @@ internal sealed class JournalKeeper : IDisposable
         return since > Limits.PackRest * (_ring.FileBytes / Limits.PackWriteBytes);
     }
 
+    /// <summary>
+    /// Makes the pack's record durable. Files are kept behind a fast writer, and a flush by the committer would stop its appends until the disk has caught up: so this thread flushes, beside them.
+    /// </summary>
+    private void Publish(WrittenPack pack)
+    {
+        PublishPackWork publication = _publication(pack);
+        _committer.EnqueueUrgent(publication);
+        _ = SyncWait.For(publication);
+        if (!publication.NeedsFlush)
+        {
+            _services.Flusher.Flush();
+            _committer.Add(new FlushMarkWork());
+            _committer.Kick(mayRunHere: false);
+        }
+    }
+
     private void Pack(JournalFile full)
     {
         _hasTime = HasTime();
         if (_history.Write(full, Rest) is { } pack)
         {
-            PublishPackWork publication = _publication(pack);
-            _committer.EnqueueUrgent(publication);
-            _ = SyncWait.For(publication);
+            Publish(pack);
             pack.MoveLayouts();
             _services.Events.Watched?.Raise(pack.Published());
             if (pack.IsKept)
@@ -245,6 +259,9 @@ internal sealed class JournalKeeper : IDisposable
 /// <summary>What the keeper needs besides its collaborators in the journal.</summary>
 internal sealed record KeeperServices(EngineHealth Health, TimeProvider Time, StorageLog Log, EngineEvents Events)
 {
+    /// <summary>Flushes the journal beside appends.</summary>
+    public required Flusher Flusher { get; init; }
+
     /// <summary>What entries may not take of the volume.</summary>
     public required DiskReserve Reserve { get; init; }
 

@@ -4,11 +4,11 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing;
 
-/// <summary>Records in the journal that a pack now holds a generation's entries. When it completes, the journal file may go.</summary>
-internal sealed class PublishPackWork(PackPublishedBody body, StoreCatalog catalog) : ControlWork<bool>
+/// <summary>Records in the journal that a pack now holds a generation's entries. When the record is durable, the journal file may go.</summary>
+internal sealed class PublishPackWork(PackPublishedBody body, StoreCatalog catalog, bool flushes) : ControlWork<bool>
 {
     /// <inheritdoc/>
-    public override bool NeedsFlush => true;
+    public override bool NeedsFlush => flushes;
 
     /// <inheritdoc/>
     protected override bool Outcome => true;
