@@ -20,7 +20,7 @@ internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions set
         WalrusClient receiving = new(settings);
         await using (receiving.ConfigureAwait(false))
         {
-            // What is taken for good is gone for everyone else: whoever stops gets it first. But a request that waits at the broker may have nothing on its way.
+            // Entries of TAKE are not handed out again, so a consumer that stops still waits for them. But a request that waits at the broker may have nothing on its way.
             using CancellationTokenSource patience = new(Timeout.InfiniteTimeSpan, settings.TimeProvider);
             TimeSpan last = request.Wait > TimeSpan.Zero ? Limits.GroupLookMin : Limits.ClientLastEntryWait;
             using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
@@ -32,9 +32,9 @@ internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions set
                 long asked = settings.TimeProvider.GetTimestamp();
                 IReadOnlyList<DeliveredEntry> batch = await PersistAsync(
                     receiving, () => receiving.ReadGroupAsync(kind, topic, request, asking), cancellationToken).ConfigureAwait(false);
-                EntryData?[] whole = options.IsWhole && batch.Count > 0
+                EntryData?[]? whole = options.IsWhole && batch.Count > 0
                     ? await PersistAsync(receiving, () => WholeEntries.ReadAsync(receiving, new TopicName(topic), batch, asking), cancellationToken).ConfigureAwait(false)
-                    : [];
+                    : null;
                 int handedOut = 0;
                 try
                 {
@@ -45,8 +45,13 @@ internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions set
                             cancellationToken.ThrowIfCancellationRequested();
                         }
 
-                        handedOut++; // From here on it is the caller's to give back.
-                        yield return new Delivery(client, topic, request.Group.Value, batch[handedOut - 1], whole.ElementAtOrDefault(handedOut - 1));
+                        int index = handedOut++; // From here on it is the caller's to give back.
+
+                        // An entry that was removed between the two requests is left out: without its key and headers it would pass for another one.
+                        if (whole is null || whole[index] is not null)
+                        {
+                            yield return new Delivery(client, topic, request.Group.Value, batch[index], whole?[index]);
+                        }
                     }
                 }
                 finally

@@ -15,7 +15,7 @@ public sealed record GroupOptions
     /// </summary>
     public int? BatchEntries { get; init; }
 
-    /// <summary>True brings keys, headers and times, too (<see cref="Delivery.Data"/>), which takes one more request for each batch. A broker of version 0.1 has none.</summary>
+    /// <summary>True brings keys, headers and times, too (<see cref="Delivery.Data"/>), which takes one more request for each batch; an entry that retention removes between the two is left out. A broker of version 0.1 has none.</summary>
     public bool IsWhole { get; init; }
 
     /// <summary>True waits for new entries for ever; false (unless set) ends the stream when there are none.</summary>

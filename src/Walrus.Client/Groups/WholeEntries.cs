@@ -7,9 +7,21 @@ internal static class WholeEntries
 {
     private const int OverheadBytesExpected = 512; // Key, headers, and what a batch has beside its entries.
 
-    /// <summary>The same entries, in the same order; null for those that retention has removed since, and for all from a broker that gives text only.</summary>
+    /// <summary>The same entries, in the same order; null for those that were removed since, by retention or with their topic. A broker that gives text only has nothing to add to them.</summary>
     /// <exception cref="WalrusException">See the client's remarks; asking again does no harm.</exception>
     public static async Task<EntryData?[]> ReadAsync(WalrusClient client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await FindAsync(client, topic, entries, cancellationToken).ConfigureAwait(false);
+        }
+        catch (BrokerTooOldException)
+        {
+            return [.. entries.Select(static entry => new EntryData(entry.Payload))];
+        }
+    }
+
+    private static async Task<EntryData?[]> FindAsync(WalrusClient client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
     {
         EntryData?[] whole = new EntryData?[entries.Count];
         int[] order = [.. Enumerable.Range(0, entries.Count).OrderBy(index => entries[index].Partition).ThenBy(index => entries[index].Offset)];
@@ -21,7 +33,9 @@ internal static class WholeEntries
             {
                 while (next < order.Length && entries[order[next]] is var entry && entry.Partition == first.Partition && entry.Offset <= record.Offset.Value)
                 {
-                    whole[order[next++]] = entry.Offset == record.Offset.Value ? EntryData.Of(record) : null;
+                    // A topic that was deleted and made again has other entries at these offsets.
+                    bool isSame = entry.Offset == record.Offset.Value && entry.Payload.Span.SequenceEqual(record.Value.GetValueOrDefault().Span);
+                    whole[order[next++]] = isSame ? EntryData.Of(record) : null;
                 }
             }
 
@@ -37,7 +51,7 @@ internal static class WholeEntries
         {
             return (await client.ReadBlockAsync(topic, TopicId.None, new SegmentNumber(0), first.Offset, first.Partition, bytes, cancellationToken).ConfigureAwait(false))?.Records ?? [];
         }
-        catch (ServerErrorException refused) when (refused is BrokerTooOldException || refused.Message == ErrorTexts.UnknownSegment(topic, new SegmentNumber(0)))
+        catch (ServerErrorException refused) when (refused.Message == ErrorTexts.UnknownSegment(topic, new SegmentNumber(0)))
         {
             return [];
         }
