@@ -62,6 +62,21 @@ public sealed partial class WalrusClient
             : throw new ProtocolViolationException("The broker's answer to APPEND is no place.");
     }
 
+    /// <summary>The state of a topic, which is made when it is missing. Unlike REGISTER, this needs the right to create it only then.</summary>
+    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    internal async Task<TopicState> FindOrRegisterAsync(string topic, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await StateAsync(topic, cancellationToken).ConfigureAwait(false);
+        }
+        catch (UnknownTopicException)
+        {
+            await RegisterAsync(topic, cancellationToken: cancellationToken).ConfigureAwait(false);
+            return await StateAsync(topic, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Record batches from a place on, and the offset at which its segment begins; null at the segment's end. Segment 0 stands for the whole partition.</summary>
     /// <exception cref="BrokerTooOldException">The broker gives text only.</exception>
     /// <exception cref="WalrusException">See the type's remarks.</exception>

@@ -16,17 +16,17 @@ internal sealed class KafkaTarget : IDurableTarget
     private readonly Lock _gate = new();
     private readonly ClientConfig _config;
     private readonly Guid _log;
-    private readonly TimeSpan _lateMax;
+    private readonly KafkaPatience _patience;
     private readonly TimeProvider _time;
     private ProducerLife? _life;
     private long _quietSince;
     private volatile string? _problem;
 
-    public KafkaTarget(ClientConfig config, Guid log, TimeSpan lateMax, TimeProvider time)
+    public KafkaTarget(ClientConfig config, Guid log, KafkaPatience patience, TimeProvider time)
     {
         _config = config;
         _log = log;
-        _lateMax = lateMax;
+        _patience = patience;
         _time = time;
         _quietSince = time.GetTimestamp();
     }
@@ -48,6 +48,10 @@ internal sealed class KafkaTarget : IDurableTarget
             {
                 throw new TargetException(failure.Error.Reason, innerException: failure);
             }
+            catch (ObjectDisposedException replaced)
+            {
+                throw new TargetException($"{topic}: the producer had to be replaced.", innerException: replaced);
+            }
         },
         cancellationToken);
 
@@ -65,7 +69,7 @@ internal sealed class KafkaTarget : IDurableTarget
         if (state is not null)
         {
             // What a dead producer has sent may still be carried out.
-            TimeSpan late = _lateMax - _time.GetElapsedTime(Volatile.Read(ref _quietSince));
+            TimeSpan late = _patience.LateMax - _time.GetElapsedTime(Volatile.Read(ref _quietSince));
             await Task.Delay(late > TimeSpan.Zero ? late : TimeSpan.Zero, _time, cancellationToken).ConfigureAwait(false);
         }
 
@@ -86,7 +90,7 @@ internal sealed class KafkaTarget : IDurableTarget
             }
 
             Task all = Task.WhenAll(sent);
-            if (await Task.WhenAny(all, life.Ended).WaitAsync(cancellationToken).ConfigureAwait(false) == life.Ended)
+            if (await Task.WhenAny(all, life.Ended).WaitAsync(_patience.SilenceMax, _time, cancellationToken).ConfigureAwait(false) == life.Ended)
             {
                 throw new TargetException($"{place}: the producer had to be replaced.", mustLook: true);
             }
@@ -95,11 +99,12 @@ internal sealed class KafkaTarget : IDurableTarget
             _problem = null;
             return state with { Next = entries[^1].Number + 1, From = (await sent[^1].ConfigureAwait(false)).Offset.Value + 1 };
         }
-        catch (KafkaException failure)
+        catch (Exception failure) when (failure is KafkaException or TimeoutException or ObjectDisposedException)
         {
-            // Whatever it is: those behind it must not arrive before it.
+            // The entries behind it must not arrive before it. The producer is disposed when a failure in another partition has replaced it.
             Replace(life);
-            throw new TargetException($"{place}: {failure.Error.Reason}", mustLook: true, failure);
+            string reason = (failure as KafkaException)?.Error.Reason ?? _problem ?? "the brokers do not answer.";
+            throw new TargetException($"{place}: {reason}", mustLook: true, failure);
         }
     }
 
@@ -194,7 +199,7 @@ internal sealed class KafkaTarget : IDurableTarget
         {
             EnableIdempotence = true,
             EnableGaplessGuarantee = true,
-            MessageTimeoutMs = 0, // For ever: one that it gave up may have arrived.
+            MessageTimeoutMs = 0, // librdkafka gives nothing up by itself: the whole producer ends after KafkaPatience.SilenceMax.
         }).SetErrorHandler((_, error) => report(error)).Build();
 
         public IProducer<byte[]?, byte[]?> Producer { get; }

@@ -78,7 +78,7 @@ public sealed class FailingClusterTests
     }
 
     [Fact]
-    public async Task Producer_WhenEveryDiskIsFull_IsToldSo_AndGoesOnWhenThereIsRoom()
+    public async Task Producer_WhenEveryDiskIsFull_ReportsATimeout_AndGoesOnWhenThereIsRoom()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);
         ProducerConfig patient = new() { BootstrapServers = cluster.BootstrapServers, MessageTimeoutMs = 2_000 };
@@ -86,16 +86,47 @@ public sealed class FailingClusterTests
         await producer.ProduceAsync("orders", new Message<Null, string> { Value = "before" });
 
         cluster.FillDisk(1);
-        await Should.ThrowAsync<ProduceException<Null, string>>(async () =>
+        ProduceException<Null, string> failure = await Should.ThrowAsync<ProduceException<Null, string>>(async () =>
         {
             while (true)
             {
                 await producer.ProduceAsync("orders", new Message<Null, string> { Value = "while there is room" });
             }
         });
+        failure.Error.Code.ShouldBe(ErrorCode.Local_MsgTimedOut);   // librdkafka retries a storage error until the message times out
 
         cluster.EmptyDisk(1);
         await AgainAsync(() => producer.ProduceAsync("orders", new Message<Null, string> { Value = "after" }));
+    }
+
+    [Fact]
+    public async Task Consumer_WhoseFetchIsRefused_ReportsTheBrokersError_AndGoesOn()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);
+        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers }).Build();
+        await producer.ProduceAsync("orders", new Message<Null, string> { Value = "first" });
+
+        cluster.AnswerNext(ClientRequest.Fetch, "orders", KafkaError.TopicAuthorizationFailed);
+
+        using IConsumer<Ignore, string> consumer = Consumer(cluster, "orders");
+        Should.Throw<ConsumeException>(() => consumer.Consume(Patience.Step)).Error.Code.ShouldBe(ErrorCode.TopicAuthorizationFailed);
+        consumer.Consume(Patience.Step).Message.Value.ShouldBe("first");
+        consumer.Close();
+    }
+
+    [Fact]
+    public async Task Producer_WhenALinkOfTheLeaderIsCut_ReportsNoError()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
+        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers, EnableIdempotence = true }).Build();
+        await producer.ProduceAsync("orders", new Message<Null, string> { Value = "0" });
+        int leader = await cluster.LeaderOfAsync("orders");
+
+        cluster.CutLink(leader, (leader % 3) + 1);
+        await Task.WhenAll(Enumerable.Range(1, Orders).Select(number => producer.ProduceAsync("orders", new Message<Null, string> { Value = $"{number}" })));
+        cluster.HealLink(leader, (leader % 3) + 1);
+
+        Read(cluster, "orders", Orders + 1).ShouldBe(Enumerable.Range(0, Orders + 1).Select(number => $"{number}"));
     }
 
     [Fact]

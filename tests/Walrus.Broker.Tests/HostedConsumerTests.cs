@@ -5,6 +5,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client;
+using Walrus.Durable;
+using Walrus.Testing;
 using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests;
@@ -107,6 +109,34 @@ public sealed class HostedConsumerTests
 
         await host.StopAsync();
         (seen.Count - (2 * put)).ShouldBeLessThanOrEqualTo(2 * cluster.Nodes, "each of two consumers has one entry in work when a node dies");
+    }
+
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task DurableProducerAndHandler_ThatMayOnlyWriteAndOnlyRead_NeedNoOtherRights()
+    {
+        using TempDirectory outbox = new();
+        SecureBroker broker = new();
+        await broker.InitializeAsync();
+        try
+        {
+            await broker.AdministerAsync("register", "ledger");
+            await broker.AdministerAsync("grants", "add", "crawler", "produce", "ledger");
+            await broker.AdministerAsync("grants", "add", "shop", "consume", "ledger", "--group", "billing");
+            string As(string user) => $"walrus://{user}:{Uri.EscapeDataString(SecureBroker.Password)}@{broker.Address}?tls=true&ca={broker.Authority}";
+            await using DurableProducer producer = await DurableProducer.OpenAsync(new DurableProducerOptions { Directory = outbox.Path, Address = As("crawler") });
+            using IHost host = Application(As("shop"), services => services.AddWalrusConsumer<Billing>("ledger", group: "billing"));
+            await host.StartAsync();
+
+            await producer.PutAsync("ledger", "two herrings");
+
+            (await host.Services.GetRequiredService<Work>().NextAsync()).Text.ShouldBe("two herrings");
+            await host.StopAsync();
+        }
+        finally
+        {
+            await broker.DisposeAsync();
+        }
     }
 
     [Fact]

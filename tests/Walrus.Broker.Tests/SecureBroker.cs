@@ -45,7 +45,7 @@ public sealed class SecureBroker : IAsyncLifetime
         _folder.Dispose();
     }
 
-    private Task<string> AdministerAsync(params string[] arguments) =>
+    public Task<string> AdministerAsync(params string[] arguments) =>
         WalrusCli.RunAsync([.. arguments, "--addr", Address, "--ca", Authority, "--user", "admin", "--password-file", Write("admin", AdminPassword)]);
 
     private string Write(string name, string text)

@@ -96,17 +96,43 @@ public sealed class DurableProducerTests : IDisposable
     [InlineData("kafka", 100_000, 20)]
     public Task ManyEntries_WhileProgramAndBrokerAreKilled_ArriveOnceAndInOrder(string protocol, int count, int kills) => KillAsync(protocol, count, kills);
 
+    /// <summary>Each life of the program is killed while its entries arrive. To Kafka each waits first for what the one before may still have had on its way.</summary>
+    [Theory]
+    [Trait("Run", "long")]
+    [InlineData("walrus")]
+    [InlineData("kafka")]
+    public async Task ManyEntries_WhileTheProgramIsKilledAsTheyArrive_ArriveOnceAndInOrder(string protocol)
+    {
+        const int Count = 100_000;
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);
+        await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.AddressOf(1) });
+        await client.RegisterAsync("numbers");
+        for (int kill = 1; kill <= 6; kill++)
+        {
+            (Process program, _) = await NumberProcess.StartAsync(_folder.Path, protocol, cluster.AddressOf(1), _folder.File("outbox"), $"{Count}");
+            await foreach (LogEntry entry in client.ReadAsync("numbers", ReadFrom.Offset(kill * 10_000), new ReadOptions { Follow = true }))
+            {
+                break;
+            }
+
+            await NumberProcess.KillAsync(program);
+        }
+
+        await RunToEndAsync(protocol, cluster.AddressOf(1), Count);
+        Faults([.. (await ReadAsync(cluster, "numbers")).Select(static entry => NumberOf(entry.Data.FindHeader(DurableProducer.EntryHeader)!))], Count).ShouldBeEmpty();
+    }
+
     [Fact]
     public async Task Entries_ToMockedKafkaBrokersWhileTheProgramIsKilled_ArriveOnceAndInOrder()
     {
-        const int Count = 2_000;
+        const int Count = 10_000;
         (Process brokers, string address) = await NumberProcess.StartAsync(_folder.Path, "mock");
         (Process first, _) = await NumberProcess.StartAsync(_folder.Path, "kafka", address, _folder.File("outbox"), $"{Count}");
+        using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = "readers", EnablePartitionEof = true }).Build();
+        await UntilAsync(() => consumer.QueryWatermarkOffsets(new TopicPartition("numbers", 0), Patience.Step).High.Value > 0);
         await NumberProcess.KillAsync(first);
         await RunToEndAsync("kafka", address, Count);
 
-        using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = "readers", EnablePartitionEof = true }).Build();
-        consumer.Assign(new TopicPartitionOffset("numbers", 0, 0));
         // The mock makes topics with four partitions.
         consumer.Assign(Enumerable.Range(0, 4).Select(partition => new TopicPartitionOffset("numbers", partition, 0)));
         Dictionary<int, List<long>> read = Enumerable.Range(0, 4).ToDictionary(partition => partition, _ => new List<long>());

@@ -24,7 +24,7 @@ internal sealed partial class HostedConsumer<THandler>(
         {
             try
             {
-                await client.RegisterAsync(topic, cancellationToken: stoppingToken).ConfigureAwait(false);
+                _ = await client.FindOrRegisterAsync(topic, stoppingToken).ConfigureAwait(false);
                 pause.Reset();
                 await Parallel.ForEachAsync(client.ReceiveAsync(topic, group, receiving, stoppingToken), parallel, HandleAsync).ConfigureAwait(false);
             }
@@ -89,7 +89,7 @@ internal sealed partial class HostedConsumer<THandler>(
         }
 
         string dead = options.DeadLetterTopic ?? $"{topic}.{group}.dead";
-        await client.RegisterAsync(dead).ConfigureAwait(false);
+        _ = await client.FindOrRegisterAsync(dead, CancellationToken.None).ConfigureAwait(false);
         try
         {
             _ = await client.PutAsync(dead, DeadLetter.Of(delivery, topic, group, failure)).ConfigureAwait(false);

@@ -27,6 +27,12 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
         bool mustLook = false;
         while (await FillAsync().ConfigureAwait(false))
         {
+            Arrived(); // A look may have found more than the batch that was here then.
+            if (_batch.Count == 0)
+            {
+                continue;
+            }
+
             try
             {
                 if (!isReady)
@@ -97,7 +103,7 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
 
     private void Arrived()
     {
-        int arrived = _batch.TakeWhile(entry => entry.Number < _state!.Value.Next).Count();
+        int arrived = _batch.TakeWhile(entry => entry.Number < _state?.Next).Count();
         parts.Arrived(_batch.Take(arrived));
         _batch.RemoveRange(0, arrived);
     }

@@ -35,8 +35,7 @@ internal sealed class WalrusTarget : IDurableTarget
     {
         try
         {
-            await _client.RegisterAsync(topic.Value, cancellationToken: cancellationToken).ConfigureAwait(false);
-            return Math.Max(1, (await _client.StateAsync(topic.Value, cancellationToken).ConfigureAwait(false)).Partitions.Count);
+            return Math.Max(1, (await _client.FindOrRegisterAsync(topic.Value, cancellationToken).ConfigureAwait(false)).Partitions.Count);
         }
         catch (WalrusException failure)
         {
@@ -74,6 +73,12 @@ internal sealed class WalrusTarget : IDurableTarget
         RequestWriter.WriteAppend(frame, place.Topic, place.Partition, RecordBatchWriter.Write([.. entries.Select(entry => entry.ToSend(_log).ToRecord(_time.GetUtcNow()))], state.Producer));
         try
         {
+            // A partition that has forgotten a producer refuses all of its batches but the first, which it takes for that of a new one.
+            if (state.Producer.First == SequenceNumber.First && (await LookAsync(place, state, cancellationToken).ConfigureAwait(false)).Next is var next && next > entries[0].Number)
+            {
+                return After(state, entries, entries.Count(entry => entry.Number < next));
+            }
+
             ProducedEntry stored = await _client.AppendAsync(place.Topic, frame.WrittenMemory, cancellationToken).ConfigureAwait(false);
             return After(state, entries, entries.Count) with { From = stored.Offset + entries.Count };
         }
@@ -106,7 +111,7 @@ internal sealed class WalrusTarget : IDurableTarget
     {
         TopicState topic = await _client.StateAsync(place.Topic.Value, cancellationToken).ConfigureAwait(false);
         return place.Partition < topic.Partitions.Count
-            ? topic.Partitions[place.Partition].EndOffset ?? throw new TargetException($"{place}: nobody can tell at the moment where it ends.")
+            ? topic.Partitions[place.Partition].EndOffset ?? throw new TargetException($"{place}: its end is not known at the moment.")
             : throw new TargetException($"There is no {place}.");
     }
 
@@ -126,6 +131,10 @@ internal sealed class WalrusTarget : IDurableTarget
         catch (OffsetOutOfRangeException gone)
         {
             return gone.Start > last.From ? await LookAsync(place, last with { From = gone.Start }, cancellationToken).ConfigureAwait(false) : throw new TargetException(gone.Message, mustLook: true, gone);
+        }
+        catch (ServerErrorException refusal) when (refusal.Message.EndsWith($" may not read topic {place.Topic}", StringComparison.Ordinal))
+        {
+            // It may write and not read: entries may come twice, and their header tells.
         }
 
         return (next, from);
