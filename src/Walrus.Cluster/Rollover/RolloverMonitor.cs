@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Rolls over what this node writes: at each look what <see cref="RolloverPolicy"/> names, and at a graceful stop everything. Drain first, then propose the exact end
-/// (design 6.3): appends meanwhile wait for the next segment.
+/// Rolls over what this node writes: at each look what <see cref="RolloverPolicy"/> names, and at a graceful stop everything. It drains a segment first, then proposes the exact end:
+/// appends meanwhile wait for the next segment.
 /// </summary>
 public sealed partial class RolloverMonitor
 {
@@ -37,7 +37,7 @@ public sealed partial class RolloverMonitor
     /// <summary>Entries from which this node rolls over what it leads, in place of the cluster's default; null goes by that.</summary>
     public long? EntriesMaxHere { get; init; }
 
-    /// <summary>Who finds out what a segment's record is to say of its content; null leaves that unknown.</summary>
+    /// <summary>Finds out what a segment's record is to say of its content; null leaves that unknown.</summary>
     public SegmentContents? Contents { get; init; }
 
     /// <summary>
@@ -72,7 +72,7 @@ public sealed partial class RolloverMonitor
     /// <summary>One look: rolls over what is due and waits until that is done.</summary>
     public Task LookAsync(CancellationToken cancellationToken)
     {
-        // With a full disk writers wait for it: for what this node is still given by who has not heard of that, and until others have room.
+        // With a full disk writers wait for it: nodes that have not heard of that still give it segments, and the others may have no room yet.
         _loop.Interval = _view.IsFull(_view.Own.Node) && _interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : _interval;
         return RollAsync(RolloverPolicy.Decide(_view.State, _view.Own, _led.Open, _view.CanLead, EntriesMaxHere, _view.IsFull), _view.CanLead, cancellationToken);
     }
@@ -112,16 +112,57 @@ public sealed partial class RolloverMonitor
         return next;
     }
 
-    private Task RollAsync(ImmutableArray<RolloverDecision> decisions, Func<NodeId, bool> mayLead, CancellationToken cancellationToken) => Parallel.ForEachAsync(
-        decisions,
-        new ParallelOptions { MaxDegreeOfParallelism = Limits.RolloversAtOnceMax, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current },
-        (decision, token) => RollAsync(decision, mayLead, token));
+    /// <summary>Rolls all of them over. Those that have the same reason, and one that lies with nodes, are logged in one line: a node may lead thousands.</summary>
+    private async Task RollAsync(ImmutableArray<RolloverDecision> decisions, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
+    {
+        ConcurrentQueue<(RolloverReason Reason, NodeId Heir)> moved = [];
+        try
+        {
+            await Parallel.ForEachAsync(
+                decisions,
+                new ParallelOptions { MaxDegreeOfParallelism = Limits.RolloversAtOnceMax, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current },
+                async (decision, token) =>
+                {
+                    if (await RollAsync(decision, mayLead, token) is { } heir && !IsAboutSize(decision.Reason))
+                    {
+                        moved.Enqueue((decision.Reason, heir));
+                    }
+                });
+        }
+        finally
+        {
+            foreach (IGrouping<RolloverReason, NodeId> heirs in moved.GroupBy(static item => item.Reason, static item => item.Heir))
+            {
+                (string why, string what) = (WordsFor(heirs.Key), Continuation([.. heirs]));
+                LogMoved(_view.Own.Node, why, what, heirs.Key);
+            }
+        }
+    }
+
+    /// <summary>Such as <c>14 segments continue on nodes 1 (orders-a) and 3 (orders-c)</c>.</summary>
+    private string Continuation(NodeId[] heirs)
+    {
+        string[] names = [.. heirs.Distinct().Order().Select(node => _view.State.NameOf(node))];
+        string nodes = names.Length == 1 ? $"node {names[0]}" : $"nodes {string.Join(", ", names[..^1])} and {names[^1]}";
+        return heirs.Length == 1 ? $"1 segment continues on {nodes}" : $"{heirs.Length} segments continue on {nodes}";
+    }
+
+    private static bool IsAboutSize(RolloverReason reason) => reason is RolloverReason.Entries or RolloverReason.Bytes;
+
+    private static string WordsFor(RolloverReason reason) => reason switch
+    {
+        RolloverReason.LeaderDrains => "hands over what it leads",
+        RolloverReason.LeaderFull => "has a full disk",
+        RolloverReason.FollowerFull => "has followers with full disks",
+        RolloverReason.Balance => "leads more than its share",
+        _ => "leads segments that need other replicas",
+    };
 
     /// <summary>
-    /// One rollover of a segment at a time: a stop may want to hand over what a look is rolling over. Who gives up opens the segment again, and what is taken from then on would lie beyond the end that the other
+    /// One rollover of a segment at a time: a stop may want to hand over what a look is rolling over. A rollover that gives up opens the segment again, and what is taken from then on would lie beyond the end that the other
     /// has seen.
     /// </summary>
-    private async ValueTask RollAsync(RolloverDecision decision, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
+    private async ValueTask<NodeId?> RollAsync(RolloverDecision decision, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
         SegmentId segment = new(decision.Partition, decision.Segment);
         TaskCompletionSource own = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -132,7 +173,7 @@ public sealed partial class RolloverMonitor
 
         try
         {
-            await RollAsync(decision, segment, mayLead, cancellationToken);
+            return await RollAsync(decision, segment, mayLead, cancellationToken);
         }
         finally
         {
@@ -141,7 +182,7 @@ public sealed partial class RolloverMonitor
         }
     }
 
-    private async ValueTask RollAsync(RolloverDecision decision, SegmentId segment, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
+    private async ValueTask<NodeId?> RollAsync(RolloverDecision decision, SegmentId segment, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
         using CancellationTokenSource drain = new(Limits.RolloverDrainMax, _time);
         using CancellationTokenSource bound = CancellationTokenSource.CreateLinkedTokenSource(drain.Token, cancellationToken);
@@ -155,19 +196,17 @@ public sealed partial class RolloverMonitor
             // Too few replicas answer. Nothing is proposed yet, and writers are better off waiting for acknowledgements than being refused.
             LogTookTooLong(segment, Limits.RolloverDrainMax);
             _led.Reopen(segment);
-            return;
+            return null;
         }
 
-        if (end is { } exact)
-        {
-            await SealAsync(decision, exact, mayLead, cancellationToken);
-        }
+        return end is { } exact ? await SealAsync(decision, exact, mayLead, cancellationToken) : null;
     }
 
     /// <summary>
     /// Proposes until the end is certain. The segment opens again only when no proposal can be applied any more: an entry that was taken beyond a proposed end would be cut off by it.
     /// </summary>
-    private async ValueTask SealAsync(RolloverDecision decision, Offset end, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
+    /// <returns>The leader of the next segment; null when this one was not sealed.</returns>
+    private async ValueTask<NodeId?> SealAsync(RolloverDecision decision, Offset end, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
         SegmentAssignment next = decision.Next;
         SegmentId segment = new(decision.Partition, decision.Segment);
@@ -187,22 +226,23 @@ public sealed partial class RolloverMonitor
             ProposalOutcome outcome = await _proposer.ProposeAsync(command with { Next = next }, cancellationToken);
             if (outcome.IsSuccess || outcome.Result is { Segment.IsSealed: true })
             {
-                LogRolled(segment, end, decision.Reason, next.Leader);
-                return;
+                LogLevel level = IsAboutSize(decision.Reason) ? LogLevel.Information : LogLevel.Debug;
+                LogRolled(level, segment, end, decision.Reason, next.Leader);
+                return next.Leader.Node;
             }
 
             // Unknown: the same proposal again finds itself done, if it was.
             mayBeUnderWay |= outcome.Fate == ProposalFate.Unknown;
             if (outcome.Fate == ProposalFate.Rejected)
             {
-                return; // This node stops.
+                return null; // This node stops.
             }
 
             if (outcome.Result is { } refused)
             {
                 if (IsGone(refused.Refusal))
                 {
-                    return;
+                    return null;
                 }
 
                 PlacementFacts placement = PlacementFacts.From(_view.State, mayLead, _view.IsFull);
@@ -211,7 +251,7 @@ public sealed partial class RolloverMonitor
                 {
                     LogRefused(segment, RefusalTexts.Describe(refused));
                     _led.Reopen(segment);
-                    return;
+                    return null;
                 }
 
                 next = other ?? next;
@@ -222,7 +262,7 @@ public sealed partial class RolloverMonitor
     }
 
     /// <summary>
-    /// True when there is nothing left to roll over: the topic was deleted, or an earlier proposal was applied unheard and its segment given up since, or somebody else has begun to seal it, which takes this
+    /// True when there is nothing left to roll over: the topic was deleted, or an earlier proposal was applied unheard and its segment given up since, or another node has begun to seal it, which takes this
     /// node's lease. No other answer will ever come: an epoch does not come back.
     /// </summary>
     private static bool IsGone(MetadataRefusal refusal) =>
@@ -232,8 +272,11 @@ public sealed partial class RolloverMonitor
     private static bool IsAboutPlacement(MetadataRefusal refusal) =>
         refusal is MetadataRefusal.UnknownNode or MetadataRefusal.NodeRemoved or MetadataRefusal.NodeNotActive or MetadataRefusal.StaleIncarnation;
 
-    [LoggerMessage(2500, LogLevel.Information, "Segment {Segment} rolled over at {End} ({Reason}); {Leader} leads the next one")]
-    private partial void LogRolled(SegmentId segment, Offset end, RolloverReason reason, NodeLife leader);
+    [LoggerMessage(2503, LogLevel.Information, "Node {Node} {Why}; {What} ({Reason})")]
+    private partial void LogMoved(NodeId node, string why, string what, RolloverReason reason);
+
+    [LoggerMessage(EventId = 2500, Message = "Segment {Segment} rolled over at {End} ({Reason}); {Leader} leads the next one")]
+    private partial void LogRolled(LogLevel level, SegmentId segment, Offset end, RolloverReason reason, NodeLife leader);
 
     [LoggerMessage(2501, LogLevel.Warning, "Segment {Segment} could not be rolled over: {Why}")]
     private partial void LogRefused(SegmentId segment, string why);
