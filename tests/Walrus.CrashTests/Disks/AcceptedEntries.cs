@@ -70,6 +70,15 @@ internal sealed class AcceptedEntries
         }
     }
 
+    /// <summary>Sends one entry after another, whether they are accepted or refused for want of room, until one is accepted after <paramref name="stop"/>.</summary>
+    public async Task PutUntilAsync(WalrusClient client, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            await PutUntilAcceptedAsync(client);
+        }
+    }
+
     /// <summary>Reads one entry by its place among the accepted ones, and checks it.</summary>
     public async Task FetchAsync(WalrusClient client, int place)
     {

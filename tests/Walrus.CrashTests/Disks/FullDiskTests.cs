@@ -14,6 +14,9 @@ public sealed class FullDiskTests
     // Entries have about 600 bytes, journal files 1 MiB.
     private const int EntriesBeyondAFile = 2_500;
 
+    /// <summary>How long a volume stays full under load: the node refuses meanwhile, or waits for room.</summary>
+    private static readonly TimeSpan FullFor = TimeSpan.FromSeconds(3);
+
     [SkippableTheory]
     [InlineData("each")]
     [InlineData("200ms")]
@@ -115,6 +118,61 @@ public sealed class FullDiskTests
         all.Drop();
         await entries.PutUntilAcceptedAsync(after);
         await entries.VerifyAsync(after);
+    }
+
+    /// <summary>The journal's files share their blocks with a copy, where the file system can do that, so that overwriting them needs room. A container's own files lie on an overlay, which does not tell what is below it.</summary>
+    [SkippableTheory]
+    [Trait("Run", "long")]
+    [InlineData("btrfs", false, "each")]
+    [InlineData("btrfs", false, "none")]
+    [InlineData("xfs", false, "each")]
+    [InlineData("xfs", false, "none")]
+    [InlineData("btrfs", true, "none")]
+    [InlineData("xfs", true, "none")]
+    [InlineData("ext4", true, "none")]
+    public async Task Put_WhileAnotherProgramFillsTheVolume_GoesOnWhenThereIsRoom_AndNothingAcceptedIsLost(string type, bool isOverlaid, string fsync)
+    {
+        using TempMount? volume = TempMount.TryCreateOnImage(type, 320 * 1024 * 1024, out string reason);
+        Skip.If(volume is null, reason);
+        string Below(string name) => Directory.CreateDirectory(Path.Combine(volume.Path, name)).FullName;
+        using TempMount? overlay = isOverlaid ? TempMount.TryCreate("overlay", $"lowerdir={Below("lower")},upperdir={Below("upper")},workdir={Below("work")}", out reason) : null;
+        Skip.If(isOverlaid && overlay is null, reason);
+        string top = (overlay ?? volume).Path;
+        NodeSettings settings = NodeSettings.SmallJournal(Path.Combine(top, "data")) with { Fsync = fsync };
+        AcceptedEntries entries = new();
+        await using (NodeProcess node = await NodeProcess.StartAsync(settings))
+        {
+            await using WalrusClient client = node.Connect();
+            for (int accepted = 0; accepted < EntriesBeyondAFile; accepted++)
+            {
+                await entries.PutUntilAcceptedAsync(client);
+            }
+
+            await RunAsync("cp", "-r", "--reflink=auto", Path.Combine(settings.DataDirectory, "journal"), Path.Combine(top, "copy"));
+            using CancellationTokenSource hasRoom = new();
+            Task load = Task.Run(() => entries.PutUntilAsync(client, hasRoom.Token));
+            await RunAsync("dd", "if=/dev/zero", $"of={Path.Combine(top, "ballast")}", "bs=64k", "conv=fsync");
+            Ballast rest = Ballast.OfAllThatIsFree(Path.Combine(top, "rest"));
+            _ = await Task.WhenAny(load, Task.Delay(FullFor));
+
+            File.Delete(Path.Combine(top, "ballast"));
+            rest.Drop();
+            await hasRoom.CancelAsync();
+            await load.WaitAsync(Patience.Step);
+            await entries.PutUntilAcceptedAsync(client);
+            await entries.VerifyAsync(client);
+            await node.KillAsync();
+        }
+
+        await using NodeProcess restarted = await NodeProcess.StartAsync(settings);
+        await using WalrusClient after = restarted.Connect();
+        await entries.VerifyAsync(after);
+
+        static async Task RunAsync(string program, params string[] arguments)
+        {
+            await using ChildProcess process = ChildProcess.Start(program, arguments, Path.GetTempPath());
+            _ = await process.FinishAsync();
+        }
     }
 
     [SkippableFact]
