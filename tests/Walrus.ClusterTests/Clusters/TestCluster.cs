@@ -170,7 +170,7 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Where clients reach a node, running or not.</summary>
-    public string ClientAddress(int node) => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{_settings[node].ClientPort}");
+    public string ClientAddress(int node) => string.Create(CultureInfo.InvariantCulture, $"{_settings[node].ClientHost}:{_settings[node].ClientPort}");
 
     /// <summary>How a node is started.</summary>
     public NodeSettings SettingsOf(int node) => _settings[node];

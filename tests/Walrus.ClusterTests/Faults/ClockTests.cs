@@ -46,25 +46,77 @@ public sealed class ClockTests : IDisposable
         await writing.VerifyAsync();
     }
 
-    /// <summary>Which node decides what is too old is not known here, so each clock is wrong once.</summary>
+    /// <summary>Each node in turn loses its packets to and from the others while its clock is wrong. Writers, a producer, workers of a group and a consumer of the shared cursor reach it all the time.</summary>
     [SkippableFact]
     [Trait("Run", "long")]
-    public async Task Entries_OfAMoment_OutliveAClockThatIsAheadOfTheirAge()
+    public async Task Nodes_CutOffInTheirNamespacesWhileTheirClocksStep_LeaveOneHistory()
+    {
+        Skip.If(WallClock.Missing is not null, WallClock.Missing);
+        using NodeNetwork? network = NodeNetwork.TryCreate(3, out string reason);
+        Skip.If(network is null, reason);
+        await using TestCluster cluster = await StartAsync(network.Place);
+        await using WalrusClient client = cluster[1].Connect();
+        await cluster.RegisterAsync(client, "payments", 2);
+        await using WalrusProducer producer = new(new WalrusProducerOptions { Servers = [.. cluster.Running.Select(node => ServerAddress.Parse(cluster.ClientAddress(node)))] });
+        await using Writing writing = Writing.Start(cluster, Topic, [[1], [2], [3]], partitions: 2);
+        OnceLedger once = new("payments", 2);
+        DeliveryLedger ledger = new();
+        SequenceSet taken = new(writing.Ledgers);
+        using CancellationTokenSource stop = new();
+        SharedConsumer[] consumers = [.. Enumerable.Range(0, 3).Select(first => new SharedConsumer(cluster, writing.History, Topic, first, taken))];
+        Task working = Task.WhenAll(
+        [
+            once.RunAsync(producer, 8, stop.Token),
+            .. cluster.Running.Select(node => Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, "billing"), node, ledger) { Node = node }.RunAsync(stop.Token))),
+            .. consumers.Select(consumer => Task.Run(() => consumer.RunAsync(() => false, stop.Token))),
+        ]);
+        foreach (int node in cluster.Running)
+        {
+            await MovesOnAsync(cluster, writing, ledger, taken);
+            network.Cut(node);
+            _clocks[node - 1].Ahead = Errors[node - 1];
+            int produced = once.Acknowledged;
+            await MovesOnAsync(cluster, writing, ledger, taken, [.. cluster.Running.Where(other => other != node).Select(static other => other - 1)]);
+            await Eventually.SoAsync(() => Task.FromResult(once.Acknowledged >= produced + 50), "the producer goes on", () => cluster.Logs);
+            network.Heal(node);
+            await cluster.StrongAsync();
+            await MovesOnAsync(cluster, writing, ledger, taken);
+            _clocks[node - 1].Ahead = TimeSpan.Zero;
+        }
+
+        await writing.StopAsync();
+        await stop.CancelAsync();
+        await working;
+        await Task.WhenAll(consumers.Select(static consumer => consumer.DisposeAsync().AsTask()));
+        await writing.VerifyAsync();
+        once.Failed.ShouldBeEmpty();
+        await once.VerifyAsync(cluster, 2);
+    }
+
+    /// <summary>Which node decides what is too old is not known here, so each clock is wrong once. Entries of another topic, which keeps them for two seconds, go meanwhile.</summary>
+    [SkippableTheory]
+    [Trait("Run", "long")]
+    [InlineData(8)]
+    [InlineData(365)]
+    [InlineData(-365)]
+    public async Task Retention_WhileOneClockAfterAnotherIsWrong_KeepsWhatIsYoungAndGivesUpWhatIsOld(int daysAhead)
     {
         Skip.If(WallClock.Missing is not null, WallClock.Missing);
         await using TestCluster cluster = await StartAsync();
         await using WalrusClient client = cluster[1].Connect();
         await client.ConfigureAsync(Topic, new SettingsPatch { RetentionAge = new(TimeSpan.FromDays(7)), SegmentEntries = new(5) });
+        await cluster.RegisterAsync(client, "brief");
+        await client.ConfigureAsync("brief", new SettingsPatch { RetentionAge = new(TimeSpan.FromSeconds(2)), SegmentEntries = new(5) });
         await using Writing writing = Writing.Start(cluster, Topic, [[1, 2, 3]], partitions: 2);
         foreach (WallClock clock in _clocks)
         {
             await writing.MoreAsync(50);
-            clock.Ahead = Errors[0];
-            for (long began = TimeProvider.System.GetTimestamp(); TimeProvider.System.GetElapsedTime(began) < 2 * Limits.ClusterRetentionInterval;)
-            {
-                await writing.MoreAsync(10); // Until somebody has looked for what is too old.
-            }
+            await client.PutAsync("brief", "before the step");
+            clock.Ahead = TimeSpan.FromDays(daysAhead);
+            long last = (await client.PutAsync("brief", new EntryData("after the step")))!.Value.Offset;
 
+            // That they are gone also shows that retention has looked at the other topic while the clock was wrong.
+            await Eventually.SoAsync(async () => (await client.StateAsync("brief")).Partitions[0].StartOffset > last, "what is too old is given up", () => cluster.Logs);
             clock.Ahead = TimeSpan.Zero;
         }
 
@@ -97,9 +149,11 @@ public sealed class ClockTests : IDisposable
             () => cluster.Logs);
     }
 
-    private async Task<TestCluster> StartAsync(int nodes = 3)
+    private Task<TestCluster> StartAsync(int nodes = 3) => StartAsync(static settings => settings, nodes);
+
+    private async Task<TestCluster> StartAsync(Func<NodeSettings, NodeSettings> place, int nodes = 3)
     {
-        TestCluster cluster = await TestCluster.StartAsync(nodes, settings => settings with { Variables = _clocks[settings.NodeId - 1].Variables });
+        TestCluster cluster = await TestCluster.StartAsync(nodes, settings => place(settings) with { Variables = _clocks[settings.NodeId - 1].Variables });
         await using WalrusClient client = cluster[1].Connect();
         await cluster.RegisterAsync(client, Topic, 2);
         if (nodes > 1)
@@ -111,10 +165,10 @@ public sealed class ClockTests : IDisposable
     }
 
     /// <summary>Entries are written, acknowledged by a group, and taken.</summary>
-    private static async Task MovesOnAsync(TestCluster cluster, Writing writing, DeliveryLedger ledger, SequenceSet taken)
+    private static async Task MovesOnAsync(TestCluster cluster, Writing writing, DeliveryLedger ledger, SequenceSet taken, params int[] writers)
     {
         (int acknowledged, int given) = (ledger.Count, taken.Count);
-        await writing.MoreAsync(50);
+        await writing.MoreAsync(50, writers);
         await Eventually.SoAsync(() => Task.FromResult(ledger.Count >= acknowledged + 50 && taken.Count >= given + 50), "entries are acknowledged and taken", () => cluster.Logs);
     }
 }

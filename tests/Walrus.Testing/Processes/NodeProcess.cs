@@ -52,8 +52,9 @@ public sealed class NodeProcess : IAsyncDisposable
     }
 
     /// <summary>Starts a node and does not wait; the caller disposes it.</summary>
-    public static ChildProcess Launch(NodeSettings settings) =>
-        ChildProcess.Start(settings.Program ?? Program, settings.Arguments(), Home, settings.Environment());
+    public static ChildProcess Launch(NodeSettings settings) => settings.Namespace is { } name
+        ? ChildProcess.Start("ip", ["netns", "exec", name, settings.Program ?? Program, .. settings.Arguments()], Home, settings.Environment())
+        : ChildProcess.Start(settings.Program ?? Program, settings.Arguments(), Home, settings.Environment());
 
     /// <summary>Runs <c>walrus</c> with arguments with which it is to end by itself.</summary>
     public static async Task<Finished> RunToEndAsync(params IEnumerable<string> arguments)

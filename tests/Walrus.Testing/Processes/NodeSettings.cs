@@ -8,6 +8,12 @@ public sealed record NodeSettings(string DataDirectory)
     /// <summary>The <c>walrus</c> of another build; null is this one's.</summary>
     public string? Program { get; init; }
 
+    /// <summary>The network namespace that it runs in; null is that of the tests.</summary>
+    public string? Namespace { get; init; }
+
+    /// <summary>Where clients reach it.</summary>
+    public string ClientHost { get; init; } = "127.0.0.1";
+
     /// <summary>each, none, or an interval.</summary>
     public string Fsync { get; init; } = "each";
 
@@ -46,6 +52,8 @@ public sealed record NodeSettings(string DataDirectory)
     {
         yield return "--data-dir";
         yield return DataDirectory;
+        yield return "--client-host";
+        yield return ClientHost;
         yield return "--client-port";
         yield return Text(ClientPort);
         yield return "--http-port";

@@ -18,7 +18,13 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
         await world.UntilAsync(() => world.AreAllUp, "all nodes to take part", Patience);
         if (world.Plan.Disks.IsAnythingTrimmed)
         {
-            await new RetentionEnd(world).StopAsync(Patience);
+            RetentionEnd retention = new(world);
+            if (world.Plan.Faults.Any(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops))
+            {
+                await retention.DemandOldOnesGoneAsync(Patience);
+            }
+
+            await retention.StopAsync(Patience);
         }
 
         foreach (PartitionId partition in world.Partitions)

@@ -51,10 +51,10 @@ internal enum FaultKind
     /// <summary>Everything from and to the node takes long.</summary>
     SlowLinks,
 
-    /// <summary>The node's clock on the wall is an hour ahead.</summary>
+    /// <summary>The node's clock on the wall is an hour, eight days or a year ahead.</summary>
     ClockAhead,
 
-    /// <summary>It is an hour behind.</summary>
+    /// <summary>It is as much behind.</summary>
     ClockBehind,
 
     /// <summary>It stands.</summary>

@@ -104,7 +104,8 @@ internal sealed class FaultPerformer(ClusterWorld world, DiskFaults disks, SimSc
                 Later(fault, () => world.Network.Slow(node, isSlow: false));
                 break;
             case FaultKind.ClockAhead or FaultKind.ClockBehind:
-                world.Up[node].Clock.Set(fault.Kind == FaultKind.ClockAhead ? TimeSpan.FromHours(1) : -TimeSpan.FromHours(1));
+                TimeSpan error = (fault.Dice % 3) switch { 0 => TimeSpan.FromHours(1), 1 => TimeSpan.FromDays(8), _ => TimeSpan.FromDays(365) };
+                world.Up[node].Clock.Set(fault.Kind == FaultKind.ClockAhead ? error : -error);
                 break;
             case FaultKind.ClockStops:
                 world.Up[node].Clock.Stop();
