@@ -95,7 +95,7 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         && await new ClusterHandler(part.Group, part.View, part.Data.ReportAsync, part.LevelOf).DescribeAsync() is { UnderReplicatedSegments: 0 } cluster
         && cluster.Nodes.Count(static node => node is { IsLive: true, Status: "alive" }) >= running;
 
-    /// <summary>Who leads a partition, as this node knows it; null when it does not run, or does not know.</summary>
+    /// <summary>The leader of a partition, as this node knows it; null when it does not run, or does not know.</summary>
     public int? LeaderOf(TopicName topic, int partition) =>
         Part?.View.State.FindTopic(topic)?.Find(new PartitionNumber(partition)) is { } chain ? (int)chain.Last.Leader.Node.Value : null;
 

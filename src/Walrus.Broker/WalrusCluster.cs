@@ -82,7 +82,7 @@ public sealed class WalrusCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops a node for a while, as a long pause of a virtual machine does: it answers nobody, and nobody hears that it has gone.</summary>
+    /// <summary>Stops a node for a while, as a long pause of a virtual machine does: it answers nothing, and its clients' connections stay open.</summary>
     public void Pause(int node) => Member(node).Pause();
 
     /// <summary>A paused node goes on, also with what it was asked meanwhile.</summary>
@@ -107,7 +107,7 @@ public sealed class WalrusCluster : IAsyncDisposable
     public void AnswerNext(ClientRequest request, string topic, KafkaError error) => _answers.Add(request, new TopicName(topic).Value, error);
 
     /// <summary>The node that leads a partition, where entries go to: a running one.</summary>
-    /// <exception cref="OperationCanceledException">The topic did not come, or nobody led it, before the token was cancelled.</exception>
+    /// <exception cref="OperationCanceledException">The topic did not come, or it had no leader, before the token was cancelled.</exception>
     public async Task<int> LeaderOfAsync(string topic, int partition = 0, CancellationToken cancellationToken = default)
     {
         TopicName name = new(topic);

@@ -9,7 +9,7 @@ public sealed partial class WalrusClient
     private const int BatchEntriesDefault = 16;
 
     /// <summary>
-    /// Entries for a consumer group, at least once: each goes to one of the group's consumers, who acknowledges it with <see cref="Delivery.AckAsync"/>. What is not acknowledged in time is handed out
+    /// Entries for a consumer group, at least once: each goes to one of the group's consumers, which acknowledges it with <see cref="Delivery.AckAsync"/>. What is not acknowledged in time is handed out
     /// again, to any of them. A group that is not there begins at the topic's start. Uses a connection of its own.
     /// </summary>
     /// <param name="topic">A registered topic.</param>

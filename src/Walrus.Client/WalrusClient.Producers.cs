@@ -8,7 +8,7 @@ namespace Walrus.Client;
 /// <content>What <see cref="WalrusProducer"/> asks. Extensions of the protocol.</content>
 public sealed partial class WalrusClient
 {
-    /// <summary>A producer id that nobody else has.</summary>
+    /// <summary>A producer id that no other producer has.</summary>
     /// <exception cref="WalrusException">See the type's remarks.</exception>
     internal async Task<ProducerGrant> NewProducerAsync(CancellationToken cancellationToken)
     {

@@ -46,7 +46,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     /// <param name="cancellationToken">Stops the wait; the entry is stored all the same.</param>
     /// <exception cref="ArgumentException">The payload is too long for a request, or the name is none.</exception>
     /// <exception cref="ProducerFullException">Too much waits already.</exception>
-    /// <exception cref="WalrusException">It was not stored, or nobody knows: see the type's remarks.</exception>
+    /// <exception cref="WalrusException">It was not stored, or the outcome is unknown: see the type's remarks.</exception>
     public Task<ProducedEntry> PutAsync(string topic, ReadOnlyMemory<byte> payload, PutTarget target = default, CancellationToken cancellationToken = default)
     {
         BatchRecord record = new(payload) { Timestamp = EntryTimestamp.From(_options.TimeProvider.GetUtcNow()) };
@@ -61,7 +61,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     /// <exception cref="ArgumentException">The entry is too long for a request, a header's name has a lone surrogate, or the name is none.</exception>
     /// <exception cref="ProducerFullException">Too much waits already.</exception>
     /// <exception cref="BrokerTooOldException">The broker takes text only.</exception>
-    /// <exception cref="WalrusException">It was not stored, or nobody knows: see the type's remarks.</exception>
+    /// <exception cref="WalrusException">It was not stored, or the outcome is unknown: see the type's remarks.</exception>
     public Task<ProducedEntry> PutAsync(string topic, EntryData entry, PutTarget target = default, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(entry);

@@ -14,7 +14,7 @@ namespace Walrus.Durable;
 /// </remarks>
 public sealed class DurableProducer : IAsyncDisposable
 {
-    /// <summary>The header that each entry carries when it arrives: the id of the log that it comes from, a colon, and its number in that. Who has seen one twice may pass the second over.</summary>
+    /// <summary>The header that each entry carries when it arrives: the id of the log that it comes from, a colon, and its number in that. A consumer that sees one twice may pass the second over.</summary>
     public const string EntryHeader = StoredEntry.Header;
 
     private readonly EntryStore _store;

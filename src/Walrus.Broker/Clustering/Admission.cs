@@ -10,7 +10,7 @@ using Walrus.Peers;
 namespace Walrus.Broker.Clustering;
 
 /// <summary>
-/// Finds out who the node is in this life and where the others are, before there is anything else: reads and writes the node's record, and asks members where the record does not say
+/// Finds out the node's identity for this start and where the others are, before anything else starts: reads and writes the node's record, and asks members where the record does not say
 /// enough.
 /// </summary>
 internal static class Admission

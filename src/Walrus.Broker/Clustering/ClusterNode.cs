@@ -62,7 +62,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     /// <summary>Changes what the cluster has agreed on.</summary>
     public IMetadataProposer Proposer { get; }
 
-    /// <summary>Who answers.</summary>
+    /// <summary>Which nodes answer.</summary>
     public PeerLiveness Liveness { get; }
 
     /// <summary>Segments, cursors, and the ways to those of others.</summary>

@@ -50,10 +50,10 @@ internal sealed class DataPlane : IAsyncDisposable
     /// <summary>This node's copies.</summary>
     public SegmentHost Segments { get; }
 
-    /// <summary>Appends, to whoever leads.</summary>
+    /// <summary>Appends, routed to the segment's leader.</summary>
     public PartitionRouter Router { get; }
 
-    /// <summary>Reads, from whoever has it.</summary>
+    /// <summary>Reads, from any node with a copy.</summary>
     public PartitionReader Reader { get; }
 
     /// <summary>How much is committed, wherever it is.</summary>
@@ -62,13 +62,13 @@ internal sealed class DataPlane : IAsyncDisposable
     /// <summary>What segments hold that are about to be sealed.</summary>
     public SegmentContents Contents { get; }
 
-    /// <summary>Cursors, of whoever owns them.</summary>
+    /// <summary>Cursors, routed to their owner.</summary>
     public SharedCursors Cursors { get; }
 
     /// <summary>What a node lacks, and how far it is with fetching it; null when it does not answer in time.</summary>
     public ValueTask<CopyReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => _peers.ReportAsync(node, cancellationToken);
 
-    /// <summary>Consumer groups, of whoever owns them.</summary>
+    /// <summary>Consumer groups, routed to their owner.</summary>
     public ConsumerGroups Groups { get; }
 
     /// <summary>The consumer groups that this node owns.</summary>
@@ -123,7 +123,7 @@ internal sealed class DataPlane : IAsyncDisposable
     /// <summary>Keeps copies whole, and seals what dead nodes left while this node leads the metadata group, by loops in <paramref name="loops"/>.</summary>
     public void RunIn(LoopWatch loops) => _care.RunIn(loops);
 
-    /// <summary>A node has come or gone, or who leads the metadata group has changed: there may be something to seal.</summary>
+    /// <summary>A node has come or gone, or the leader of the metadata group has changed: there may be something to seal.</summary>
     public void Trigger() => _care.Trigger();
 
     public async ValueTask DisposeAsync()

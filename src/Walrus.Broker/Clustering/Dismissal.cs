@@ -8,7 +8,7 @@ namespace Walrus.Broker.Clustering;
 
 /// <summary>
 /// Notices that this node has no business in the cluster any more: it was removed, or another process lives under its id. It must stop then, whatever its own metadata says, which
-/// nobody brings up to date any more.
+/// no leader brings up to date any more.
 /// </summary>
 internal sealed class Dismissal(NodeLife own) : IPeerObserver
 {

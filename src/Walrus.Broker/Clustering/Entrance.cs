@@ -8,7 +8,7 @@ using Walrus.Security;
 namespace Walrus.Broker.Clustering;
 
 /// <summary>
-/// What a node has to say to its cluster before it takes part in this life: who it is and where, and that it has caught up; and, where it founds the cluster, what there is to begin with.
+/// What a node has to say to its cluster before it takes part in this life: its identity and address, and that it has caught up; and, where it founds the cluster, what there is to begin with.
 /// Every step finds itself done when it was done before.
 /// </summary>
 internal sealed partial class Entrance(ClusterParts parts, IClusterView view, IMetadataProposer proposer, Task settled, ILogger<Entrance> log)
@@ -45,7 +45,7 @@ internal sealed partial class Entrance(ClusterParts parts, IClusterView view, IM
 
         if (record.Phase == NodePhase.Joining)
         {
-            // Before it is active, for then it is given a vote: if it had to be taken in again, those who take it in might need that vote to have a leader.
+            // Before it is active, for then it is given a vote: if it had to be taken in again, the members that take it in might need that vote to have a leader.
             await FollowAsync(cancellationToken);
             await becomeMember();
         }
@@ -151,6 +151,6 @@ internal sealed partial class Entrance(ClusterParts parts, IClusterView view, IM
     [LoggerMessage(1320, LogLevel.Information, "Node {Life} takes part in cluster {Cluster}")]
     private partial void LogEntered(NodeLife life, ClusterId cluster);
 
-    [LoggerMessage(1321, LogLevel.Warning, "Node {Node} was removed from the cluster. It serves nobody, and ends by itself when the others can decide without its vote")]
+    [LoggerMessage(1321, LogLevel.Warning, "Node {Node} was removed from the cluster. It serves no clients, and ends by itself when the others can decide without its vote")]
     private partial void LogRemoved(NodeId node);
 }

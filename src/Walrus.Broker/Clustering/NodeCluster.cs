@@ -12,7 +12,7 @@ internal sealed class NodeCluster
     /// <summary>The part, or null before the node takes part. Not null any more afterwards, left or not.</summary>
     public ClusterNode? Part => _part;
 
-    /// <summary>Why the node does not take part any more though nobody stopped it; null while all is well.</summary>
+    /// <summary>Why the node does not take part any more though it was not told to stop; null while all is well.</summary>
     public string? Failure => _part is { Ended: { IsCompleted: true, Result: { } cause } } ? cause.Message : null;
 
     /// <summary>Enters the cluster.</summary>

@@ -31,10 +31,10 @@ internal sealed class SegmentCare : IDisposable
     /// <summary>What it is told by the links.</summary>
     public void RegisterWith(PeerServices services) => _failover.RegisterWith(services);
 
-    /// <summary>The metadata has changed, a node has come or gone, or somebody else leads: there may be something to do.</summary>
+    /// <summary>The metadata has changed, a node has come or gone, or the leader has changed: there may be something to do.</summary>
     public void Trigger() => _failover.Trigger();
 
-    /// <summary>Runs each loop by itself in <paramref name="loops"/>: of several in one task nobody hears that one has died, because the others go on.</summary>
+    /// <summary>Runs each loop by itself in <paramref name="loops"/>: in a shared task the failure of one would go unnoticed while the others go on.</summary>
     public void RunIn(LoopWatch loops)
     {
         loops.Run("sealing what dead nodes left", _failover.RunAsync);

@@ -25,7 +25,7 @@ internal sealed class PartitionRotation
         return (int)(turn.Take() % (uint)partitions);
     }
 
-    /// <summary>Nobody says here when a topic is deleted: once there are more than a cluster can have, most are gone, and all begin again.</summary>
+    /// <summary>Deletions of topics are not reported here: once there are more than a cluster can have, most are gone, and all begin again.</summary>
     private Turn Begin(TopicId topic)
     {
         if (Interlocked.Increment(ref _begun) > Limits.ClusterTopicsMax)

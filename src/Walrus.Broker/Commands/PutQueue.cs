@@ -11,10 +11,10 @@ internal sealed class PutQueue
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<TopicName, Task> _last = new();
 
-    /// <summary>True while somebody looks for that topic.</summary>
+    /// <summary>True while that topic is being looked up.</summary>
     public bool IsLooking(TopicName name) => !_last.IsEmpty && _last.ContainsKey(name);
 
-    /// <summary>Looks, then begins with what is known by then, when everybody before has begun; completes with the end of what was begun.</summary>
+    /// <summary>Looks, then begins with what is known by then, when all earlier requests have begun; completes with the end of what was begun.</summary>
     public async ValueTask<Reply> RunAsync(TopicName name, Func<ValueTask<TopicSearch>> look, Func<TopicSearch, ValueTask<Reply>> begin)
     {
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -7,7 +7,7 @@ namespace Walrus.Broker.Commands;
 /// catches up with the cluster.
 /// </summary>
 /// <param name="view">The metadata.</param>
-/// <param name="catchUp">Completes when everything is applied here that was answered anywhere before; false when nobody leads.</param>
+/// <param name="catchUp">Completes when everything is applied here that was answered anywhere before; false when the metadata has no leader.</param>
 /// <param name="time">The clock.</param>
 internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, ValueTask<bool>> catchUp, TimeProvider time)
 {
@@ -42,14 +42,14 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         }
         catch (OperationCanceledException)
         {
-            // Nobody leads at the moment: what is known here by now is the best answer there is.
+            // The metadata has no leader at the moment: what is known here by now is the best answer there is.
         }
 
         return new TopicSearch(name, Find(name), isCertain);
     }
 
     /// <summary>
-    /// How far readers see in each partition, null where nobody can tell, and the topic as it is known after that was found out. It takes time, in which segments are sealed and opened: an end may lie in
+    /// How far readers see in each partition, null where that is not known, and the topic as it is known after that was found out. It takes time, in which segments are sealed and opened: an end may lie in
     /// one that <paramref name="topic"/> does not have yet.
     /// </summary>
     public async Task<(TopicMetadata Topic, Offset?[] Ends)> FindEndsAsync(TopicMetadata topic, CommittedEnds ends)

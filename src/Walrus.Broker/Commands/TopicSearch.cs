@@ -6,11 +6,11 @@ namespace Walrus.Broker.Commands;
 /// <summary>What came of looking for a topic in the whole cluster.</summary>
 /// <param name="Name">The name that was looked for.</param>
 /// <param name="Topic">The topic; null when it was not found.</param>
-/// <param name="IsCertain">False when nobody leads at the moment: then one that was registered just now may not be known here.</param>
+/// <param name="IsCertain">False when the metadata has no leader at the moment: then one that was registered just now may not be known here.</param>
 internal readonly record struct TopicSearch(TopicName Name, TopicMetadata? Topic, bool IsCertain)
 {
     /// <summary>The answer to a client whose topic was not found. That there is none is told only when it is certain, for clients give up then.</summary>
     public Reply NotFound => Reply.Error(IsCertain
         ? ErrorTexts.UnknownTopic(Name)
-        : ErrorTexts.Unavailable($"topic {Name.Value} is not known here, and nobody leads the metadata who could tell whether it exists"));
+        : ErrorTexts.Unavailable($"topic {Name.Value} is not known here, and the metadata has no leader that could tell whether it exists"));
 }

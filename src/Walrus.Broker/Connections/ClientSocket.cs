@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 namespace Walrus.Broker.Connections;
 
 /// <summary>
-/// A client's connection. Kestrel's pipes are made when <see cref="Transport"/> is asked for; who speaks Kafka is served from the socket itself, because a batch of a megabyte costs three times as much through the pipe's
+/// A client's connection. Kestrel's pipes are made when <see cref="Transport"/> is asked for; a Kafka client is served from the socket itself, because a batch of a megabyte costs three times as much through the pipe's
 /// small pieces.
 /// </summary>
 internal sealed class ClientSocket : ConnectionContext, IConnectionSocketFeature

@@ -37,6 +37,6 @@ internal readonly record struct Demand(RequestKind Kind, TopicName Topic, int Re
         _ => Effect.Exclusive,
     };
 
-    /// <summary>Whether the answer holds entries, whose size nobody knows before.</summary>
+    /// <summary>Whether the answer holds entries, whose size is not known in advance.</summary>
     public bool BringsEntries => Effect == Effect.CursorRead || Kind is RequestKind.Fetch or RequestKind.Read;
 }

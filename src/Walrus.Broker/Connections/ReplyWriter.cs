@@ -34,7 +34,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
             {
                 if (!pending.Reply.IsCompleted && HasUnsent)
                 {
-                    // Whoever waits for the answers before this one shall not wait for this one too. But requests that shared a flush of the journal end one after another on the
+                    // Earlier answers must not wait for this one. But requests that shared a flush of the journal end one after another on the
                     // thread that runs this: it is let go on with them first, so that their answers leave together and not each by itself.
                     await Task.Yield();
                     await (pending.Reply.IsCompleted ? default : FlushAsync());
@@ -104,7 +104,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or InvalidOperationException)
         {
-            // The peer reset the connection: there is nobody left to answer.
+            // The peer reset the connection: no answer can be sent.
             _isBroken = true;
         }
     }

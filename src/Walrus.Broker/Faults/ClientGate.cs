@@ -40,7 +40,7 @@ internal sealed class ClientGate : IAsyncDisposable
         }
     }
 
-    /// <summary>The node is dead: what it says from now on reaches nobody.</summary>
+    /// <summary>The node is dead: what it says from now on reaches no client.</summary>
     public void Close()
     {
         Socket[] open;

@@ -45,7 +45,7 @@ internal sealed class Listeners
         options.Http is { } http ? await ListenEndPoint.ResolveAsync(http, "--http-host", cancellationToken) : null,
         options.KafkaPort);
 
-    /// <summary>Tells Kestrel what to bind and who serves it.</summary>
+    /// <summary>Tells Kestrel what to bind and which handler serves it.</summary>
     public void Configure(KestrelServerOptions kestrel)
     {
         kestrel.Listen(new ClientEndPoint(_clientAsked), listen =>

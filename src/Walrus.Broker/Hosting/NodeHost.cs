@@ -285,7 +285,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         Log.Ended(_log, cause.Message);
         if (part.IsAlone)
         {
-            await Task.Delay(Limits.FailureShownFor, CancellationToken.None); // Nobody waits for it to be gone, and /readyz says why it goes.
+            await Task.Delay(Limits.FailureShownFor, CancellationToken.None); // No supervisor has asked it to stop, and /readyz says why it goes.
         }
 
         _app.Lifetime.StopApplication();
@@ -303,7 +303,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         [LoggerMessage(1001, LogLevel.Information, "Ready: clients at {Client}, nodes at {Raft}, health and metrics at {Http}")]
         public static partial void Ready(ILogger logger, IPEndPoint client, IPEndPoint raft, string http);
 
-        [LoggerMessage(1008, LogLevel.Warning, "Everybody who reaches {Client} may read, write and delete. Make users, and close it with: walrus-cli access required")]
+        [LoggerMessage(1008, LogLevel.Warning, "Every client that reaches {Client} may read, write and delete. Make users, and close it with: walrus-cli access required")]
         public static partial void Open(ILogger logger, IPEndPoint client);
 
         [LoggerMessage(1006, LogLevel.Information, "SIGHUP: the log file was opened anew, and the certificates were read again")]

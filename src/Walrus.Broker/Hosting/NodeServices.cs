@@ -17,7 +17,7 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Hosting;
 
-/// <summary>Who is made of what.</summary>
+/// <summary>The services that a node consists of.</summary>
 internal static class NodeServices
 {
     /// <summary>Registers the parts of a node. Everything is a singleton: a process is one node.</summary>

@@ -51,7 +51,7 @@ internal sealed class HttpEndpoints(NodeStanding standing, PrometheusExporter ex
 
     private async Task WriteMetricsAsync(HttpContext context)
     {
-        if (standing.Health.IsReady && !await login.Value.MayDescribeAsync(context)) // Before that nobody's rights are known, and there are only figures of this process.
+        if (standing.Health.IsReady && !await login.Value.MayDescribeAsync(context)) // Before that no rights are known, and there are only figures of this process.
         {
             await WriteAsync(context, context.Response.StatusCode, PlainText, "log in as a user that may describe the cluster\n");
             return;

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Broker.Identity;
 
-/// <summary>Who a node is, as its store remembers it.</summary>
+/// <summary>A node's identity, as its store remembers it.</summary>
 internal sealed record NodeRecord
 {
     /// <summary>The node's id.</summary>

@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Identity;
 
-/// <summary>Keeps the node's record as a durable value of its own store: who loses the one has lost the other.</summary>
+/// <summary>Keeps the node's record as a durable value of its own store: a node cannot lose one without the other.</summary>
 internal sealed class NodeRecordStore(LogEngine engine, string directory)
 {
     private static readonly ValueName Name = new("__node");
@@ -28,11 +28,11 @@ internal sealed class NodeRecordStore(LogEngine engine, string directory)
         }
         catch (JsonException)
         {
-            // Said below: what it is exactly helps nobody.
+            // Said below: the exact cause would not help an operator.
         }
 
         throw new NodeStartException(
-            $"The store in {directory} does not say who its node is: a newer version wrote it, or it was changed by hand. Use the version that wrote it, or salvage the data with walrus-cli repair.");
+            $"The store in {directory} has no readable record of its node: a newer version wrote it, or it was changed by hand. Use the version that wrote it, or salvage the data with walrus-cli repair.");
     }
 
     /// <summary>Remembers <paramref name="record"/>, durably.</summary>

@@ -16,7 +16,7 @@ internal sealed partial class RecordKeeper(NodeRecordStore store, NodeRecord rec
     private object? _seen;
     private Task _saving = Task.CompletedTask;
 
-    /// <summary>The others by the newest metadata, voters first; for who asks this node where they are, too.</summary>
+    /// <summary>The others by the newest metadata, voters first; for nodes that ask this one where they are, too.</summary>
     public static ImmutableArray<PeerRecord> Peers(ClusterMetadata state, MemberSet members, NodeId but) =>
     [
         .. state.Nodes.Values

@@ -6,7 +6,7 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Identity;
 
-/// <summary>What a start begins with: who the node is in this life, and whom it asks for a cluster.</summary>
+/// <summary>What a start begins with: the node's identity, and which members it asks for a cluster.</summary>
 /// <param name="Record">The record to save before anything else is done.</param>
 /// <param name="Ask">Members to ask: to be taken in while <see cref="NodePhase.Joining"/>, later only where the others are.</param>
 internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> Ask)
@@ -16,7 +16,7 @@ internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> 
     /// </summary>
     public bool MayBeKnown { get; init; }
 
-    /// <summary>True when the node is a cluster by itself, and nobody told it of others.</summary>
+    /// <summary>True when the node is a cluster by itself, and it was not told of others.</summary>
     public bool IsAlone => Record.Phase == NodePhase.Member && Record.Peers.IsEmpty && Ask.IsEmpty;
 
     /// <summary>This node joins the cluster that there is.</summary>
@@ -31,7 +31,7 @@ internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> 
     };
 
     /// <summary>
-    /// Decides. A node without a record joins when it is told whom to ask, and founds a cluster otherwise; of the nodes that are started with the same list of <c>--initial-peer</c>, the one
+    /// Decides. A node without a record joins when it is given members to ask, and founds a cluster otherwise; of the nodes that are started with the same list of <c>--initial-peer</c>, the one
     /// whose own address stands first founds. One with a record goes on as what it was, whatever the flags say.
     /// </summary>
     /// <exception cref="NodeStartException">The data directory belongs to another node.</exception>

@@ -3,12 +3,12 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Joining;
 
-/// <summary>What members said who they are.</summary>
+/// <summary>What members said about themselves.</summary>
 /// <param name="Asked">Those that answered, where they say that they are now.</param>
 /// <param name="Others">The others as those know them: as old as their metadata.</param>
 internal sealed record FoundMembers(ImmutableArray<FoundMember> Asked, ImmutableArray<FoundMember> Others)
 {
-    /// <summary>Nobody answered.</summary>
+    /// <summary>No member answered.</summary>
     public static FoundMembers None { get; } = new([], []);
 }
 

@@ -30,6 +30,6 @@ internal sealed record JoinAnswer
     /// <summary>Which of the node's stores the one that was taken in is, from 0.</summary>
     public long StoreNumber { get; init; }
 
-    /// <summary>Who takes part, voters first.</summary>
+    /// <summary>The nodes that take part, voters first.</summary>
     public ImmutableArray<PeerRecord> Members { get; init; } = [];
 }

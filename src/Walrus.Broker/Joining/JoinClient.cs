@@ -7,7 +7,7 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Joining;
 
-/// <summary>Asks members from outside the cluster: to be taken in, or who they are.</summary>
+/// <summary>Asks members from outside the cluster: to be taken in, or for their identity.</summary>
 internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAddress> members, TimeProvider time, ILogger<JoinClient> log)
 {
     private readonly Dictionary<PeerAddress, string> _said = [];
@@ -18,13 +18,13 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
     /// Asks until a member takes the node in, or says as which incarnation it is to come again (<see cref="JoinAnswer.ComeAs"/>). Members that do not answer are asked again, for
     /// <see cref="Limits.JoinWaitMax"/>: nodes of a cluster are often started together.
     /// </summary>
-    /// <exception cref="NodeStartException">A member refused for good, or nobody answered in time; the message says who said what.</exception>
+    /// <exception cref="NodeStartException">A member refused for good, or none answered in time; the message quotes the last answer.</exception>
     public async Task<JoinAnswer> JoinAsync(JoinRegistration registration, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
         while (true)
         {
-            string problem = "nobody was asked";
+            string problem = "no member was asked";
             foreach (PeerAddress member in members)
             {
                 (JoinAnswer? answer, _, problem) = await AskAsync(member, new JoinQuestion { Register = registration }, cancellationToken);
@@ -59,7 +59,7 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
     }
 
     /// <summary>
-    /// Asks each member once who it is, for a node that has a cluster: finds the others when all have moved, and notices a member of another cluster.
+    /// Asks each member once for its identity, for a node that has a cluster: finds the others when all have moved, and notices a member of another cluster.
     /// </summary>
     /// <exception cref="NodeStartException">An address leads to another cluster.</exception>
     public async Task<FoundMembers> FindAsync(ClusterId own, string directory, CancellationToken cancellationToken)

@@ -1,9 +1,9 @@
 namespace Walrus.Broker.Joining;
 
-/// <summary>What a node asks a member: to be registered, or, without <see cref="Register"/>, only who it is talking to.</summary>
+/// <summary>What a node asks a member: to be registered, or, without <see cref="Register"/>, only for the member's identity.</summary>
 internal sealed record JoinQuestion
 {
-    /// <summary>Who wants to be registered; null for a question that changes nothing.</summary>
+    /// <summary>The node that wants to be registered; null for a question that changes nothing.</summary>
     public JoinRegistration? Register { get; init; }
 }
 

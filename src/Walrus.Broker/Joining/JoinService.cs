@@ -104,14 +104,14 @@ internal sealed partial class JoinService(
         }
         catch (OperationCanceledException) when (bound.IsCancellationRequested)
         {
-            // Also when most of the voters have lost their disks: nobody may begin anew in their place, so there is nothing to do but to wait for them.
-            return Refuse(answer, $"cluster {view.State.Cluster} has no leader, for most of its voters do not answer: whoever is to be taken in has to wait for them", mayPass: true);
+            // Also when most of the voters have lost their disks: no node may begin anew in their place, so there is nothing to do but to wait for them.
+            return Refuse(answer, $"cluster {view.State.Cluster} has no leader, for most of its voters do not answer: a node that joins has to wait for them", mayPass: true);
         }
     }
 
     /// <summary>
-    /// The id of a node that does not answer, from a store that nobody knows: its directory was deleted, or its disk replaced. Whoever is alive keeps its id. If it only seems gone from here, it is
-    /// the one that is refused from now on, and harms nobody: what it is was taken from it before, by a committed command.
+    /// The id of a node that does not answer, from a store that the cluster does not know: its directory was deleted, or its disk replaced. A node that is alive keeps its id. If it only seems gone from here, it is
+    /// the one that is refused from now on, and does no harm: what it is was taken from it before, by a committed command.
     /// </summary>
     private JoinAnswer Refused(JoinAnswer answer, JoinRegistration asked, MetadataResult refused)
     {

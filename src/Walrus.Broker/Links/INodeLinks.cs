@@ -10,13 +10,13 @@ internal interface INodeLinks
     PeerGuest Guest(PeerAddress advertised);
 
     /// <summary>
-    /// Answers <paramref name="service"/> to whoever asks from outside, before this node belongs to a cluster. To be disposed before <see cref="Start"/>; who connects in between waits.
+    /// Answers <paramref name="service"/> to nodes that ask from outside, before this node belongs to a cluster. To be disposed before <see cref="Start"/>; a connection in between waits.
     /// </summary>
     IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service);
 
     /// <summary>The network of a node; it neither dials nor serves before <see cref="Start"/>.</summary>
     PeerNetwork Open(PeerIdentity identity, PeerServices services, Random jitter);
 
-    /// <summary>Dials, and serves whoever has connected.</summary>
+    /// <summary>Dials, and serves the nodes that have connected.</summary>
     void Start();
 }

@@ -35,7 +35,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
     /// <summary>The port that was really bound.</summary>
     public IPEndPoint EndPoint => _listener.EndPoint;
 
-    /// <summary>Binds the port. Who connects waits until <see cref="Start"/>.</summary>
+    /// <summary>Binds the port. Connections wait until <see cref="Start"/>.</summary>
     /// <exception cref="NodeStartException">The address cannot be bound, or a certificate cannot be read.</exception>
     public static async Task<NodeLinks> BindAsync(NodeOptions options, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
     {
@@ -66,10 +66,10 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
     /// <inheritdoc/>
     public IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service)
     {
-        // A cluster that nobody else is in: this is no member of any.
-        PeerIdentity nobody = new(new ClusterId(Guid.NewGuid()), node, new Incarnation(1), advertised);
+        // A made-up cluster: this node is no member of any yet.
+        PeerIdentity outsider = new(new ClusterId(Guid.NewGuid()), node, new Incarnation(1), advertised);
         PeerServices services = new PeerServices().OnGuestRequest(ClusterChannels.Joining, JoinClient.Kind, service);
-        PeerNetwork waiting = new(Options(nobody) with { TakesOnlyGuests = true }, services, _connections, new Random(0), _time, _logging);
+        PeerNetwork waiting = new(Options(outsider) with { TakesOnlyGuests = true }, services, _connections, new Random(0), _time, _logging);
         waiting.Start();
         _listener.Serve(waiting);
         return waiting;

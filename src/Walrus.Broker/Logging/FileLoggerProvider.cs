@@ -73,7 +73,7 @@ internal sealed class FileLoggerProvider : ILoggerProvider
             }
             catch (IOException)
             {
-                // The line is still on stderr; there is nobody else to tell.
+                // The line is still on stderr; there is no other place to report this.
             }
         }
     }

@@ -12,7 +12,7 @@ internal sealed partial class MembershipKeeper(RaftHost raft, IClusterView view,
 {
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
-    /// <summary>Wakes <see cref="RunAsync"/> when a change is due. To be called again and again: one that did not come about is tried again, and members' progress is told by nobody.</summary>
+    /// <summary>Wakes <see cref="RunAsync"/> when a change is due. To be called again and again: one that did not come about is tried again, and no event reports the members' progress.</summary>
     public void Reconcile(ClusterMetadata state)
     {
         if (Next(raft.Status, state.Nodes, view.IsLive) != default)

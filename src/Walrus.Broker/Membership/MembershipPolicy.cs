@@ -6,7 +6,7 @@ using Walrus.Consensus.Runtime;
 namespace Walrus.Broker.Membership;
 
 /// <summary>
-/// Who should be a member of the Raft group, from the nodes that the metadata has: all that take part, each with its present store, at most <see cref="Limits.ClusterVotersMax"/> of them
+/// Which nodes should be members of the Raft group, from the nodes that the metadata has: all that take part, each with its present store, at most <see cref="Limits.ClusterVotersMax"/> of them
 /// with a vote. What a node was with a store that it has lost goes first, and never counts for what it is now (decision 0011). A removed node keeps its vote until the others
 /// can do without it; one that answers goes on hearing of everything until it has ended. Pure; one change at a time, as Raft takes them.
 /// </summary>

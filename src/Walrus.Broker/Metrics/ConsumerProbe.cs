@@ -8,7 +8,7 @@ namespace Walrus.Broker.Metrics;
 
 /// <summary>
 /// How far topics have come, and how far consumer groups are behind them. Each node tells of the partitions that it leads and of the groups that it owns, so that sums over the nodes are those of the cluster. Ends are
-/// with other nodes: <see cref="RefreshAsync"/> asks for them before a scrape; who collects without that gets what was known, and sets it going.
+/// with other nodes: <see cref="RefreshAsync"/> asks for them before a scrape; a collector that does not call it gets what was known, and sets it going.
 /// </summary>
 internal sealed class ConsumerProbe
 {
@@ -30,7 +30,7 @@ internal sealed class ConsumerProbe
         meter.CreateObservableGauge("walrus.group.lag", Lags, "{entries}", "Entries of a topic that a consumer group has not done with, by the group's owner.");
     }
 
-    /// <summary>Finds out how far the groups here are behind; those who call at the same time share one look.</summary>
+    /// <summary>Finds out how far the groups here are behind; concurrent callers share one look.</summary>
     public Task RefreshAsync()
     {
         lock (_gate)
@@ -125,7 +125,7 @@ internal sealed class ConsumerProbe
 
                 if (end is not { } known)
                 {
-                    return; // Nobody can tell at the moment: no figure is better than a wrong one.
+                    return; // Not known at the moment: no figure is better than a wrong one.
                 }
 
                 lag += Math.Max(0, known - Offset.Max(place.Position, partition.Start) - place.DoneAbove);

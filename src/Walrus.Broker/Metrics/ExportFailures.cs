@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Broker.Metrics;
 
-/// <summary>Logs that metrics could not be sent over OTLP, less and less often: the SDK tells that to those who listen to its events, and to nobody else.</summary>
+/// <summary>Logs that metrics could not be sent over OTLP, less and less often: the SDK reports that only through its event source.</summary>
 internal sealed partial class ExportFailures(ILogger log) : EventListener
 {
     private const string Exporter = "OpenTelemetry-Exporter-OpenTelemetryProtocol";

@@ -6,7 +6,7 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Metrics;
 
-/// <summary>What a node tells about itself when somebody scrapes: disk space, what recovery found, readiness, start time.</summary>
+/// <summary>What a node tells about itself at a scrape: disk space, what recovery found, readiness, start time.</summary>
 internal sealed class NodeProbe
 {
     private readonly NodeStore _store;

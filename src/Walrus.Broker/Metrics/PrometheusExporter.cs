@@ -4,7 +4,7 @@ using OpenTelemetry.Metrics;
 
 namespace Walrus.Broker.Metrics;
 
-/// <summary>Renders what the SDK collects when somebody scrapes, and only then. One scrape at a time.</summary>
+/// <summary>Renders what the SDK collects at a scrape, and only then. One scrape at a time.</summary>
 [ExportModes(ExportModes.Pull)]
 internal sealed class PrometheusExporter : BaseExporter<Metric>, IPullMetricExporter
 {

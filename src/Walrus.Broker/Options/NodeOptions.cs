@@ -26,7 +26,7 @@ internal sealed record NodeOptions
     /// <summary>Whether <see cref="Http"/> serves the web console.</summary>
     public ConsoleMode Console { get; init; } = ConsoleMode.On;
 
-    /// <summary>True when somebody has set <see cref="Console"/>: then it is served to other machines also while access is open.</summary>
+    /// <summary>True when <see cref="Console"/> was set explicitly: then it is served to other machines also while access is open.</summary>
     public bool IsConsoleSet { get; init; }
 
     /// <summary>The host name or address that other nodes are told for clients; null means <see cref="Client"/>'s own, or that for nodes when that is no single address.</summary>
@@ -86,7 +86,7 @@ internal sealed record NodeOptions
     /// <summary>The password of the user <c>admin</c>, where the node founds a cluster: then only clients that log in are served. Null begins with access for all.</summary>
     public string? AdminPassword { get; init; }
 
-    /// <summary>Whose tokens clients may log in with; null for nobody's.</summary>
+    /// <summary>The issuer of tokens that clients may log in with; null accepts none.</summary>
     public TokenOptions? Tokens { get; init; }
 
     /// <summary>Clients of this machine may do everything, whatever is granted: the way back for an operator without a password.</summary>
@@ -134,7 +134,7 @@ internal sealed record NodeOptions
     /// </summary>
     public long SegmentEntriesMax { get; init; } = Limits.SegmentEntriesDefault;
 
-    /// <summary>True when somebody has set <see cref="SegmentEntriesMax"/> for this node.</summary>
+    /// <summary>True when <see cref="SegmentEntriesMax"/> was set for this node.</summary>
     public bool IsSegmentEntriesSet { get; init; }
 
     /// <summary>Time between two looks of the rollover monitor.</summary>
@@ -162,7 +162,7 @@ internal sealed record NodeOptions
 /// <summary>The files of mutual TLS between nodes.</summary>
 /// <param name="Certificate">The node's own certificate, with what leads to an authority.</param>
 /// <param name="Key">Its private key.</param>
-/// <param name="Authorities">Whom it trusts to name nodes.</param>
+/// <param name="Authorities">The authorities that it trusts to name nodes.</param>
 internal sealed record PeerTlsFiles(string Certificate, string Key, string Authorities)
 {
     /// <summary>Those of a folder as <c>walrus-cli certs</c> makes it.</summary>

@@ -73,7 +73,7 @@ internal static class Arguments
     public static Argument<long> Place(string name, string description, long min, long max) => new(name)
     {
         Description = description,
-        CustomParser = result => ParseNumber(result, name, min, max) ?? min, // With an error noted, nobody asks for the value.
+        CustomParser = result => ParseNumber(result, name, min, max) ?? min, // With an error noted, the value is not used.
     };
 
     private static long? ParseNumber(ArgumentResult result, string name, long min, long max)

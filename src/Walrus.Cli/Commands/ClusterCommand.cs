@@ -13,7 +13,7 @@ internal static class ClusterCommand
     /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
-        var status = new Command("status", "Show the cluster: who leads, its nodes and what they hold");
+        var status = new Command("status", "Show the cluster: its leader, its nodes and what they hold");
         runner.BindConnected(status, (session, _, cancellationToken) => StatusAsync(session, cancellationToken));
         var settings = Arguments.Settings(ArgumentArity.ZeroOrMore);
         var defaults = new Command("defaults", "Show or change what topics follow that have no settings of their own") { settings };

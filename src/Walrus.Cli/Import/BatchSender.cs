@@ -141,7 +141,7 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
                 case ReconcileOutcome.OtherEntry:
                     throw new CliException(
                         ExitCode.Refused,
-                        $"topic '{topic}' holds another entry where line {batch.FirstLine + Present + 1} belongs (offset {from + (Present - seen)}): someone else writes to it, so it cannot be told what is missing");
+                        $"topic '{topic}' holds another entry where line {batch.FirstLine + Present + 1} belongs (offset {from + (Present - seen)}): another program writes to it, so it cannot be told what is missing");
                 case ReconcileOutcome.AcknowledgedMissing:
                     throw new CliException(
                         ExitCode.Refused,

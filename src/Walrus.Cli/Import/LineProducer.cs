@@ -16,7 +16,7 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
     private WalrusProducer? _producer;
     private bool _takesPutsOnly;
 
-    /// <summary>True when lines that nobody acknowledged in all the time may still land. The topic does not show them before, and to the cluster they would be new lines if another producer sent them.</summary>
+    /// <summary>True when lines that were not acknowledged in time may still land. The topic does not show them before, and to the cluster they would be new lines if another producer sent them.</summary>
     public bool MayStillLand { get; private set; }
 
     /// <summary>Puts all lines, or those before a failure.</summary>

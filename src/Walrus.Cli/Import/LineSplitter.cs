@@ -3,7 +3,7 @@ namespace Walrus.Cli.Import;
 /// <summary>
 /// Cuts a stream of bytes into lines, byte for byte: only <c>\n</c> ends a line, <c>\r</c> belongs to it, an empty line is a line, and a
 /// last line needs no newline. A newline at the very end adds no further line, so n lines joined by newlines, with or without a final
-/// one, come back as n lines. Pure: whoever owns the source reads into <see cref="GetMemory"/> and reports with <see cref="Advance"/>.
+/// one, come back as n lines. Pure: the owner of the source reads into <see cref="GetMemory"/> and reports with <see cref="Advance"/>.
 /// Memory is bounded by the longest line allowed plus one read.
 /// </summary>
 internal sealed class LineSplitter

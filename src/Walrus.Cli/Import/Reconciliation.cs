@@ -9,7 +9,7 @@ internal enum ReconcileOutcome
     /// <summary>The topic ends after <see cref="Reconciliation.Present"/> of the lines: the others never landed.</summary>
     TopicEnded,
 
-    /// <summary>The topic holds another entry where a line should be: someone else writes to it.</summary>
+    /// <summary>The topic holds another entry where a line should be: another program writes to it.</summary>
     OtherEntry,
 
     /// <summary>The topic ends before a line that the broker had acknowledged.</summary>
@@ -18,7 +18,7 @@ internal enum ReconcileOutcome
 
 /// <summary>
 /// Compares the lines of a batch, whose fate is unknown, with the entries that the topic holds in their place. Because one connection's
-/// PUTs are applied in order and nobody else writes, what landed is a prefix of the lines. Pure.
+/// PUTs are applied in order and no other program writes, what landed is a prefix of the lines. Pure.
 /// </summary>
 internal sealed class Reconciliation
 {

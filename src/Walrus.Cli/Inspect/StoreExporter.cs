@@ -7,7 +7,7 @@ namespace Walrus.Cli.Inspect;
 /// <summary>
 /// Writes the entries of a topic from the folder of a store that no broker has open: all that can be believed, past whatever is damaged. Says which entries are missing.
 /// </summary>
-/// <param name="session">Where to write, and whom to tell.</param>
+/// <param name="session">Where to write, and where to report.</param>
 /// <param name="topic">What <see cref="StoredPart.Find"/> takes.</param>
 /// <param name="directory">The store's.</param>
 internal sealed class StoreExporter(CommandSession session, string topic, string directory)

@@ -179,7 +179,7 @@ internal sealed class JsonResults : IResults
 
     private static void WriteValue(Utf8JsonWriter json, ReadOnlyMemory<byte>? payload) => WriteBytes(json, "value", payload);
 
-    /// <summary>As text where it is UTF-8, which JSON consists of; else in base64, by another name, so that nobody takes the one for the other.</summary>
+    /// <summary>As text where it is UTF-8, which JSON consists of; else in base64, by another name, so that the two cannot be confused.</summary>
     private static void WriteBytes(Utf8JsonWriter json, string name, ReadOnlyMemory<byte>? bytes)
     {
         if (bytes is not { } some)

@@ -63,7 +63,7 @@ internal sealed class SpectreText
         return TrimLineEnds(writer.ToString());
     }
 
-    // Cells are padded to their column; blanks before a newline only disturb those who cut and compare.
+    // Cells are padded to their column; blanks before a newline only disturb cut and diff.
     private string TrimLineEnds(string text) =>
         _colours ? text : string.Join('\n', text.Split('\n').Select(line => line.TrimEnd()));
 
@@ -79,7 +79,7 @@ internal sealed class SpectreText
 
         public void SetEncoding(System.Text.Encoding encoding)
         {
-            // The writer takes characters; whoever writes them out encodes.
+            // The writer takes characters; the output stream encodes them.
         }
     }
 }

@@ -28,7 +28,7 @@ internal static class ShellVerbs
         new(ShellVerb.Configure, "CONFIGURE", "CONFIGURE <topic> <setting=value>...", "change a topic's settings; =default follows the cluster again", "CONFIGURE logs retention_age=7d", TakesTopic: true),
         new(ShellVerb.Delete, "DELETE", "DELETE <topic>", "delete a topic with all its entries, for good", "DELETE logs", TakesTopic: true),
         new(ShellVerb.Trim, "TRIM", "TRIM <topic> <segment> [partition]", "give up what a topic has before a segment, for good", "TRIM logs 7", TakesTopic: true),
-        new(ShellVerb.Cluster, "CLUSTER", "CLUSTER", "show the cluster: who leads, its nodes and what they hold", "CLUSTER", TakesTopic: false),
+        new(ShellVerb.Cluster, "CLUSTER", "CLUSTER", "show the cluster: its leader, its nodes and what they hold", "CLUSTER", TakesTopic: false),
         new(ShellVerb.Defaults, "DEFAULTS", "DEFAULTS [setting=value]...", "show or change what topics follow without settings of their own", "DEFAULTS replication_factor=3", TakesTopic: false),
         new(ShellVerb.Drain, "DRAIN", "DRAIN <node>", "move away what a node leads and holds, and give it nothing new", "DRAIN 3", TakesTopic: false),
         new(ShellVerb.Undrain, "UNDRAIN", "UNDRAIN <node>", "take back a drain", "UNDRAIN 3", TakesTopic: false),

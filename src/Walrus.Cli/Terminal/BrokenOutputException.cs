@@ -7,6 +7,6 @@ internal sealed class BrokenOutputException(IOException inner) : Exception(inner
 {
     private const int Epipe = 32;
 
-    /// <summary>True when whoever read the output has closed it.</summary>
+    /// <summary>True when the reader of the output has closed it.</summary>
     public bool ReaderIsGone { get; } = (inner.HResult & 0xFFFF) == Epipe;
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Cli.Terminal;
 
 /// <summary>
-/// Ctrl-C, passed on to whoever wants it: the shell takes it for the line or the command at hand; when nobody does, it ends the program.
+/// Ctrl-C, passed on to a handler: the shell takes it for the line or the command at hand; without a handler, it ends the program.
 /// Safe from any thread.
 /// </summary>
 internal sealed class InterruptSignal : IDisposable
@@ -28,7 +28,7 @@ internal sealed class InterruptSignal : IDisposable
         }
     }
 
-    /// <summary>The program is asked to end, whoever takes interrupts (SIGTERM).</summary>
+    /// <summary>The program is asked to end, whatever handles interrupts (SIGTERM).</summary>
     public void End() => _program.Cancel();
 
     /// <inheritdoc/>

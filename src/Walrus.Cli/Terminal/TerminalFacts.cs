@@ -1,8 +1,8 @@
 namespace Walrus.Cli.Terminal;
 
 /// <summary>What the program was started on. Read once, in the composition root.</summary>
-/// <param name="InputIsTerminal">Someone types: the shell edits lines.</param>
-/// <param name="OutputIsTerminal">Someone reads: tables, and no progress line in between.</param>
+/// <param name="InputIsTerminal">The input is typed: the shell edits lines.</param>
+/// <param name="OutputIsTerminal">A person reads the output: tables, and no progress line in between.</param>
 /// <param name="ErrorIsTerminal">Progress may redraw its line.</param>
 /// <param name="ColoursAllowed">False when NO_COLOR is set (no-color.org) or TERM says that the terminal has none.</param>
 /// <param name="Width">Columns; 80 when unknown.</param>

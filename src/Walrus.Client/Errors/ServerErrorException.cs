@@ -19,7 +19,7 @@ public class ServerErrorException : WalrusException
         message.StartsWith(UnknownTopicException.Start, StringComparison.Ordinal) ? new UnknownTopicException(message[UnknownTopicException.Start.Length..]) : new ServerErrorException(message);
 
     /// <summary>
-    /// True when the broker says that it cannot do it at the moment: nobody leads, or it serves too many connections. Otherwise the same request is refused again, until someone registers the topic, makes
+    /// True when the broker says that it cannot do it at the moment: there is no leader, or it serves too many connections. Otherwise the same request is refused again, until an operator registers the topic, makes
     /// room, and so on.
     /// </summary>
     public override bool IsTransient => ProducerTexts.IsUnavailable(Message) || Message == ErrorTexts.TooManyConnections;

@@ -11,7 +11,7 @@ public sealed record GroupOptions
 
     /// <summary>
     /// Entries asked for at once, 1 to <see cref="Limits.GroupEntriesMax"/>. Null (unless set) is 16 for what is acknowledged, and 1 for what is taken for good: of those that were asked for and not
-    /// looked at nobody hears again.
+    /// looked at no consumer hears again.
     /// </summary>
     public int? BatchEntries { get; init; }
 

@@ -79,7 +79,7 @@ internal sealed partial class HostedConsumer<THandler>(
         }
     }
 
-    /// <summary>An entry that failed comes again after the pause: until then it is this consumer's, who does nothing with it.</summary>
+    /// <summary>An entry that failed comes again after the pause: until then this consumer holds it and does nothing with it.</summary>
     private async Task PutAwayAsync(Delivery delivery, Exception failure)
     {
         if (delivery.Count < options.TriesMax)

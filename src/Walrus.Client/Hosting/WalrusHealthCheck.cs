@@ -15,7 +15,7 @@ public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
         ArgumentNullException.ThrowIfNull(context);
         try
         {
-            await client.ConnectAsync(cancellationToken).ConfigureAwait(false); // One attempt: a request would wait for longer than who asks.
+            await client.ConnectAsync(cancellationToken).ConfigureAwait(false); // One attempt: a request would wait longer than a health probe does.
             ClusterMetrics metrics = await client.MetricsAsync(cancellationToken).ConfigureAwait(false);
             return metrics.CurrentLeader is null
                 ? new HealthCheckResult(context.Registration.FailureStatus, $"Node {metrics.Id} knows no leader of its cluster at the moment.")

@@ -44,7 +44,7 @@ public sealed record TopicState
 /// <param name="LeaderNode">The node that leads the open segment.</param>
 /// <param name="LastSealedEntryOffset">The offset at which the open segment begins.</param>
 /// <param name="StartOffset">The first offset that can still be read.</param>
-/// <param name="EndOffset">Past the last entry that readers see; null while nobody can tell, because the open segment's leader is gone.</param>
+/// <param name="EndOffset">Past the last entry that readers see; null while that is not known, because the open segment's leader is gone.</param>
 /// <param name="SealedSegments">Segment number to entry count, for each sealed segment.</param>
 public sealed record PartitionState(
     int Partition,

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Walrus.Client;
 
-/// <summary>How a client proves who it is, and whether others on the way can read along.</summary>
+/// <summary>How a client proves its identity, and whether others on the way can read along.</summary>
 public sealed record ClientSecurity
 {
     /// <summary>No login and no TLS.</summary>

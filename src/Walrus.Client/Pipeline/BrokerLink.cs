@@ -84,7 +84,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             _attempt ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             attempt = _attempt.Task;
             _pause?.TrySetResult();
-            Start(); // Here, so that somebody ends the attempt also when the client is disposed right behind this.
+            Start(); // Here, so that the attempt is ended also when the client is disposed right behind this.
         }
 
         Wake();

@@ -203,7 +203,7 @@ internal sealed class Connection : IDisposable
         _queue.Accept(Answer.From(response), now);
     }
 
-    /// <summary>Whether a full broker says so; it does to whoever connects, asked or not.</summary>
+    /// <summary>Whether a full broker says so; it does to every new connection, asked or not.</summary>
     private static bool IsRefusal(in ReadOnlySequence<byte> body)
     {
         Response response = ResponseParser.Parse(RequestKind.Put, body); // An error is the same for all.

@@ -104,7 +104,7 @@ internal abstract class PendingRequest
     /// <summary>Records a failure.</summary>
     protected abstract void OnFailure(Exception failure);
 
-    /// <summary>What an <c>ERR</c> means: that nothing was done, or that nobody knows.</summary>
+    /// <summary>What an <c>ERR</c> means: that nothing was done, or that the outcome is unknown.</summary>
     protected WalrusException FailureOf(in Answer answer)
     {
         if (Kind is RequestKind.Append or RequestKind.Read && answer.ErrorMessage is ErrorTexts.UnknownCommand or ErrorTexts.InvalidUtf8)

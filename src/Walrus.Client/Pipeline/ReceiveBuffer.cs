@@ -4,7 +4,7 @@ namespace Walrus.Client;
 
 /// <summary>
 /// The bytes received and not yet used, contiguous. Grows by doubling, as bytes come and not as a header promises, and shrinks back once
-/// empty. One owner, who returns the memory with <see cref="Dispose"/>.
+/// empty. One owner, which returns the memory with <see cref="Dispose"/>.
 /// </summary>
 internal sealed class ReceiveBuffer : IDisposable
 {

@@ -99,7 +99,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
         }
         else if (silent is { } then)
         {
-            // Looked at also when nobody waits any more: or else the next request would be lost to find it out.
+            // Looked at also when no caller waits any more: or else the next request would be lost to find it out.
             next = Math.Min(next ?? then, then);
         }
 

@@ -14,7 +14,7 @@ internal enum AttemptFate
     /// <summary>This attempt has done nothing: another number comes next, or the partition does not know the producer.</summary>
     OutOfOrder = 2,
 
-    /// <summary>Nobody knows.</summary>
+    /// <summary>It may or may not be stored.</summary>
     Unknown = 3,
 
     /// <summary>Nothing was done, and it would be refused again.</summary>

@@ -18,7 +18,7 @@ internal sealed class ProducerBatch(List<ProducerItem> items)
     /// <summary>The attempt that is under way, or was the last.</summary>
     public Task<long>? Attempt { get; set; }
 
-    /// <summary>True once an attempt ended without anybody knowing how. Stays so: what was sent may arrive late.</summary>
+    /// <summary>True once an attempt ended with an unknown outcome. Stays so: what was sent may arrive late.</summary>
     public bool MayBeStored { get; set; }
 
     /// <summary>Whether it has its number.</summary>

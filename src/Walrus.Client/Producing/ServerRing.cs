@@ -16,7 +16,7 @@ internal sealed class ServerRing : IAsyncDisposable
         return _clients[place].Value;
     }
 
-    /// <summary>The one at <paramref name="place"/> does not do: the next is asked, unless somebody has said so before.</summary>
+    /// <summary>The one at <paramref name="place"/> does not do: the next is asked, unless another caller has said so before.</summary>
     public void Leave(int place) => Interlocked.CompareExchange(ref _present, (place + 1) % _clients.Length, place);
 
     /// <inheritdoc/>

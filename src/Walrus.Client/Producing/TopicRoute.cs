@@ -117,7 +117,7 @@ internal sealed class TopicRoute
         }
     }
 
-    /// <summary>Ends those that wait and are <paramref name="over"/>. False when nobody waits any more: the next one looks again.</summary>
+    /// <summary>Ends those that wait and are <paramref name="over"/>. False when no caller waits any more: the next one looks again.</summary>
     private bool Fail(Exception cause, Func<ProducerItem, bool> over)
     {
         lock (_gate)

@@ -2,13 +2,13 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Client;
 
-/// <summary>Takes entries through the shared cursor, one GET at a time: an entry asked for ahead and not handed out would be lost to everyone.</summary>
+/// <summary>Takes entries through the shared cursor, one GET at a time: an entry asked for ahead and not handed out would be lost to all consumers.</summary>
 internal static class CursorConsumer
 {
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ConsumeAsync(
         WalrusClient client, string topic, PollDelay poll, bool follow, TimeProvider time, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // The entry of a GET that was sent is gone for everyone else: whoever stops gets it first, unless the broker lets him wait for it.
+        // The entry of a GET that was sent is not handed out again, so a consumer that stops still takes it, unless the broker is slow to answer.
         using CancellationTokenSource patience = new(Timeout.InfiniteTimeSpan, time);
         using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
             _ => patience.CancelAfter(client.IsConnected ? Limits.ClientLastEntryWait : TimeSpan.Zero), state: null);

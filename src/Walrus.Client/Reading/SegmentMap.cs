@@ -58,7 +58,7 @@ internal sealed class SegmentMap
     /// <summary>Where reading begins.</summary>
     /// <exception cref="OffsetOutOfRangeException">The offset is gone.</exception>
     /// <exception cref="NotSupportedException">The end is asked for and the broker never tells it.</exception>
-    /// <exception cref="ServerErrorException">The end is asked for and nobody can tell it at the moment.</exception>
+    /// <exception cref="ServerErrorException">The end is asked for and is not known at the moment.</exception>
     public SegmentPosition Resolve(ReadFrom from) => from.Kind switch
     {
         ReadFromKind.SegmentIndex => new SegmentPosition(from.Segment.Value, from.Number),
@@ -69,7 +69,7 @@ internal sealed class SegmentMap
         _ => _startOffset is { } start ? AtOffset(start) : First().Position,
     };
 
-    /// <summary>Whether the partition ends there, so that only new entries are asked for; false when nobody can tell the end.</summary>
+    /// <summary>Whether the partition ends there, so that only new entries are asked for; false when the end is not known.</summary>
     public bool IsEnd(SegmentPosition position) => position.Segment == CurrentSegment && _openBase + position.Index == _endOffset;
 
     /// <summary>

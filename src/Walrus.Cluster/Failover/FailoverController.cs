@@ -4,7 +4,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Seals the open segments of nodes that failed, were removed or have started again, and what others have begun to seal (design 6.3). Every node has one; it acts while its
+/// Seals the open segments of nodes that failed, were removed or have started again, and what others have begun to seal. Every node has one; it acts while its
 /// node leads Raft. That two act for a moment is no danger: each seal has an epoch of its own, and the first commit wins.
 /// </summary>
 public sealed class FailoverController : IDisposable
@@ -24,7 +24,7 @@ public sealed class FailoverController : IDisposable
     /// <summary>A controller that does nothing before <see cref="RunAsync"/>.</summary>
     /// <param name="view">What the node knows of the cluster.</param>
     /// <param name="proposer">Where it proposes.</param>
-    /// <param name="peers">Through whom it asks replicas.</param>
+    /// <param name="peers">Asks the replicas.</param>
     /// <param name="leads">Whether this node leads Raft now: quick, any thread.</param>
     /// <param name="time">The clock.</param>
     /// <param name="loggers">Where logs go.</param>
@@ -56,7 +56,7 @@ public sealed class FailoverController : IDisposable
         services.Observe(_silence);
     }
 
-    /// <summary>The metadata, who leads, or who answers has changed. Any thread, never waits.</summary>
+    /// <summary>The metadata, its leader, or the set of nodes that answer has changed. Any thread, never waits.</summary>
     public void Trigger() => _loop.Trigger();
 
     /// <summary>Runs until the token is cancelled; once. Ends only when all that it began has ended.</summary>
@@ -151,7 +151,7 @@ public sealed class FailoverController : IDisposable
         await _runs.StopAsync();
     }
 
-    /// <summary>Who does not answer, and who has not for too long: what the policy makes of the nodes.</summary>
+    /// <summary>Which nodes do not answer, and which have not for too long: what the policy makes of the nodes.</summary>
     private string Silent(ClusterMetadata state) => string.Join(
         ' ',
         from node in state.Nodes.Values

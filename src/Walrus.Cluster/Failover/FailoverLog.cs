@@ -6,10 +6,10 @@ namespace Walrus.Cluster;
 /// <summary>What failover logs and counts.</summary>
 internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
 {
-    /// <summary>Segments that wait until somebody makes room, which may take days: once that is said, there is nothing to add to it while it is so. And whether the present attempt has met it, too.</summary>
+    /// <summary>Segments that wait until an operator makes room, which may take days: once that is said, there is nothing to add to it while it is so. And whether the present attempt has met it, too.</summary>
     private readonly ConcurrentDictionary<SegmentId, bool> _lackRoom = new();
 
-    /// <summary>Segments that go on elsewhere since the last <see cref="Rest"/>, by who led them and why not any more; and nodes that were said not to answer.</summary>
+    /// <summary>Segments that go on elsewhere since the last <see cref="Rest"/>, by their former leader and the reason; and nodes that were said not to answer.</summary>
     private readonly Dictionary<(NodeId Leader, SealReason Reason), List<NodeId>> _taken = [];
 
     private readonly HashSet<NodeId> _silent = [];
@@ -172,7 +172,7 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     [LoggerMessage(2220, LogLevel.Error, "An unexpected exception while segment {Segment} was sealed; it is tried again")]
     private static partial void LogFailed(ILogger logger, SegmentId segment, Exception exception);
 
-    [LoggerMessage(2221, LogLevel.Error, "Too few replicas of segment {Segment} can vouch for what they have, and nobody else is left to ask: it ends at {End}, like the longest copy that is left. Acknowledged entries beyond it are lost")]
+    [LoggerMessage(2221, LogLevel.Error, "Too few replicas of segment {Segment} can vouch for what they have, and no other node is left to ask: it ends at {End}, like the longest copy that is left. Acknowledged entries beyond it are lost")]
     private static partial void LogDoubtful(ILogger logger, SegmentId segment, Offset end);
 
     [LoggerMessage(2222, LogLevel.Warning, "Segment {Segment} cannot be sealed, and its partition takes no entries, until there is room on the disk of node {Node}, whose copy has to be completed: trim or delete topics, or enlarge the volume")]
@@ -193,6 +193,6 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     [LoggerMessage(2223, LogLevel.Debug, "Segment {Segment} has never had an entry and goes on with the next start of its node ({Reason}), after {Took}")]
     private static partial void LogContinued(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
-    [LoggerMessage(2219, LogLevel.Critical, "The failover controller ended; nobody seals while this node leads")]
+    [LoggerMessage(2219, LogLevel.Critical, "The failover controller ended; no segment is sealed while this node leads")]
     private static partial void LogDied(ILogger logger, Exception exception);
 }

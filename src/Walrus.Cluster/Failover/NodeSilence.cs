@@ -16,7 +16,7 @@ internal sealed class NodeSilence(IClusterView view, TimeProvider time) : IPeerO
     /// <summary>Called when a node is gone for good as far as can be seen, or is back.</summary>
     public Action Changed { get; set; } = static () => { };
 
-    /// <summary>Looks who answers; between two looks a silence is not noticed.</summary>
+    /// <summary>Notes which nodes answer; between two looks a silence is not noticed.</summary>
     public void Look(ClusterMetadata state)
     {
         TimeSpan now = time.GetElapsedTime(_start);

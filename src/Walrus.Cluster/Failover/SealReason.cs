@@ -12,7 +12,7 @@ public enum SealReason
     /// <summary>The node that led it does not answer.</summary>
     LeaderSilent = 2,
 
-    /// <summary>Somebody began to seal it and has not come to an end.</summary>
+    /// <summary>A seal was begun and not completed.</summary>
     Unfinished = 3,
 
     /// <summary>So many of its replicas were removed that the others cannot acknowledge anything.</summary>

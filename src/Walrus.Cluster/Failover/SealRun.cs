@@ -8,7 +8,7 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
 {
     private readonly SegmentContents _contents = new(view, peers, time);
 
-    /// <summary>True when the segment is sealed and followed by the next; false when somebody should look at the metadata again.</summary>
+    /// <summary>True when the segment is sealed and followed by the next; false when the caller should look at the metadata again.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<bool> RunAsync(SegmentToSeal wanted, CancellationToken cancellationToken)
     {
@@ -55,12 +55,12 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         return null;
     }
 
-    /// <summary>Steps 2 and 3 of design 6.3; null when somebody else seals.</summary>
+    /// <summary>Finds the segment's end with its replicas; null when another node seals.</summary>
     private async ValueTask<FoundEnd?> FindEndAsync(SegmentToSeal wanted, SegmentMetadata segment, CancellationToken cancellationToken)
     {
         if (segment.Replicas.Nodes.All(IsRemoved))
         {
-            log.Doubtful(wanted.Id, segment.Base); // Nobody to ask, now or later.
+            log.Doubtful(wanted.Id, segment.Base); // No replica to ask, now or later.
             return new FoundEnd(segment.Base, IsCertain: false);
         }
 
@@ -223,7 +223,7 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         }
     }
 
-    /// <summary>Whether the same end may be proposed again: nobody knows what became of it, or only the next segment's place was refused.</summary>
+    /// <summary>Whether the same end may be proposed again: its outcome is unknown, or only the next segment's place was refused.</summary>
     private static bool MayRepeat(ProposalOutcome outcome) => outcome.Fate == ProposalFate.Unknown
         || outcome.Result is
         {

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>The open segments that this node writes, as whoever rolls them over sees them.</summary>
+/// <summary>The open segments that this node writes, as the rollover monitor sees them.</summary>
 public interface ILedSegments
 {
     /// <summary>What it writes now.</summary>

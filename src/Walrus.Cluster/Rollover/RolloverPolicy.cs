@@ -114,7 +114,7 @@ public static class RolloverPolicy
         bool canLead = candidates.Any(candidate => candidate.Life.Node == own);
         if (!canLead || state.FindNode(own) is not { Status: NodeStatus.Alive })
         {
-            // Nobody else to lead: rolling over to oneself again and again would help nobody.
+            // No other node can lead, and rolling over to this one again would not help.
             return candidates.Any(candidate => candidate.Life.Node != own) ? RolloverReason.LeaderDrains : null;
         }
 

@@ -134,7 +134,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    /// <summary>By how many partitions those of a topic's entries are chosen. Waits for as long as nobody can tell.</summary>
+    /// <summary>By how many partitions those of a topic's entries are chosen. Waits for as long as no broker can tell.</summary>
     private async Task<int> CountAsync(TopicName topic)
     {
         TimeSpan pause = TimeSpan.FromMilliseconds(50);
@@ -224,7 +224,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    /// <summary>What is not written is only done again: nobody waits, and the log tells of a disk that has failed when the next entry is put.</summary>
+    /// <summary>What is not written is only done again: no caller waits, and the log tells of a disk that has failed when the next entry is put.</summary>
     private void Save(Task write)
     {
         lock (_gate)

@@ -9,7 +9,7 @@ internal interface IDurableTarget : IAsyncDisposable
     string? Problem => null;
 
     /// <summary>How many partitions a topic has, which is made when it is not there.</summary>
-    /// <exception cref="TargetException">Nobody can tell.</exception>
+    /// <exception cref="TargetException">No broker can tell at the moment.</exception>
     Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken);
 
     /// <summary>The partition of an entry whose sender has named none: always the same one for the same entry.</summary>

@@ -103,7 +103,7 @@ internal static class EnvironmentSettings
         return null;
     }
 
-    /// <summary>Whoever sets it to anything wants io_uring off; a value that is no switch is told all the same.</summary>
+    /// <summary>Any value turns io_uring off; one that is no switch gets a warning all the same.</summary>
     private static bool DisablesIoUring(IReadOnlyDictionary<string, string> environment, List<string> warnings)
     {
         const string Name = "WALRUS_DISABLE_IO_URING";

@@ -80,7 +80,7 @@ internal sealed class Flags
         "--token-issuer", "URL", "Clients may log in with tokens (JWT) of the service at this address, whose OpenID Connect document names its keys.",
         null, "an address such as https://login.example; only one on this machine may do without https", TryIssuer);
 
-    public Option<string?> TokenAudience { get; } = Flag<string?>("--token-audience", "NAME", "Whom a token must be made for.", "walrus", "a name", TryNotEmpty);
+    public Option<string?> TokenAudience { get; } = Flag<string?>("--token-audience", "NAME", "The audience that a token must name.", "walrus", "a name", TryNotEmpty);
 
     public Option<string?> TokenUserClaim { get; } = Flag<string?>("--token-user-claim", "CLAIM", "The part of a token that names the user.", "sub", "the name of a claim", TryNotEmpty);
 

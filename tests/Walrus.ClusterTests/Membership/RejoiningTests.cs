@@ -108,7 +108,7 @@ public sealed class RejoiningTests
         cluster.DeleteDirectory(1);
         cluster.DeleteDirectory(2);
 
-        await NodeStarts.ComplainsAsync(cluster.SettingsOf(1), "has no leader", "whoever is to be taken in has to wait");
+        await NodeStarts.ComplainsAsync(cluster.SettingsOf(1), "has no leader", "a node that joins has to wait");
     }
 
     private static async Task<TestCluster> StartAsync()

@@ -46,7 +46,7 @@ internal sealed class GroupReadHandler(RequestKind kind, TopicLookup topics, Con
     }
 
     /// <summary>
-    /// Ends with the connection: what came later would be handed out to nobody, and be lost (TAKE) or held back for its time (RECEIVE). But a client may close its side right behind its last request, and
+    /// Ends with the connection: what came later would reach no consumer, and be lost (TAKE) or held back for its time (RECEIVE). But a client may close its side right behind its last request, and
     /// still gets what is there.
     /// </summary>
     private async ValueTask<GroupRead> WaitAsync(TopicId topic, GroupRequest group, CancellationToken left)

@@ -11,7 +11,7 @@ internal sealed class SetAccessHandler(IClusterView view, IMetadataProposer prop
 {
     public RequestKind Kind => RequestKind.SetAccess;
 
-    public ValueTask<Reply> HandleAsync(in Request request) => throw new InvalidOperationException("Who changes users and grants is written down.");
+    public ValueTask<Reply> HandleAsync(in Request request) => throw new InvalidOperationException("Changes of users and grants need the client's session, for the audit log.");
 
     public ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left) => ChangeAsync(session, request.Access!);
 

@@ -26,7 +26,7 @@ internal sealed class TrimHandler(TopicLookup topics, CommittedEnds ends, Metada
             return Reply.Error(ErrorTexts.UnknownPartition(name, number));
         }
 
-        // What is gone already stays so, whoever asks again.
+        // It is gone already: a repeated request succeeds.
         PartitionMetadata partition = topic.Partitions[number];
         SegmentMetadata? segment = partition.Find(first);
         if (segment is null && !(first.Value >= SegmentNumber.First.Value && first.Value < partition.First.Number.Value))
@@ -46,7 +46,7 @@ internal sealed class TrimHandler(TopicLookup topics, CommittedEnds ends, Metada
                 _ => segment.Base > partition.Start ? Reply.Ok : NothingFreed(name, partition, number));
     }
 
-    /// <summary>Who asks for room on a full disk must not take an OK for it.</summary>
+    /// <summary>On a full disk a plain OK would be taken for room that was made.</summary>
     private static Reply NothingFreed(TopicName name, PartitionMetadata partition, int number)
     {
         string later = partition.Last.Base > partition.Start ? $"TRIM {name} {partition.Last.Number} {number} frees all sealed segments; " : "";
@@ -54,7 +54,7 @@ internal sealed class TrimHandler(TopicLookup topics, CommittedEnds ends, Metada
             $"nothing was freed: nothing lies before that segment. {later}CONFIGURE {name} {{\"retention_bytes\":1073741824}} frees what is beyond so many bytes, also of the open segment, and DELETE {name} all of it"));
     }
 
-    /// <summary>Never beyond what readers see: nobody could say what would be given up.</summary>
+    /// <summary>Never beyond what readers see: what lies there is not known yet.</summary>
     private async ValueTask<Reply> TrimAsync(PartitionId partition, SegmentMetadata segment, long index)
     {
         if ((segment.SealedEnd ?? await ends.FindAsync(partition, CancellationToken.None)) is not { } end)

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Walrus.Broker.Http.Pages;
 
-/// <summary>A request for the console or its API, as far as it decides who may come in.</summary>
+/// <summary>A request for the console or its API, as far as it decides on access.</summary>
 internal readonly record struct Visit
 {
     /// <summary>From this machine.</summary>
@@ -27,7 +27,7 @@ internal readonly record struct Visit
     public string? ContentType { get; init; }
 }
 
-/// <summary>Who may come in. Any page that somebody visits can send requests to his own machine: without a login, only these rules keep it from reading along and from deleting. Pure.</summary>
+/// <summary>Which requests the console serves. Any page in a browser can send requests to the browser's own machine: without a login, only these rules keep it from reading along and from deleting. Pure.</summary>
 internal static class ConsoleRules
 {
     /// <summary>Why a request is refused; null when it may come in.</summary>
@@ -38,7 +38,7 @@ internal static class ConsoleRules
     {
         if (visit is { IsFree: true, IsLocal: false } && !servesAll)
         {
-            return (403, "While everybody may do everything, the console is served to this machine only. Make users and close access (docs/security.md), or start the node with --console on");
+            return (403, "While access is open, the console is served to this machine only. Make users and close access (docs/security.md), or start the node with --console on");
         }
 
         // A name that is not ours may be made to lead here by its owner, whose page then counts as our own. An address cannot, and a login would not be sent along.

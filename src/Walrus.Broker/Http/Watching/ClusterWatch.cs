@@ -6,7 +6,7 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Http.Watching;
 
 /// <summary>
-/// Looks at the cluster for all pages of a node together: whoever asks gets a sample that is at most <see cref="Limits.ConsoleLookInterval"/> old. While nobody asks it looks every <see cref="Limits.LagInterval"/>, so
+/// Looks at the cluster for all pages of a node together: a caller gets a sample that is at most <see cref="Limits.ConsoleLookInterval"/> old. While no page asks it looks every <see cref="Limits.LagInterval"/>, so
 /// that the lag of the last hour is there when a page opens.
 /// </summary>
 internal sealed class ClusterWatch(NodeCluster cluster, TimeProvider time)
@@ -33,7 +33,7 @@ internal sealed class ClusterWatch(NodeCluster cluster, TimeProvider time)
         }
     }
 
-    /// <summary>The document of CLUSTER at the time of a sample. Walks all segments, so that those who ask for the same sample share one.</summary>
+    /// <summary>The document of CLUSTER at the time of a sample. Walks all segments, so that callers with the same sample share one.</summary>
     public Task<ClusterDocument> DescribeAsync(ClusterSample sample)
     {
         lock (_gate)

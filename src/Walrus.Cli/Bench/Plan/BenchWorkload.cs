@@ -9,7 +9,7 @@ internal enum BenchWorkload
     /// <summary>Entries that were put before are taken.</summary>
     Consume,
 
-    /// <summary>Entries are put, and taken by somebody who waits for them; how long each was on its way counts.</summary>
+    /// <summary>Entries are put, and taken by a consumer that waits for them; how long each was on its way counts.</summary>
     EndToEnd,
 
     /// <summary>Half of the connections put, the other half take.</summary>

@@ -24,7 +24,7 @@ internal sealed record BenchReport(
     long Unsent,
     string? EndedEarly)
 {
-    /// <summary>What <see cref="EndedEarly"/> says when somebody pressed Ctrl-C.</summary>
+    /// <summary>What <see cref="EndedEarly"/> says after Ctrl-C.</summary>
     public const string Interrupted = "interrupted";
 
     /// <summary>Entries or bytes per second of the measured time.</summary>

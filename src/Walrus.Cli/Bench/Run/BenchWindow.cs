@@ -1,6 +1,6 @@
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>The time that is measured, on the clock's timestamps: from the end of the warm-up on, until it is over or somebody ends it. Thread-safe.</summary>
+/// <summary>The time that is measured, on the clock's timestamps: from the end of the warm-up on, until it is over or is ended early. Thread-safe.</summary>
 internal sealed class BenchWindow
 {
     private readonly TimeProvider _time;
@@ -21,7 +21,7 @@ internal sealed class BenchWindow
     /// <summary>Inclusive.</summary>
     public long Begins { get; }
 
-    /// <summary>Exclusive; earlier than at first when somebody ended it.</summary>
+    /// <summary>Exclusive; moved forward when the run is ended early.</summary>
     public long Ends => Volatile.Read(ref _ends);
 
     /// <summary>How long it is.</summary>

@@ -31,7 +31,7 @@ internal sealed class StampedEntry
         return _bytes;
     }
 
-    /// <summary>The stamp of an entry; null for one of somebody else.</summary>
+    /// <summary>The stamp of an entry; null for one that this run did not write.</summary>
     public static long? StampOf(ReadOnlySpan<byte> entry) =>
         entry.Length >= Limits.BenchEntryBytesMin && long.TryParse(entry[..Digits], NumberStyles.None, CultureInfo.InvariantCulture, out var stamp) ? stamp : null;
 }
