@@ -90,7 +90,15 @@ internal sealed class ClientSocket : ConnectionContext, IConnectionSocketFeature
             return;
         }
 
-        _aborted.Cancel();
+        try
+        {
+            _aborted.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // A stopping Kestrel aborts the connections on its list, also one that has just ended.
+        }
+
         Socket.Dispose();
     }
 
