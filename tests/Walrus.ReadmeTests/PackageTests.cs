@@ -57,6 +57,49 @@ public sealed class PackageTests : IDisposable
         (program with { Output = program.Output.Split('\n')[^2] }).ShouldBe(new Finished(0, prints, ""), program.Output);
     }
 
+    /// <summary>An app host and a worker as the package's readme shows them. The second run finds the data of the first. Aspire's SDK and orchestrator come from nuget.org.</summary>
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task AspirePackage_InAnAppHost_RunsABrokerThatAWorkerWaitsForAndReaches()
+    {
+        string packages = Path.Combine(_sandbox.Folder, "out", "packages");
+        (await _sandbox.RunAsync(RepositoryFile.PathOf("eng/pack"), packages, "--no-build")).ExitCode.ShouldBe(0);
+        string readme = RepositoryFile.Read("src/Walrus.Aspire/README.md");
+        string aspire = XDocument.Parse(RepositoryFile.Read("Directory.Packages.props")).Descendants("PackageVersion").Single(package => (string?)package.Attribute("Include") == "Aspire.Hosting").Attribute("Version")!.Value;
+        await WriteProjectAsync("worker", "Microsoft.NET.Sdk.Web", "Walrus.Client", $$"""
+            using Walrus.Client;
+
+            var builder = Host.CreateApplicationBuilder(args);
+            {{string.Join('\n', MarkedText.Block(readme, "worker"))}}
+            var walrus = builder.Build().Services.GetRequiredService<WalrusClient>();
+            await walrus.RegisterAsync("orders");
+            var stored = await walrus.PutAsync("orders", new EntryData("two herrings"));
+            bool isSame = "walrus://" + builder.Configuration["LOG_BOOTSTRAPSERVERS"] == builder.Configuration.GetConnectionString("log");
+            File.AppendAllText("../said", $"offset {stored?.Offset} {isSame}\n");
+            """);
+        await WriteProjectAsync("host", $"Aspire.AppHost.Sdk/{aspire}", "Walrus.Aspire", $$"""
+            var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true });
+            {{string.Join('\n', MarkedText.Block(readme, "app host"))}}
+            await using var app = builder.Build();
+            await app.StartAsync();
+            await app.ResourceNotifications.WaitForResourceAsync("worker", KnownResourceStates.Running);
+            app.ResourceNotifications.TryGetCurrentState("log", out var broker);
+            await app.ResourceNotifications.WaitForResourceAsync("worker", KnownResourceStates.TerminalStates);
+            File.AppendAllText("../said", $"{string.Join(' ', broker!.Snapshot.HealthReports.Select(report => $"{report.Name} {report.Status}"))}\n");
+            await app.StopAsync();
+            """);
+
+        Finished run = await RunAsync(
+        [
+            $"dotnet new nugetconfig && dotnet nuget add source \"{packages}\" --name walrus && dotnet nuget add source --name public --configfile nuget.config https://api.nuget.org/v3/index.json",
+            "dotnet build worker --verbosity quiet && cd host && dotnet run && dotnet run --no-build",
+        ]);
+
+        run.ExitCode.ShouldBe(0, run.Output + run.Errors);
+        (await File.ReadAllLinesAsync(Path.Combine(_sandbox.Folder, "said")))
+            .ShouldBe(["offset 0 True", "log_http_/readyz_200_check Healthy", "offset 1 True", "log_http_/readyz_200_check Healthy"], run.Output);
+    }
+
     /// <summary>The Debian package as it is unpacked on a machine without .NET. systemd itself is not there: its own checker reads the unit.</summary>
     [Fact]
     [Trait("Run", "long")]
@@ -81,6 +124,25 @@ public sealed class PackageTests : IDisposable
             """);
 
         run.ShouldBe(new Finished(0, "OK\nOK\ntwo herrings\n", ""));
+    }
+
+    private async Task WriteProjectAsync(string name, string sdk, string package, string program)
+    {
+        string folder = Directory.CreateDirectory(Path.Combine(_sandbox.Folder, name)).FullName;
+        await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), program);
+        await File.WriteAllTextAsync(Path.Combine(folder, $"{name}.csproj"), $"""
+            <Project Sdk="{sdk}">
+              <PropertyGroup>
+                <OutputType>Exe</OutputType>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <NuGetAudit>false</NuGetAudit>
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="{package}" Version="0.1.*" />
+              </ItemGroup>
+            </Project>
+            """);
     }
 
     /// <summary>What a package should have and does not.</summary>

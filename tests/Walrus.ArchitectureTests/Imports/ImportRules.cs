@@ -29,6 +29,7 @@ internal static class ImportRules
                 "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options"]),
         ["Walrus.Durable"] = new(["Walrus.Primitives", "Walrus.Protocol", "Walrus.Storage", "Walrus.Client"], ["Microsoft.Extensions.Logging.Abstractions"]),
         ["Walrus.Durable.Kafka"] = new(["Walrus.Primitives", "Walrus.Client", "Walrus.Durable"], ["Confluent.Kafka"]),
+        ["Walrus.Aspire"] = new([], ["Aspire.Hosting", "Nerdbank.MessagePack"]),
         ["Walrus.Cli"] = new(
             ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security", "Walrus.Client", "Walrus.Storage"],
             ["RadLine", "Spectre.Console", "System.CommandLine"]),
