@@ -112,8 +112,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
     private async Task<Offset?> FindPlaceAsync(ImportPlan plan, CancellationToken cancellationToken)
     {
         await session.Client.ConnectAsync(cancellationToken);
-        await session.Client.RegisterAsync(request.Topic, partitions: 1, cancellationToken);
-        var state = await session.Client.StateAsync(request.Topic, cancellationToken);
+        var state = await session.Client.FindOrRegisterAsync(request.Topic, cancellationToken);
         if (state.Partitions.Count > 1)
         {
             return request.Resume
@@ -136,6 +135,11 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         var compare = run.Plan.Start == ImportStart.Continue;
         var acknowledged = (int)run.Plan.LinesOverlapping;
         var end = await reader.FillAsync(batch, cancellationToken);
+        foreach (var note in batch.Count > 0 ? reader.Form.Notes : [])
+        {
+            display.Inform(note);
+        }
+
         while (true)
         {
             var filling = end == BatchEnd.Full ? reader.FillAsync(next, reading.Token) : Task.FromResult(end);
@@ -158,7 +162,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             SaveAtTimes();
             if (end != BatchEnd.Full)
             {
-                ThrowIfUnusable(end, run);
+                ThrowIfUnusable(end, run, reader.Form);
                 return;
             }
 
@@ -186,7 +190,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         }
     }
 
-    private void ThrowIfUnusable(BatchEnd end, ImportRun run)
+    private void ThrowIfUnusable(BatchEnd end, ImportRun run, SourceForm form)
     {
         var line = run.Lines + 1;
         switch (end)
@@ -195,6 +199,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
                 throw new CliException(
                     ExitCode.Refused,
                     $"line {line} is longer than {request.LineBytesMax} bytes, the most that a frame of {request.FrameBytesMax} bytes takes: cut it, or raise the broker's --max-frame-bytes and say so with --max-frame-bytes here");
+            case BatchEnd.LineNotUtf8 when form.IsUtf16:
+                throw new CliException(ExitCode.Refused, "the source is UTF-16, and lines have to be UTF-8: convert it with `iconv -f utf-16 -t utf-8`");
             case BatchEnd.LineNotUtf8:
                 throw new CliException(
                     ExitCode.Refused,

@@ -41,6 +41,9 @@ internal sealed class LineBatchReader(Stream source, int lineBytesMax, long line
     /// <summary>After the source has ended: whether a last line was left out.</summary>
     public bool HasOpenLine => _splitter.HasOpenLine;
 
+    /// <summary>What the first line of the source has shown; plain when reading began behind it.</summary>
+    public SourceForm Form { get; private set; }
+
     /// <summary>Empties <paramref name="batch"/> and fills it with the next lines.</summary>
     /// <exception cref="IOException">The source cannot be read.</exception>
     public async Task<BatchEnd> FillAsync(LineBatch batch, CancellationToken cancellationToken)
@@ -52,6 +55,7 @@ internal sealed class LineBatchReader(Stream source, int lineBytesMax, long line
             if (_kept is not { } line)
             {
                 step = _splitter.Next(out line);
+                Form = _lines == 0 && step == LineStep.Line ? SourceForm.Of(line.Span) : Form;
             }
 
             switch (step)

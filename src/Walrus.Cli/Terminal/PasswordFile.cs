@@ -10,7 +10,12 @@ internal static class PasswordFile
         try
         {
             using var reader = new StreamReader(path);
-            return reader.ReadLine() is { Length: > 0 } password ? password : throw new CliException(ExitCode.Usage, $"{path} has no password in its first line");
+            return reader.ReadLine() switch
+            {
+                null or "" => throw new CliException(ExitCode.Usage, $"{path} has no password in its first line"),
+                var garbled when garbled.AsSpan().ContainsAny('\0', '\uFFFD') => throw new CliException(ExitCode.Usage, $"{path} is not UTF-8: save it as that"),
+                var password => password,
+            };
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {

@@ -23,7 +23,7 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
         {
             try
             {
-                return path is null || !File.Exists(path) ? [] : [.. File.ReadLines(path).Select(static line => line.Split(' ', 2)).Where(static words => words.Length == 2).Select(static words => KeyValuePair.Create(words[0], words[1]))];
+                return path is null || !File.Exists(path) ? [] : [.. File.ReadLines(path).Select(static line => line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)).Where(static words => words.Length == 2).Select(static words => KeyValuePair.Create(words[0], words[1]))];
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
             {

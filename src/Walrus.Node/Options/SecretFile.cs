@@ -11,7 +11,9 @@ internal static class SecretFile
         {
             using StreamReader reader = new(path);
             secret = reader.ReadLine();
-            return string.IsNullOrEmpty(secret) ? $"{flag}: {path} has nothing in its first line." : null;
+            return string.IsNullOrEmpty(secret) ? $"{flag}: {path} has nothing in its first line."
+                : secret.AsSpan().ContainsAny('\0', '\uFFFD') ? $"{flag}: {path} is not UTF-8: save it as that."
+                : null;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {

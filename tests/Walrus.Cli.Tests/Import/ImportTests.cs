@@ -45,6 +45,35 @@ public sealed class ImportTests
         broker.Entries("logs").ShouldBe(expected);
     }
 
+    [Theory]
+    [InlineData("a\r\nb\r\n", "line 1 ends with \\r\\n")]
+    [InlineData("a\rb\r", "only \\n ends a line")]
+    [InlineData("\uFEFFa\n", "byte order mark")]
+    [InlineData("a\0b\0\n\0", "looks like UTF-16")]
+    public async Task Import_OfAFileAsOtherSystemsSaveIt_StoresItsBytesAndSaysWhatIsInThem(string text, string note)
+    {
+        using var directory = new TempDirectory();
+        await using var broker = new FakeBroker();
+
+        var (code, _, error) = await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.UTF8.GetBytes(text)), "--topic", "logs");
+
+        code.ShouldBe(0, error);
+        error.ShouldContain(note);
+        string.Join('\n', broker.Entries("logs")).ShouldBe(text.TrimEnd('\n'));
+    }
+
+    [Fact]
+    public async Task Import_OfUtf16_NamesTheConversionThatWorks()
+    {
+        using var directory = new TempDirectory();
+        await using var broker = new FakeBroker();
+
+        var (code, _, error) = await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.Unicode.GetBytes("\uFEFFa\r\n")), "--topic", "logs");
+
+        code.ShouldBe(1);
+        error.ShouldContain("iconv -f utf-16 -t utf-8");
+    }
+
     [Fact]
     public async Task Import_Json_TellsWhatWasDone()
     {

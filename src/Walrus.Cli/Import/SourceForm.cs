@@ -1,0 +1,43 @@
+namespace Walrus.Cli.Import;
+
+/// <summary>What the first line of a source shows of how it was saved. An import stores bytes as they are, so it says what its user may not expect in the entries. Pure.</summary>
+/// <param name="IsUtf16">It is UTF-16, as Windows PowerShell writes it.</param>
+/// <param name="HasMark">It begins with the byte order mark of UTF-8.</param>
+/// <param name="EndsWithReturn">The line ends with a carriage return.</param>
+/// <param name="HasReturnWithin">There is a carriage return before its end.</param>
+internal readonly record struct SourceForm(bool IsUtf16, bool HasMark, bool EndsWithReturn, bool HasReturnWithin)
+{
+    /// <summary>What is to be said, a line each; none for a plain file.</summary>
+    public IEnumerable<string> Notes
+    {
+        get
+        {
+            if (IsUtf16)
+            {
+                yield return "the source looks like UTF-16, and its bytes are stored as they are: convert it first with `iconv -f utf-16 -t utf-8`";
+                yield break;
+            }
+
+            if (HasMark)
+            {
+                yield return "the source begins with a byte order mark, which is stored in the first entry: `tail -c +4` takes it off";
+            }
+
+            if (HasReturnWithin)
+            {
+                yield return @"line 1 holds \r, and only \n ends a line: if \r is to end lines, convert the source with `tr '\r' '\n'`";
+            }
+            else if (EndsWithReturn)
+            {
+                yield return @"line 1 ends with \r\n, and each \r is stored in its entry: `tr -d '\r'` takes them out";
+            }
+        }
+    }
+
+    /// <summary>Looks at the first line, without its newline.</summary>
+    public static SourceForm Of(ReadOnlySpan<byte> line) => new(
+        IsUtf16: line is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [not 0, 0, not 0, 0, ..] or [0, not 0, 0, not 0, ..],
+        HasMark: line is [0xEF, 0xBB, 0xBF, ..],
+        EndsWithReturn: line is [.., (byte)'\r'],
+        HasReturnWithin: line.TrimEnd((byte)'\r').Contains((byte)'\r'));
+}
