@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -37,6 +38,55 @@ public sealed class HostedConsumerTests
         second.Scope.ShouldNotBe(first.Scope);
         await host.StopAsync();
         (await client.GroupAsync("orders", "billing")).Partitions.Single().Lag.ShouldBe(0);
+    }
+
+    [Fact]
+    public async Task Entry_PutAndHandled_HasSpansAndMetricsByTheMessagingConventions()
+    {
+        const string Topic = "measured"; // Listeners hear the other tests of this process, too.
+        const string Destination = "messaging.destination.name";
+        ConcurrentQueue<Activity> spans = [];
+        ConcurrentQueue<string> measured = [];
+        using ActivityListener traces = new()
+        {
+            ShouldListenTo = static source => source.Name == "Walrus.Client",
+            Sample = static (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded,
+            ActivityStopped = spans.Enqueue,
+        };
+        ActivitySource.AddActivityListener(traces);
+        using MeterListener meters = new() { InstrumentPublished = Listen };
+        meters.SetMeasurementEventCallback<long>((instrument, _, tags, _) => Note(instrument, tags));
+        meters.SetMeasurementEventCallback<double>((instrument, _, tags, _) => Note(instrument, tags));
+        meters.Start();
+        await using WalrusBroker broker = await WalrusBroker.StartAsync();
+        using IHost host = Application(broker.Address, services => services.AddWalrusConsumer<Billing>(Topic, group: "billing"));
+        await host.StartAsync();
+        WalrusClient client = host.Services.GetRequiredService<WalrusClient>();
+        await client.RegisterAsync(Topic);
+
+        await client.PutAsync(Topic, new EntryData("two herrings"));
+        await host.Services.GetRequiredService<Work>().NextAsync();
+        await host.StopAsync();
+
+        spans.Where(static span => Topic.Equals(span.GetTagItem(Destination))).Select(static span => $"{span.DisplayName} {span.Kind} {span.GetTagItem("messaging.system")} {span.GetTagItem("messaging.operation.type")}")
+            .ShouldBe(["put measured Producer walrus send", "process measured Consumer walrus process"], ignoreOrder: true);
+        measured.ShouldBe(["messaging.client.operation.duration", "messaging.client.sent.messages", "messaging.client.consumed.messages", "messaging.process.duration"], ignoreOrder: true);
+
+        static void Listen(Instrument instrument, MeterListener listener)
+        {
+            if (instrument.Meter.Name == "Walrus.Client")
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        }
+
+        void Note(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+        {
+            if (tags.ToArray().Any(static tag => tag is { Key: Destination, Value: Topic }))
+            {
+                measured.Enqueue(instrument.Name);
+            }
+        }
     }
 
     [Fact]

@@ -108,15 +108,17 @@ public sealed class ClockTests : IDisposable
         await cluster.RegisterAsync(client, "brief");
         await client.ConfigureAsync("brief", new SettingsPatch { RetentionAge = new(TimeSpan.FromSeconds(2)), SegmentEntries = new(5) });
         await using Writing writing = Writing.Start(cluster, Topic, [[1, 2, 3]], partitions: 2);
+        int put = 0;
         foreach (WallClock clock in _clocks)
         {
             await writing.MoreAsync(50);
             await client.PutAsync("brief", "before the step");
             clock.Ahead = TimeSpan.FromDays(daysAhead);
-            long last = (await client.PutAsync("brief", new EntryData("after the step")))!.Value.Offset;
+            await client.PutAsync("brief", "after the step");
+            put += 2;
 
             // That they are gone also shows that retention has looked at the other topic while the clock was wrong.
-            await Eventually.SoAsync(async () => (await client.StateAsync("brief")).Partitions[0].StartOffset > last, "what is too old is given up", () => cluster.Logs);
+            await Eventually.SoAsync(async () => (await client.StateAsync("brief")).Partitions[0].StartOffset == put, "what is too old is given up", () => cluster.Logs);
             clock.Ahead = TimeSpan.Zero;
         }
 

@@ -17,6 +17,20 @@ public sealed class MixedBuildsTests(OlderBuild older) : IClassFixture<OlderBuil
     private static readonly int[] Changes = [1, 2, 1, 3, 2, 1, 2];
 
     [Fact]
+    public async Task Client_AtABrokerOfTheLastRelease_FallsBackToTextAndRefusesKeys()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Program = older.Program });
+        await using WalrusClient client = cluster[1].Connect();
+        await cluster.RegisterAsync(client, Topic);
+
+        (await client.PutAsync(Topic, new EntryData("plain"))).ShouldBeNull();
+        (await Should.ThrowAsync<BrokerTooOldException>(() => client.PutAsync(Topic, new EntryData("keyed") { Key = "42"u8.ToArray() }))).Message.ShouldContain("takes text only");
+
+        (await client.ReadAsync(Topic, ReadFrom.Start).Select(static entry => entry.Data.Text).ToListAsync()).ShouldBe(["plain"]);
+        (await client.ReceiveAsync(Topic, Group, new GroupOptions { IsWhole = true }).Select(static entry => entry.Data.Text).ToListAsync()).ShouldBe(["plain"]);
+    }
+
+    [Fact]
     public async Task Nodes_OfTwoBuilds_WorkTogetherInEachMixture_UntilTheLevelRises()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { Program = older.Program, SegmentEntries = 100 });

@@ -79,6 +79,17 @@ internal sealed class AcceptedEntries
         }
     }
 
+    /// <summary>Completes when <see cref="PutUntilAsync"/> has had no entry accepted between two looks: the node refuses, or waits for room.</summary>
+    public async Task UntilNoneIsAcceptedAsync()
+    {
+        using CancellationTokenSource hang = new(Patience.Step);
+        using PeriodicTimer look = new(TimeSpan.FromSeconds(2));
+        for (int before = -1; before != Count; await look.WaitForNextTickAsync(hang.Token))
+        {
+            before = Count;
+        }
+    }
+
     /// <summary>Reads one entry by its place among the accepted ones, and checks it.</summary>
     public async Task FetchAsync(WalrusClient client, int place)
     {

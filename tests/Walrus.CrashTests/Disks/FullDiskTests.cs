@@ -14,9 +14,6 @@ public sealed class FullDiskTests
     // Entries have about 600 bytes, journal files 1 MiB.
     private const int EntriesBeyondAFile = 2_500;
 
-    /// <summary>How long a volume stays full under load: the node refuses meanwhile, or waits for room.</summary>
-    private static readonly TimeSpan FullFor = TimeSpan.FromSeconds(3);
-
     [SkippableTheory]
     [InlineData("each")]
     [InlineData("200ms")]
@@ -152,11 +149,10 @@ public sealed class FullDiskTests
             using CancellationTokenSource hasRoom = new();
             Task load = Task.Run(() => entries.PutUntilAsync(client, hasRoom.Token));
             await RunAsync("dd", "if=/dev/zero", $"of={Path.Combine(top, "ballast")}", "bs=64k", "conv=fsync");
-            Ballast rest = Ballast.OfAllThatIsFree(Path.Combine(top, "rest"));
-            _ = await Task.WhenAny(load, Task.Delay(FullFor));
+            await RunAsync("dd", "if=/dev/zero", $"of={Path.Combine(top, "ballast")}", "bs=4k", "oflag=append,dsync", "conv=notrunc"); // The last blocks.
+            await entries.UntilNoneIsAcceptedAsync();
 
             File.Delete(Path.Combine(top, "ballast"));
-            rest.Drop();
             await hasRoom.CancelAsync();
             await load.WaitAsync(Patience.Step);
             await entries.PutUntilAcceptedAsync(client);

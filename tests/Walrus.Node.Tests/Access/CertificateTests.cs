@@ -1,5 +1,6 @@
 using Walrus.Broker.Options;
 using Walrus.Client;
+using Walrus.Peers;
 using Walrus.Testing.Network;
 
 namespace Walrus.Node.Tests.Access;
@@ -49,6 +50,22 @@ public sealed class CertificateTests : IDisposable
         await using NodeFixture node = await StartAsync(own);
         await using WalrusClient client = Connect(node);
         (await client.TopicsAsync()).ShouldHaveSingleItem().Name.ShouldBe("logs");
+    }
+
+    [Fact]
+    public async Task Nodes_WithChains_TrustEachOtherByTheRoot()
+    {
+        await using NodeFixture first = await NodeFixture.StartAsync(new NodeOptions { PeerTls = await ChainAsync(1) });
+        await using NodeFixture second = await NodeFixture.StartAsync(new NodeOptions { NodeId = new NodeId(2), Join = new PeerAddress(Here, first.Host.Raft.Port), PeerTls = await ChainAsync(2) });
+        using RawConnection client = await second.ConnectAsync();
+        (await client.AskAsync("PUT logs x")).ShouldBe("OK");
+
+        async Task<PeerTlsFiles> ChainAsync(int node)
+        {
+            TestCertificate own = _between.Issue("node", $"walrus-node-{node}");
+            await File.AppendAllTextAsync(own.Certificate, _between.Pem);
+            return new PeerTlsFiles(own.Certificate, own.Key, _root.File);
+        }
     }
 
     [Fact]
