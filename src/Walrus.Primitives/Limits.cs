@@ -1,7 +1,8 @@
 namespace Walrus;
 
 /// <summary>Every bound of the platform, with its unit in the name and the reason beside it. A test refuses entries that nothing uses or no test names.</summary>
-/// <remarks>This file: names, frames, entries and batches. The other parts are in Limits.*.cs, by duty.</remarks>
+/// <remarks>This file: names, frames, entries and batches. The other parts are in Limits.*.cs, by duty. Editors do not offer it to users of the packages: most of it concerns the broker alone.</remarks>
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public static partial class Limits
 {
     /// <summary>Bytes of a topic or cursor name in UTF-8. Kafka's bound: leaves room for suffixes within the 255 bytes of a file name.</summary>
