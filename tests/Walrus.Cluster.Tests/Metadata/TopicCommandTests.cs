@@ -21,13 +21,14 @@ public sealed class TopicCommandTests
     public void CreateTopic_ThatGoesOnFromAnotherOne_BeginsWhereItIsTold()
     {
         Scene scene = Scene.Of(2, level: 1);
-        CreateTopic restored = Create("logs", On(1, 2), On(2)) with { Uuid = TopicUuid.Of(Seed), Starts = [new Offset(300), Offset.Zero] };
+        CreateTopic restored = Create("logs", On(1, 2), On(2)) with { Uuid = TopicUuid.Of(new Guid("11111111-2222-3333-4444-555555000100")), Starts = [new Offset(300), Offset.Zero] };
         CommandLevels.LevelOf(restored).ShouldBe(new FormatLevel(1));
         CommandLevels.Fit(restored, FormatLevel.First).ShouldBeNull();
         scene.Refuses(restored with { Starts = [new Offset(300)] }, MetadataRefusal.Malformed);
         scene.Does(restored);
-        (scene.Chain(1).Start, scene.Chain(1).Last.Base, scene.Chain(1, 1).Start).ShouldBe((new Offset(300), new Offset(300), Offset.Zero));
-        SnapshotCodec.Read(scene.Snapshot())!.FindPartition(Partition(1))!.Start.ShouldBe(new Offset(300));
+        const int id = 1 + 0x100;
+        (scene.Chain(id).Start, scene.Chain(id).Last.Base, scene.Chain(id, 1).Start).ShouldBe((new Offset(300), new Offset(300), Offset.Zero));
+        SnapshotCodec.Read(scene.Snapshot())!.FindPartition(Partition(id))!.Start.ShouldBe(new Offset(300));
     }
 
     [Fact]

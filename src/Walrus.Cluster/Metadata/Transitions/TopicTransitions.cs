@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
@@ -106,7 +107,7 @@ internal static class TopicTransitions
             return MetadataResult.Refuse(MetadataRefusal.InvalidConfiguration);
         }
 
-        if (state.Topics.Count >= bounds.Topics || state.NextTopic.Value >= Limits.MetadataNumberMax)
+        if (state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax)
         {
             return MetadataResult.Refuse(MetadataRefusal.TooManyTopics);
         }
@@ -142,11 +143,18 @@ internal static class TopicTransitions
         return null;
     }
 
+    /// <summary>
+    /// A restored topic skips as many ids as the last three bytes of its random id say. Readers and receipts of the old cluster name topics by this number, and must not take the restored one for theirs.
+    /// </summary>
+    private static TopicId IdOf(ClusterMetadata state, CreateTopic command) => command.Starts.IsEmpty
+        ? state.NextTopic
+        : new TopicId(state.NextTopic.Value + (BinaryPrimitives.ReadInt32BigEndian(command.Uuid.Value.ToByteArray(bigEndian: true).AsSpan(^sizeof(int))) & 0xFF_FFFF));
+
     private static MetadataTransition Make(ClusterMetadata state, CreateTopic command)
     {
         TopicMetadata topic = new()
         {
-            Id = state.NextTopic,
+            Id = IdOf(state, command),
             Uuid = command.Uuid != TopicUuid.None || state.Level == FormatLevel.First ? command.Uuid : ClusterSeed.UuidOf(state.Seed, state.NextTopic),
             Name = command.Name,
             Configuration = command.Configuration,
