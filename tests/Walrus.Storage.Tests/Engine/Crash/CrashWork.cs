@@ -222,6 +222,12 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
         var trim = new TrimModel(to, model.Issue());
         partition.Trims.Add(trim);
         Task<Offset> task = log.TrimAsync(new Offset(to)).AsTask();
+        if (partition.IsBeingCut && task.Exception?.InnerException is ArgumentOutOfRangeException)
+        {
+            _ = partition.Trims.Remove(trim); // The cut has lowered the end since it was read above, so the engine is right to refuse.
+            return;
+        }
+
         _pending.Add(new Pending(task, () =>
         {
             task.Result.Value.ShouldBeGreaterThanOrEqualTo(to);
