@@ -3,6 +3,7 @@ using Walrus.Kafka;
 using Walrus.Broker.Clustering;
 using Walrus.Broker.Commands;
 using Walrus.Broker.Kafka.Configs;
+using Walrus.Broker.Kafka.Records;
 
 namespace Walrus.Broker.Kafka;
 
@@ -36,6 +37,20 @@ internal sealed record KafkaContext(IClusterView View, TopicLookup Topics, DataP
 
     /// <summary>The topic of that id as known here; null when there is none.</summary>
     public TopicMetadata? FindById(Guid id) => View.State.Topics.Values.FirstOrDefault(topic => topic.Uuid.Value == id);
+
+    /// <summary>
+    /// The end of what readers see, and the partition as it is known after its leader has said so; null while no leader can tell. That partition has every segment of which a client may have heard from another node.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public async ValueTask<(PartitionMetadata Chain, Offset End)?> FindEndAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        await Data.Ends.FindAsync(partition, cancellationToken) is { } end && View.State.FindPartition(partition) is { } chain ? (chain, Offset.Max(end, chain.Last.Base)) : null;
+
+    /// <summary>
+    /// The partition as known here, for a client that names <paramref name="epoch"/>. When that is newer than all of <paramref name="chain"/>, this node may have missed a rollover, and finds out first. Null while no leader can tell.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public async ValueTask<PartitionMetadata?> CatchUpAsync(PartitionId partition, PartitionMetadata chain, int epoch, CancellationToken cancellationToken) =>
+        epoch <= Epochs.NumberOf(chain.Last) ? chain : (await FindEndAsync(partition, cancellationToken))?.Chain;
 
     /// <summary>Proposes a change and waits for its end, at most <see cref="Limits.RouteWaitMax"/>.</summary>
     public async ValueTask<(MetadataResult? Result, KafkaError Error)> ProposeAsync(MetadataCommand command)

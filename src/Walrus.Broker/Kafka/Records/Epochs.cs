@@ -42,7 +42,7 @@ internal static class Epochs
     }
 
     /// <summary>
-    /// Whether a client may go on with the leader epoch that it knows. An older one is no fault: leadership rotates, and any node serves. A newer one shows that this node's metadata is behind.
+    /// Whether a client may go on with the leader epoch that it knows. An older one is no fault: leadership rotates, and any node serves. A newer one, after this node has caught up, never was.
     /// </summary>
     public static KafkaError Check(PartitionMetadata partition, int known) => known > NumberOf(partition.Last) ? KafkaError.UnknownLeaderEpoch : KafkaError.None;
 }

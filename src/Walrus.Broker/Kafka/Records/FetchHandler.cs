@@ -106,9 +106,15 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
             return Refuse(asked, scripted);
         }
 
-        if (topic.Find(new PartitionNumber(asked.Partition)) is not { } chain)
+        if (topic.Find(new PartitionNumber(asked.Partition)) is not { } known)
         {
             return Refuse(asked, KafkaError.UnknownTopicOrPartition);
+        }
+
+        PartitionId id = topic.PartitionId(asked.Partition);
+        if (await context.CatchUpAsync(id, known, Math.Max(asked.LeaderEpoch, asked.LastEpoch), cancellationToken) is not { } chain)
+        {
+            return Refuse(asked, KafkaError.LeaderNotAvailable);
         }
 
         if (Epochs.Check(chain, asked.LeaderEpoch) is var stale and not KafkaError.None)
@@ -122,7 +128,6 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
         }
 
         Offset from = new(Math.Max(asked.Offset, 0));
-        PartitionId id = topic.PartitionId(asked.Partition);
         if (asked.LastEpoch >= 0 && Epochs.FindEnd(chain, asked.LastEpoch, new Offset(long.MaxValue)) is { } end && (end.End < from || end.Epoch < asked.LastEpoch))
         {
             _isUrgent = true;
@@ -140,16 +145,9 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
             case ReadFate.Entries:
                 return await TakeAsync(id, chain, asked, read with { Batches = RecordBatches.Within(read.Batches, room, hasFirst: _bytes == 0) }, cancellationToken);
             case ReadFate.AtEnd:
-                Offset visible = await EndAsync(id, cancellationToken);
-                if (from > visible)
-                {
-                    return Refuse(asked, KafkaError.OffsetOutOfRange, chain, visible);
-                }
-
-                _waiting.Add((id, from));
-                return new FetchedPartition(asked.Partition, KafkaError.None) { HighWatermark = visible.Value, LogStart = read.Start.Value };
+                return await FindNothingAsync(id, asked, cancellationToken);
             case ReadFate.OutOfRange:
-                return Refuse(asked, KafkaError.OffsetOutOfRange, chain, await EndAsync(id, cancellationToken));
+                return Refuse(asked, KafkaError.OffsetOutOfRange, chain, (await context.FindEndAsync(id, cancellationToken))?.End ?? chain.Last.Base);
             case ReadFate.Gone:
                 return Refuse(asked, KafkaError.UnknownTopicOrPartition);
             default:
@@ -157,7 +155,24 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
         }
     }
 
-    private async ValueTask<FetchedPartition> TakeAsync(PartitionId id, PartitionMetadata chain, FetchPartition asked, PartitionRead read, CancellationToken cancellationToken)
+    /// <summary>"Out of range" makes a consumer give up its position, so it is said on the leader's word only.</summary>
+    private async ValueTask<FetchedPartition> FindNothingAsync(PartitionId id, FetchPartition asked, CancellationToken cancellationToken)
+    {
+        if (await context.FindEndAsync(id, cancellationToken) is not var (chain, end))
+        {
+            return Refuse(asked, KafkaError.LeaderNotAvailable);
+        }
+
+        if (asked.Offset > end.Value)
+        {
+            return Refuse(asked, KafkaError.OffsetOutOfRange, chain, end);
+        }
+
+        _waiting.Add((id, new Offset(asked.Offset)));
+        return new FetchedPartition(asked.Partition, KafkaError.None) { HighWatermark = end.Value, LogStart = chain.Start.Value };
+    }
+
+    private async ValueTask<FetchedPartition> TakeAsync(PartitionId id, PartitionMetadata before, FetchPartition asked, PartitionRead read, CancellationToken cancellationToken)
     {
         if (read.Lent is { } lent)
         {
@@ -166,18 +181,21 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
 
         _bytes += read.Batches.Length;
         Offset from = new(asked.Offset);
+
+        // The read may have waited for a segment that was not there before. With an older epoch the consumer would later take its entries for truncated, and go back.
+        PartitionMetadata chain = context.View.State.FindPartition(id) ?? before;
         RecordBatches.WriteLeaderEpoch(MemoryMarshal.AsMemory(read.Batches).Span, Epochs.NumberOf(chain.At(from) ?? chain.Last));
         return new FetchedPartition(asked.Partition, KafkaError.None)
         {
-            HighWatermark = (await EndAsync(id, cancellationToken)).Value,
+            HighWatermark = ((await context.FindEndAsync(id, cancellationToken))?.End ?? Offset.Max(chain.Last.Base, LeastEnd(from, read.Batches))).Value,
             LogStart = read.Start.Value,
             Records = read.Batches,
         };
     }
 
-    /// <summary>The end of what readers see; while no leader can tell, as much as the metadata knows.</summary>
-    private async ValueTask<Offset> EndAsync(PartitionId id, CancellationToken cancellationToken) =>
-        await context.Data.Ends.FindAsync(id, cancellationToken) ?? context.View.State.FindPartition(id)?.Last.Base ?? Offset.Zero;
+    /// <summary>How far a partition goes at least that has an entry at <paramref name="from"/>. The batches are empty when the answer had no room for them.</summary>
+    private static Offset LeastEnd(Offset from, ReadOnlyMemory<byte> batches) =>
+        !batches.IsEmpty && RecordBatches.TryMeasure(batches.Span, out (Offset First, Offset Next) range, out _) ? range.Next : from.Next;
 
     private FetchedPartition Refuse(FetchPartition asked, KafkaError error, PartitionMetadata? chain = null, Offset end = default)
     {

@@ -32,9 +32,15 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
 
     private async Task<FoundOffset> FindAsync(TopicMetadata? topic, OffsetQuery query, KafkaCall call)
     {
-        if (topic?.Find(new PartitionNumber(query.Partition)) is not { } chain)
+        if (topic?.Find(new PartitionNumber(query.Partition)) is not { } known)
         {
             return new FoundOffset(query.Partition, KafkaError.UnknownTopicOrPartition);
+        }
+
+        PartitionId partition = topic.PartitionId(query.Partition);
+        if (await context.CatchUpAsync(partition, known, query.LeaderEpoch, call.Left) is not { } chain)
+        {
+            return new FoundOffset(query.Partition, KafkaError.LeaderNotAvailable);
         }
 
         if (Epochs.Check(chain, query.LeaderEpoch) is var stale and not KafkaError.None)
@@ -42,12 +48,11 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
             return new FoundOffset(query.Partition, stale);
         }
 
-        PartitionId partition = topic.PartitionId(query.Partition);
         switch (query.Time)
         {
             case OffsetQuery.Latest:
-                return await context.Data.Ends.FindAsync(partition, call.Left) is { } end
-                    ? new FoundOffset(query.Partition, KafkaError.None, -1, end.Value, Epochs.NumberOf(chain.Last))
+                return await context.FindEndAsync(partition, call.Left) is var (after, end)
+                    ? new FoundOffset(query.Partition, KafkaError.None, -1, end.Value, Epochs.NumberOf(after.Last))
                     : new FoundOffset(query.Partition, KafkaError.LeaderNotAvailable);
             case OffsetQuery.Earliest:
             case OffsetQuery.EarliestLocal when call.Header.Version >= EarliestLocalFrom:
@@ -88,9 +93,15 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
 
     private async Task<EpochEnd> FindEndAsync(TopicMetadata? topic, EpochQuery query, CancellationToken cancellationToken)
     {
-        if (topic?.Find(new PartitionNumber(query.Partition)) is not { } chain)
+        if (topic?.Find(new PartitionNumber(query.Partition)) is null)
         {
             return new EpochEnd(query.Partition, KafkaError.UnknownTopicOrPartition);
+        }
+
+        // First, because "no such epoch" makes a consumer give up its position, and this node may have missed a rollover.
+        if (await context.FindEndAsync(topic.PartitionId(query.Partition), cancellationToken) is not var (chain, end))
+        {
+            return new EpochEnd(query.Partition, KafkaError.LeaderNotAvailable);
         }
 
         if (Epochs.Check(chain, query.CurrentEpoch) is var stale and not KafkaError.None)
@@ -98,8 +109,8 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
             return new EpochEnd(query.Partition, stale);
         }
 
-        return await context.Data.Ends.FindAsync(topic.PartitionId(query.Partition), cancellationToken) is not { } end ? new EpochEnd(query.Partition, KafkaError.LeaderNotAvailable)
-            : Epochs.FindEnd(chain, query.Epoch, end) is { } found ? new EpochEnd(query.Partition, KafkaError.None, found.Epoch, found.End.Value)
+        return Epochs.FindEnd(chain, query.Epoch, end) is { } found
+            ? new EpochEnd(query.Partition, KafkaError.None, found.Epoch, found.End.Value)
             : new EpochEnd(query.Partition, KafkaError.None);
     }
 }

@@ -10,7 +10,7 @@ namespace Walrus.ClusterTests.Kafka.Recorded;
 /// <c>closed</c> for what the connection does then; <c>close</c> ours. Names with <c>$</c> are new in each run.
 /// </summary>
 /// <param name="steps">The conversation.</param>
-/// <param name="broker">Who is asked.</param>
+/// <param name="broker">The node that is asked.</param>
 /// <param name="others">The other nodes of its cluster.</param>
 internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnlyList<IPEndPoint> others) : IDisposable
 {
