@@ -124,7 +124,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stops accepting, lets requests in flight end (<see cref="Limits.ShutdownDrainMax"/>), hands over what the node leads (<see cref="Limits.HandOverMax"/>), leaves the cluster, then flushes
+    /// Sends Kafka's clients to other nodes, stops accepting, lets requests in flight end (<see cref="Limits.ShutdownDrainMax"/>), hands over what the node leads (<see cref="Limits.HandOverMax"/>), leaves the cluster, then flushes
     /// and closes the store (<see cref="Limits.ShutdownCloseMax"/>). False when the store could not be closed properly (the next start recovers it), or when the node had to stop by itself. With a store
     /// that has failed nothing is handed over, and requests have <see cref="Limits.FailedDrainMax"/>: others take what the node led as soon as it is gone.
     /// </summary>
@@ -142,6 +142,11 @@ internal sealed partial class NodeHost : IAsyncDisposable
         Log.Stopping(_log);
         TimeSpan drainMax = isDead ? TimeSpan.Zero : _store.Engine is { State: EngineState.Failed } ? Limits.FailedDrainMax : Limits.ShutdownDrainMax;
         using CancellationTokenSource drain = new(drainMax);
+        if (drainMax == Limits.ShutdownDrainMax && _cluster.Failure is null && _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>() is { IsValueCreated: true } kafka)
+        {
+            await kafka.Value.Departure.RunAsync();
+        }
+
         using CancellationTokenSource drained = new();
         Task waits = _cluster.EndWaitsAsync(drained.Token);
         try

@@ -86,8 +86,11 @@ internal static class NodeServices
             Scripted = options.Faults?.Answers,
             IsAdvertised = options.ClientAdvertised is not null || options.ClientAdvertisedHost is not null,
         };
+        ClusterNode node = provider.GetRequiredService<NodeCluster>().Part!;
+        Departure departure = new(node.View, node.HandOverAsync, time);
         return new KafkaConnectionServices(
-            KafkaRequests.Over(provider.GetRequiredService<NodeCluster>().Part!, kafka, provider.GetRequiredService<Lazy<AccessDoor>>().Value, time),
+            KafkaRequests.Over(node, kafka, provider.GetRequiredService<Lazy<AccessDoor>>().Value, departure, time),
+            departure,
             provider.GetRequiredService<ConnectionProbe>(),
             time,
             () => engine.WaitForRoomAsync(),

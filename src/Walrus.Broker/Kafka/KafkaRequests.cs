@@ -15,7 +15,7 @@ namespace Walrus.Broker.Kafka;
 internal static class KafkaRequests
 {
     /// <summary>A handler for each that is offered, behind their gate.</summary>
-    public static KafkaGate Over(ClusterNode node, KafkaOptions options, AccessDoor door, TimeProvider time)
+    public static KafkaGate Over(ClusterNode node, KafkaOptions options, AccessDoor door, Departure departure, TimeProvider time)
     {
         KafkaContext context = new(node.View, new TopicLookup(node.View, node.CatchUpAsync, time), node.Data, node.Proposer, time, options);
         Brokers brokers = new(context);
@@ -39,6 +39,6 @@ internal static class KafkaRequests
         node.Data.KafkaRelay.Serve(dispatcher);
         return new KafkaGate(dispatcher, context, door);
 
-        RelayingHandler Relaying(IKafkaHandler here) => new(here, node.Data.KafkaRelay, node.View);
+        RelayingHandler Relaying(IKafkaHandler here) => new(here, context, departure);
     }
 }

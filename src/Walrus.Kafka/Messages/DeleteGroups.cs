@@ -2,7 +2,7 @@ namespace Walrus.Kafka;
 
 /// <summary>DeleteGroups (42).</summary>
 /// <param name="Groups">Their names.</param>
-public sealed record DeleteGroupsRequest(IReadOnlyList<string> Groups)
+public sealed record DeleteGroupsRequest(IReadOnlyList<string> Groups) : IKafkaRequest
 {
     /// <summary>Reads the fields.</summary>
     public static DeleteGroupsRequest Read(ref KafkaReader from)
@@ -10,6 +10,13 @@ public sealed record DeleteGroupsRequest(IReadOnlyList<string> Groups)
         DeleteGroupsRequest request = new(from.Values(static (ref KafkaReader at) => at.Text()));
         from.EndStruct();
         return request;
+    }
+
+    /// <inheritdoc/>
+    public void Write(KafkaWriter to)
+    {
+        to.Values(Groups, static (at, group) => at.Text(group));
+        to.EndStruct();
     }
 }
 
@@ -22,6 +29,15 @@ public readonly record struct DeletedGroup(string Group, KafkaError Error);
 /// <param name="Groups">One for each that was named.</param>
 public sealed record DeleteGroupsAnswer(IReadOnlyList<DeletedGroup> Groups) : IKafkaAnswer
 {
+    /// <summary>Reads the fields, as a client does.</summary>
+    public static DeleteGroupsAnswer Read(ref KafkaReader from)
+    {
+        _ = from.Int32();
+        DeleteGroupsAnswer answer = new(from.Structs(static (ref KafkaReader at) => new DeletedGroup(at.Text(), (KafkaError)at.Int16())));
+        from.EndStruct();
+        return answer;
+    }
+
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
     {

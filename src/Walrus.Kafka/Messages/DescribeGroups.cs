@@ -3,7 +3,7 @@ namespace Walrus.Kafka;
 /// <summary>DescribeGroups (15).</summary>
 /// <param name="Groups">Their names.</param>
 /// <param name="WantsRights">The client asks for what it may do with them.</param>
-public sealed record DescribeGroupsRequest(IReadOnlyList<string> Groups, bool WantsRights)
+public sealed record DescribeGroupsRequest(IReadOnlyList<string> Groups, bool WantsRights) : IKafkaRequest
 {
     /// <summary>Reads the fields.</summary>
     public static DescribeGroupsRequest Read(ref KafkaReader from)
@@ -11,6 +11,18 @@ public sealed record DescribeGroupsRequest(IReadOnlyList<string> Groups, bool Wa
         DescribeGroupsRequest request = new(from.Values(static (ref KafkaReader at) => at.Text()), from.Version >= 3 && from.Bool());
         from.EndStruct();
         return request;
+    }
+
+    /// <inheritdoc/>
+    public void Write(KafkaWriter to)
+    {
+        to.Values(Groups, static (at, group) => at.Text(group));
+        if (to.Version >= 3)
+        {
+            to.Bool(WantsRights);
+        }
+
+        to.EndStruct();
     }
 }
 
@@ -39,6 +51,20 @@ public sealed record DescribedGroup(
 /// <param name="Groups">One for each that was asked for.</param>
 public sealed record DescribeGroupsAnswer(IReadOnlyList<DescribedGroup> Groups) : IKafkaAnswer
 {
+    /// <summary>Reads the fields, as a client does. What members have said and got are slices of the answer.</summary>
+    public static DescribeGroupsAnswer Read(ref KafkaReader from)
+    {
+        if (from.Version >= 1)
+        {
+            _ = from.Int32();
+        }
+
+        DescribeGroupsAnswer answer = new(from.Structs(static (ref KafkaReader at) => new DescribedGroup(
+            (KafkaError)at.Int16(), at.Text(), at.Text(), at.Text(), at.Text(), at.Structs(ReadMember), at.Version >= 3 ? at.Int32() : MetadataAnswer.RightsNotAsked)));
+        from.EndStruct();
+        return answer;
+    }
+
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
     {
@@ -62,6 +88,9 @@ public sealed record DescribeGroupsAnswer(IReadOnlyList<DescribedGroup> Groups) 
         });
         to.EndStruct();
     }
+
+    private static DescribedMember ReadMember(ref KafkaReader from) =>
+        new(from.Text(), from.Version >= 4 ? from.NullableText() : null, from.Text(), from.Text(), from.Bytes(), from.Bytes());
 
     private static void WriteMember(KafkaWriter to, DescribedMember member)
     {

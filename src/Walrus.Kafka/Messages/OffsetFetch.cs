@@ -7,7 +7,7 @@ public sealed record GroupPositionsQuery(string Group, IReadOnlyList<TopicPartit
 
 /// <summary>OffsetFetch (9).</summary>
 /// <param name="Groups">One before version 8.</param>
-public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Groups)
+public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Groups) : IKafkaRequest
 {
     /// <summary>Reads the fields.</summary>
     public static OffsetFetchRequest Read(ref KafkaReader from)
@@ -33,6 +33,28 @@ public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Group
         from.EndStruct();
         return new OffsetFetchRequest(groups);
     }
+
+    /// <summary>Writes the fields in version 8 or later: those before have no list of groups.</summary>
+    public void Write(KafkaWriter to)
+    {
+        to.Structs(Groups, static (at, query) =>
+        {
+            at.Text(query.Group);
+            if (at.Version >= 9)
+            {
+                at.Text(null);
+                at.Int32(-1);
+            }
+
+            at.Structs(query.Topics, static (inner, topic) =>
+            {
+                inner.Text(topic.Topic);
+                inner.Values(topic.Partitions, static (place, partition) => place.Int32(partition));
+            });
+        });
+        to.Bool(false);
+        to.EndStruct();
+    }
 }
 
 /// <summary>A group's positions.</summary>
@@ -45,6 +67,20 @@ public sealed record GroupPositions(string Group, KafkaError Error, IReadOnlyLis
 /// <param name="Groups">One for each that was asked for.</param>
 public sealed record OffsetFetchAnswer(IReadOnlyList<GroupPositions> Groups) : IKafkaAnswer
 {
+    /// <summary>Reads the fields of version 8 or later, as a client does.</summary>
+    public static OffsetFetchAnswer Read(ref KafkaReader from)
+    {
+        _ = from.Int32();
+        OffsetFetchAnswer answer = new(from.Structs(static (ref KafkaReader at) =>
+        {
+            string group = at.Text();
+            TopicItems<CommittedPosition>[] topics = TopicItems<CommittedPosition>.ReadAll(ref at, ReadPosition);
+            return new GroupPositions(group, (KafkaError)at.Int16(), topics);
+        }));
+        from.EndStruct();
+        return answer;
+    }
+
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
     {
@@ -72,6 +108,13 @@ public sealed record OffsetFetchAnswer(IReadOnlyList<GroupPositions> Groups) : I
         }
 
         to.EndStruct();
+    }
+
+    private static CommittedPosition ReadPosition(ref KafkaReader from)
+    {
+        CommittedPosition position = new(from.Int32(), from.Int64(), from.Int32(), from.NullableText());
+        _ = from.Int16(); // Errors are those of the whole group.
+        return position;
     }
 
     private static void WriteTopics(KafkaWriter to, IReadOnlyList<TopicItems<CommittedPosition>> topics) => to.Topics(topics, static (at, position) =>

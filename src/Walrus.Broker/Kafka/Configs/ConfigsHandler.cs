@@ -55,7 +55,7 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
         if (changes.Type != ConfigResource.Topic)
         {
             return (KafkaError.InvalidRequest, changes.Type == ConfigResource.Broker
-                ? "a broker's settings are given when it starts (walrus --help); defaults of topics belong to the cluster (walrus-cli defaults)"
+                ? "a broker's settings are given when it starts (walrus --help); defaults of topics belong to the cluster (walrus-cli cluster defaults)"
                 : NotMine(changes.Type, changes.Name));
         }
 

@@ -30,7 +30,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private Task _begun = Task.CompletedTask;
     private bool _isProducing;
 
-    /// <summary>A connection over two streams, which may be one, and stay their owner's. <paramref name="aborted"/> is cancelled when there is nobody to answer any more.</summary>
+    /// <summary>A connection over two streams, which may be one, and stay their owner's. <paramref name="aborted"/> is cancelled when the connection is lost.</summary>
     public KafkaConnection(Stream input, Stream output, KafkaConnectionServices services, ClientOrigin client, ClientSession session, CancellationToken aborted)
     {
         _requests = new KafkaRequestReader(input, services.Time, services.Probe);
@@ -61,6 +61,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     /// <exception cref="IOException">The client reset the connection.</exception>
     public async Task RunAsync()
     {
+        _services.Departure.Opened(_session);
         Task writing = WriteAsync();
         try
         {
@@ -72,6 +73,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         {
             _pending.Writer.Complete();
             await writing;
+            _services.Departure.Closed(_session);
             _requests.LetGo();
         }
     }
@@ -218,6 +220,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             using (reply.Lent)
             {
                 _services.Probe.AnsweredKafka(pending.Header.Range.Key, _services.Time.GetElapsedTime(pending.StartedAt));
+                _services.Departure.Answered(_session, pending.Header.Range.Key, reply.Answer);
                 if (pending.IsBare)
                 {
                     AddBare(reply.Answer as SaslAuthenticateAnswer);

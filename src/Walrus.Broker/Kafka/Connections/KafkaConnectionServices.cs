@@ -6,11 +6,12 @@ namespace Walrus.Broker.Kafka.Connections;
 
 /// <summary>What all Kafka connections of a node share.</summary>
 /// <param name="Requests">The requests.</param>
+/// <param name="Departure">Knows the connections, for when the node stops.</param>
 /// <param name="Probe">Counts.</param>
 /// <param name="Time">Measures.</param>
 /// <param name="AppendRoom">Completes when the engine takes an append without blocking its caller.</param>
 /// <param name="Log">Where connections say why they end.</param>
-internal sealed record KafkaConnectionServices(KafkaGate Requests, ConnectionProbe Probe, TimeProvider Time, Func<ValueTask> AppendRoom, ILogger Log)
+internal sealed record KafkaConnectionServices(KafkaGate Requests, Departure Departure, ConnectionProbe Probe, TimeProvider Time, Func<ValueTask> AppendRoom, ILogger Log)
 {
     /// <summary>Bytes of short answers that are sent together.</summary>
     public int AnswersTogetherMax { get; init; } = 64 * 1024;

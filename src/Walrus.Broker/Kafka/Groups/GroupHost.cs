@@ -23,6 +23,9 @@ internal sealed class GroupHost(CoordinationParts parts, TimeSpan firstDelay) : 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _owners.DisposeAsync();
 
+    /// <summary>Whether this node is to coordinate a group, and does not yet.</summary>
+    public bool IsLoading(string group) => Find(group) is null && LeaderOf(parts.View, group)?.Node == parts.View.Own.Node;
+
     /// <summary>Asks the group's coordinator. Without one here, or when it changes meanwhile, the client is told what to do about it.</summary>
     /// <param name="group">The group's name.</param>
     /// <param name="decide">Decides.</param>
@@ -30,7 +33,7 @@ internal sealed class GroupHost(CoordinationParts parts, TimeSpan firstDelay) : 
     /// <param name="hurry">Cancelled when nothing may be waited for any longer.</param>
     public async Task<IKafkaAnswer> AskAsync(string group, GroupDecision decide, Func<KafkaError, IKafkaAnswer> refuse, CancellationToken hurry)
     {
-        if (_owners.Count == 0 || _owners.Find(GroupTopic.PartitionOf(group, _owners.Count)) is not { } coordinator)
+        if (Find(group) is not { } coordinator)
         {
             return refuse(LeaderOf(parts.View, group)?.Node == parts.View.Own.Node ? KafkaError.CoordinatorLoading : KafkaError.NotCoordinator);
         }
@@ -50,4 +53,6 @@ internal sealed class GroupHost(CoordinationParts parts, TimeSpan firstDelay) : 
         view.State.FindTopic(GroupTopic.Name) is { } topic && topic.Partitions[GroupTopic.PartitionOf(group, topic.Partitions.Length).Value].Last is { Status: SegmentStatus.Open } open && view.IsLive(open.Leader.Node)
             ? open.Leader
             : null;
+
+    private GroupCoordinator? Find(string group) => _owners.Count == 0 ? null : _owners.Find(GroupTopic.PartitionOf(group, _owners.Count));
 }

@@ -51,6 +51,24 @@ internal sealed class GroupRelay(TimeProvider time) : IPeerRequestHandler
         }
     }
 
+    /// <summary>What another node answers to <paramref name="request"/>, which stands in the place of the client's and has its version; null when there is no answer.</summary>
+    public async ValueTask<TAnswer?> AskAsync<TAnswer>(NodeId node, KafkaCall call, IKafkaRequest request, ReadItem<TAnswer> read)
+        where TAnswer : class
+    {
+        RequestHeader header = call.Header;
+        ArrayBufferWriter<byte> frame = new();
+        header.Write(frame);
+        request.Write(new KafkaWriter(frame, header.Version, header.Range.IsFlexible(header.Version)));
+        if (await AskAsync(node, call with { Frame = frame.WrittenMemory }, Limits.RouteWaitMax) is not RelayedAnswer relayed)
+        {
+            return null;
+        }
+
+        KafkaReader from = new(relayed.Bytes, header.Version, header.Range.IsFlexible(header.Version));
+        TAnswer answer = read(ref from);
+        return from.IsBroken ? null : answer;
+    }
+
     /// <summary>Commits positions of a group from outside of it, on whichever node coordinates it. Null, or why it was not done.</summary>
     public async ValueTask<string?> CommitAsync(string group, IReadOnlyList<TopicItems<CommittedPosition>> positions)
     {

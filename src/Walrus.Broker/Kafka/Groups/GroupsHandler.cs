@@ -5,7 +5,7 @@ namespace Walrus.Broker.Kafka.Groups;
 /// <summary>DescribeGroups, ListGroups and DeleteGroups: what tools ask of groups.</summary>
 internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
 {
-    // Read, delete and describe, as Kafka counts operations: what anybody may do while there are no access lists.
+    // Read, delete and describe, as Kafka counts operations: what every client may do while there are no access lists.
     private const int AllRights = 0b1_0100_1000;
 
     /// <inheritdoc/>

@@ -7,7 +7,7 @@ namespace Walrus.Broker.Kafka.Topics;
 /// <summary>Metadata and DescribeCluster: nodes, topics, leaders.</summary>
 internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, TopicCreation creation) : IKafkaHandler
 {
-    // Bits of the operations that anybody may do while there are no access lists, as Kafka counts them.
+    // Bits of the operations that every client may do while there are no access lists, as Kafka counts them.
     private const int AllTopicRights = 0b1101_1111_1000;
     private const int AllClusterRights = 0b1_1111_1010_0000;
     private const short IdsFrom = 12;
