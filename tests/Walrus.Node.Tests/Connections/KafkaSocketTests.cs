@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using Walrus.Broker.Options;
 using Walrus.Testing.Processes;
 
 namespace Walrus.Node.Tests.Connections;
@@ -62,6 +63,28 @@ public sealed class KafkaSocketTests
         }
 
         (await other.AskAsync("GET logs")).ShouldBe("OK x");
+    }
+
+    [Fact]
+    public async Task Connection_WhoseRequestLacksFields_IsClosedWithoutAnAnswer()
+    {
+        await using NodeFixture node = await NodeFixture.StartAsync();
+        byte[] fields = FetchOf("logs");
+        for (int length = 0; length < fields.Length; length++)
+        {
+            using RawConnection rude = await node.ConnectAsync();
+            await rude.SendRawAsync(Frame(Fetch, version: 4, fields[..length]));
+            (await rude.IsClosedByNodeAsync().WaitAsync(Patience.Step)).ShouldBeTrue($"{length} of {fields.Length} bytes");
+        }
+    }
+
+    [Fact]
+    public async Task Connection_ThatFallsSilentWithinARequest_IsClosed()
+    {
+        await using NodeFixture node = await NodeFixture.StartAsync(new NodeOptions { FrameIdleMax = Limits.FrameIdleMin });
+        using RawConnection rude = await node.ConnectAsync();
+        await rude.SendRawAsync(Frame(Fetch, version: 4, FetchOf("logs"))[..^1]);
+        (await rude.IsClosedByNodeAsync().WaitAsync(Patience.Step)).ShouldBeTrue();
     }
 
     [Fact]
