@@ -42,7 +42,7 @@ build: ## Builds out/walrus and out/walrus-cli (Release)
 test: ## Builds what is not built yet and runs the tests of every change (Release); ARGS go to dotnet test
 	@DOTNET='$(DOTNET)' CONFIGURATION='$(CONFIGURATION)' '$(ROOT)/eng/run-tests' $(ARGS)
 
-test-all: ## Before a release: all tests in full size, new seeds, outages (90 minutes on 2 cores); ARGS names parts
+test-all: ## Before a release: all tests in full size, new seeds, outages (two hours on 2 cores); ARGS names parts
 	@DOTNET='$(DOTNET)' '$(ROOT)/eng/test-all' $(ARGS)
 
 analyze: ## Compiles everything anew with all analyzers, tests and benchmarks too, which other builds leave out

@@ -10,12 +10,12 @@ using Walrus.Benchmarks.Workloads;
 namespace Walrus.Benchmarks;
 
 /// <summary>
-/// <c>make bench ARGS="[append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]"</c>: measures the engine beside the floors
+/// <c>make bench ARGS="[append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]"</c>: measures the engine beside the floors
 /// of this machine, in one run and one directory, and prints a table. Each line names the durability that its figure was got with.
 /// </summary>
 internal static class BenchCommand
 {
-    private const string Usage = "PART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older\nusage: bench [append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
+    private const string Usage = "PART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench [append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -97,6 +97,7 @@ internal static class BenchCommand
         await ClusterBench.MeasureAsync(options, table);
         await BrokerBench.MeasureAsync(options);
         await KafkaBench.MeasureAsync(options);
+        await ChangingLeaders.MeasureAsync(options);
     }
 
     private static void PrintBackends(BenchOptions options)
@@ -122,7 +123,7 @@ internal static class BenchCommand
             switch (args[i])
             {
                 case "append" or SustainedPath.Name or SustainedPath.OneWriter or "flush" or "read" or "stores" or "backends" or "raft" or "peers" or "cluster" or "kafka" or "all" or ClusterBench.Metadata or ClusterBench.Quarter or ClusterBench.Forwarding or ClusterBench.Replication or ClusterBench.Topics
-                    or ClusterBench.Outages or ClusterBench.Ready or ClusterBench.Idle:
+                    or ClusterBench.Outages or ClusterBench.Ready or ClusterBench.Idle or ChangingLeaders.Rollovers or ChangingLeaders.Kills or ChangingLeaders.Restarts:
                     options = options with { What = args[i] };
                     break;
                 case "--seconds" when hasValue && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double seconds) && seconds > 0:
