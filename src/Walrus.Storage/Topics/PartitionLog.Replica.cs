@@ -100,7 +100,8 @@ public sealed partial class PartitionLog
     private ValueTask<AppendResult> HandOver(in ReadyBatch batch)
     {
         int recordBytes = TakeRoom(RecordFrame.PaddedBytes(RecordFrame.Bytes + batch.Bytes.Length));
-        ReadyAppendWork work = _services.Batches.Ready.Rent(this, batch, recordBytes);
+        ReadyAppendWork work = _services.Batches.Ready.Take() ?? new ReadyAppendWork(_services.Batches);
+        work.Take(this, batch, recordBytes);
         ValueTask<AppendResult> task = work.Task; // Before it is added, as below.
         HandOver(work, mayRunHere: !_services.Batches.FlushesEach);
         return task;
@@ -116,7 +117,8 @@ public sealed partial class PartitionLog
             throw new BatchRefusedException(Topic, position, reason);
         }
 
-        ReplicaAppendWork work = _services.Batches.Replicas.Rent(this, expected, recordBatches, TakeRoom(recordBytes), origin);
+        ReplicaAppendWork work = _services.Batches.Replicas.Take() ?? new ReplicaAppendWork(_services.Batches);
+        work.Take(this, expected, recordBatches, TakeRoom(recordBytes), origin);
 
         // Before it is added: once it is, it may be done and used again at any moment.
         ValueTask<ReplicaAppendResult> task = work.Task;

@@ -146,8 +146,6 @@ internal sealed class StagedBatch(StagedBatch.Services services) : StagedWork
     internal sealed class Services(Flusher flusher, StagingBudget budget, StorageMeter meter, TimeProvider time, bool flushesEach, TimeMarks times, DirectAppend? direct = null)
     {
         private readonly FreeList<StagedBatch> _free = new(Limits.PooledBatchesMax);
-        private ReplicaAppendWork.Pool? _replicas;
-        private ReadyAppendWork.Pool? _ready;
 
         public Flusher Flusher { get; } = flusher;
 
@@ -167,12 +165,10 @@ internal sealed class StagedBatch(StagedBatch.Services services) : StagedWork
         public AppendRequest.Pool Requests { get; } = new();
 
         /// <summary>What appends of ready batches wait in.</summary>
-        public ReadyAppendWork.Pool Ready =>
-            Volatile.Read(ref _ready) ?? Interlocked.CompareExchange(ref _ready, new ReadyAppendWork.Pool(this), null) ?? _ready!;
+        public FreeList<ReadyAppendWork> Ready { get; } = new(Limits.PooledBatchesMax);
 
         /// <summary>What appends of another log's batches wait in.</summary>
-        public ReplicaAppendWork.Pool Replicas =>
-            Volatile.Read(ref _replicas) ?? Interlocked.CompareExchange(ref _replicas, new ReplicaAppendWork.Pool(this), null) ?? _replicas!;
+        public FreeList<ReplicaAppendWork> Replicas { get; } = new(Limits.PooledBatchesMax);
 
         /// <summary>The start time of an append if durations are measured, else 0.</summary>
         public long StartMeasuring() => Meter.WantsDurations ? Time.GetTimestamp() : 0;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Threading.Tasks.Sources;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
 using Walrus.Storage.Topics.Times;
@@ -8,13 +7,10 @@ namespace Walrus.Storage.Topics.Replicas;
 
 /// <summary>
 /// Batches that were checked and wait to be stored as they are, each as a record of its own: all in one journal file, or none when they do not
-/// go on where the log ends. Owns a pooled buffer with the records but for their frames, which need their place. Pooled: it goes back when its result is
-/// taken, which is once.
+/// go on where the log ends. Owns a pooled buffer with the records but for their frames, which need their place.
 /// </summary>
-internal sealed class ReplicaAppendWork : StagedWork, IValueTaskSource<ReplicaAppendResult>
+internal sealed class ReplicaAppendWork(StagedBatch.Services services) : PooledAppend<ReplicaAppendResult>(services)
 {
-    private readonly Pool _pool;
-    private ManualResetValueTaskSourceCore<ReplicaAppendResult> _core = new() { RunContinuationsAsynchronously = true };
     private PartitionLog? _log;
     private byte[] _records = [];
     private int _bytes;
@@ -22,20 +18,6 @@ internal sealed class ReplicaAppendWork : StagedWork, IValueTaskSource<ReplicaAp
     private Offset _next;
     private ReplicaOrigin _origin;
     private ReplicaAppendResult _result;
-
-    private ReplicaAppendWork(Pool pool) => _pool = pool;
-
-    /// <summary>The outcome, once it is as durable as the schedule says.</summary>
-    public ValueTask<ReplicaAppendResult> Task => new(this, _core.Version);
-
-    /// <inheritdoc/>
-    public override bool NeedsFlush => _pool.Services.FlushesEach;
-
-    /// <inheritdoc/>
-    public override bool IsBarrier => true;
-
-    /// <inheritdoc/>
-    public override int Waiters => 1;
 
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
@@ -50,7 +32,7 @@ internal sealed class ReplicaAppendWork : StagedWork, IValueTaskSource<ReplicaAp
             return true;
         }
 
-        TimeMarks times = _pool.Services.Times;
+        TimeMarks times = Services.Times;
         IReadOnlyList<StoredAge>? ages = _origin.Ages is { Count: > 0 } given ? given : null;
         if (ages is not null && _bytes + (ages.Count * TimeMarks.RecordBytes) > writer.RecordBytesMax)
         {
@@ -88,50 +70,22 @@ internal sealed class ReplicaAppendWork : StagedWork, IValueTaskSource<ReplicaAp
         if (_result.Outcome == ReplicaAppendOutcome.Appended)
         {
             _log!.Index.Publish();
-            _pool.Services.Flusher.Touch(_log.Index);
+            Services.Flusher.Touch(_log.Index);
         }
     }
 
     /// <inheritdoc/>
     public override void Complete(Durability reached)
     {
-        PartitionLog log = _log!;
-        bool isGone = log.Index.IsDeleted && _result.Outcome == ReplicaAppendOutcome.WrongOffset;
-        Release();
-        if (isGone)
+        if (_log!.Index.IsDeleted && _result.Outcome == ReplicaAppendOutcome.WrongOffset)
         {
-            _core.SetException(new TopicDeletedException(log.Topic));
+            Fail(new TopicDeletedException(_log.Topic));
         }
         else
         {
-            _core.SetResult(_result with { Reached = reached });
+            Succeed(_result with { Reached = reached });
         }
     }
-
-    /// <inheritdoc/>
-    public override void Fail(StorageException cause)
-    {
-        Release();
-        _core.SetException(cause);
-    }
-
-    public ReplicaAppendResult GetResult(short token)
-    {
-        try
-        {
-            return _core.GetResult(token);
-        }
-        finally
-        {
-            _core.Reset();
-            _pool.Return(this);
-        }
-    }
-
-    public ValueTaskSourceStatus GetStatus(short token) => _core.GetStatus(token);
-
-    public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-        _core.OnCompleted(continuation, state, token, flags);
 
     private int Write(JournalWriter writer, PartitionIndex index, Span<byte> from)
     {
@@ -141,14 +95,15 @@ internal sealed class ReplicaAppendWork : StagedWork, IValueTaskSource<ReplicaAp
         JournalFile file = writer.Current;
         int at = writer.Append(record);
         index.Add(file, new BatchSlot(header.BaseOffset, header.Span, at, record.Length, header.MaxTimestamp), header.Span - header.Count);
-        _pool.Services.Flusher.CountBytes(record.Length);
-        _pool.Services.Meter.Appended(header.Count, record.Length);
+        Services.Flusher.CountBytes(record.Length);
+        Services.Meter.Appended(header.Count, record.Length);
         return RecordFrame.PaddedBytes(record.Length);
     }
 
-    /// <summary>Copies the batches, which were checked, with room for a frame before each.</summary>
-    private void Take(PartitionLog log, Offset expected, ReadOnlySpan<byte> batches, int recordBytes)
+    /// <summary>Copies the batches, which were checked, with room for a frame before each: <paramref name="recordBytes"/> in all, which the budget has granted.</summary>
+    public void Take(PartitionLog log, Offset expected, ReadOnlySpan<byte> batches, int recordBytes, in ReplicaOrigin origin)
     {
+        _origin = origin;
         _log = log;
         _expected = expected;
         _records = ArrayPool<byte>.Shared.Rent(recordBytes);
@@ -163,32 +118,13 @@ internal sealed class ReplicaAppendWork : StagedWork, IValueTaskSource<ReplicaAp
         }
     }
 
-    private void Release()
+    protected override void Release()
     {
         ArrayPool<byte>.Shared.Return(_records);
-        _pool.Services.Budget.Return(_bytes);
+        Services.Budget.Return(_bytes);
         _records = [];
         _log = null;
     }
 
-    /// <summary>Works of one engine; keeps at most <see cref="Limits.PooledBatchesMax"/>.</summary>
-    internal sealed class Pool(StagedBatch.Services services)
-    {
-        private readonly FreeList<ReplicaAppendWork> _free = new(Limits.PooledBatchesMax);
-
-        public StagedBatch.Services Services { get; } = services;
-
-        /// <summary>
-        /// A work with a copy of <paramref name="batches"/>, which take <paramref name="recordBytes"/> as padded records; the budget has them.
-        /// </summary>
-        public ReplicaAppendWork Rent(PartitionLog log, Offset expected, ReadOnlySpan<byte> batches, int recordBytes, in ReplicaOrigin origin)
-        {
-            ReplicaAppendWork work = _free.Take() ?? new ReplicaAppendWork(this);
-            work.Take(log, expected, batches, recordBytes);
-            work._origin = origin;
-            return work;
-        }
-
-        public void Return(ReplicaAppendWork work) => _ = _free.Keep(work);
-    }
+    protected override void Recycle() => _ = Services.Replicas.Keep(this);
 }

@@ -1,0 +1,61 @@
+using System.Threading.Tasks.Sources;
+using Walrus.Storage.Journal;
+
+namespace Walrus.Storage.Topics.Replicas;
+
+/// <summary>An append of finished batches with one waiter. Pooled: it is reused after its result is taken, so the result is taken once.</summary>
+internal abstract class PooledAppend<T>(StagedBatch.Services services) : StagedWork, IValueTaskSource<T>
+{
+    private ManualResetValueTaskSourceCore<T> _core = new() { RunContinuationsAsynchronously = true };
+
+    /// <summary>The outcome, once it is as durable as the schedule says.</summary>
+    public ValueTask<T> Task => new(this, _core.Version);
+
+    /// <inheritdoc/>
+    public override bool NeedsFlush => services.FlushesEach;
+
+    /// <inheritdoc/>
+    public override bool IsBarrier => true;
+
+    /// <inheritdoc/>
+    public override int Waiters => 1;
+
+    protected StagedBatch.Services Services => services;
+
+    /// <inheritdoc/>
+    public override void Fail(StorageException cause)
+    {
+        Release();
+        _core.SetException(cause);
+    }
+
+    public T GetResult(short token)
+    {
+        try
+        {
+            return _core.GetResult(token);
+        }
+        finally
+        {
+            _core.Reset();
+            Recycle();
+        }
+    }
+
+    public ValueTaskSourceStatus GetStatus(short token) => _core.GetStatus(token);
+
+    public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+        _core.OnCompleted(continuation, state, token, flags);
+
+    protected void Succeed(T result)
+    {
+        Release();
+        _core.SetResult(result);
+    }
+
+    /// <summary>Returns its memory and its share of the budget.</summary>
+    protected abstract void Release();
+
+    /// <summary>Returns it to its free list.</summary>
+    protected abstract void Recycle();
+}
