@@ -144,17 +144,17 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     [LoggerMessage(2210, LogLevel.Debug, "Sealing segment {Segment}, epoch {Epoch}, led by {Leader}: {Reason}")]
     private static partial void LogBegan(ILogger logger, SegmentId segment, SegmentEpoch epoch, NodeLife leader, SealReason reason);
 
-    [LoggerMessage(2211, LogLevel.Debug, "Sealing segment {Segment} of epoch {Epoch} was not begun: {Reason}")]
+    [LoggerMessage(2211, LogLevel.Debug, "Sealing segment {Segment} of epoch {Epoch} did not start: {Reason}")]
     private static partial void LogNotBegun(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
     [LoggerMessage(2212, LogLevel.Debug, "Sealed segment {Segment} at {End} in epoch {Epoch} ({Reason}), after {Took}; next leader {Leader}, replicas {Replicas}")]
     private static partial void LogCompleted(
         ILogger logger, SegmentId segment, Offset end, SegmentEpoch epoch, SealReason reason, TimeSpan took, NodeLife leader, string replicas);
 
-    [LoggerMessage(2213, LogLevel.Debug, "The end of segment {Segment} in epoch {Epoch} was not taken: {Reason}")]
+    [LoggerMessage(2213, LogLevel.Debug, "The metadata rejected the end of segment {Segment} in epoch {Epoch}: {Reason}")]
     private static partial void LogNotCompleted(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
-    [LoggerMessage(2214, LogLevel.Warning, "Sealing segment {Segment} ({Reason}) has taken {Took} and begins anew: too few replicas answer, or can vouch for their copies")]
+    [LoggerMessage(2214, LogLevel.Warning, "Sealing segment {Segment} ({Reason}) has taken {Took} and starts over: too few replicas answer or can vouch for their copies")]
     private static partial void LogTooLong(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
     [LoggerMessage(2215, LogLevel.Debug, "Gave up sealing segment {Segment} in epoch {Epoch}: {Reason}")]
@@ -163,13 +163,13 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     [LoggerMessage(2216, LogLevel.Debug, "Copied segment {Segment} from {From} to {Next}, node {Source} to node {Target}")]
     private static partial void LogCopied(ILogger logger, SegmentId segment, Offset from, Offset next, NodeId source, NodeId target);
 
-    [LoggerMessage(2217, LogLevel.Information, "This node leads the cluster now: it takes over what nodes led that fail")]
+    [LoggerMessage(2217, LogLevel.Information, "This node now leads the cluster and runs failovers")]
     private static partial void LogLeads(ILogger logger);
 
-    [LoggerMessage(2218, LogLevel.Information, "Another node leads the cluster now; {Running} segments that were being taken over are left to it")]
+    [LoggerMessage(2218, LogLevel.Information, "Another node now leads the cluster; {Running} failovers in progress are left to it")]
     private static partial void LogLeadsNoMore(ILogger logger, int running);
 
-    [LoggerMessage(2220, LogLevel.Error, "An unexpected exception while segment {Segment} was sealed; it is tried again")]
+    [LoggerMessage(2220, LogLevel.Error, "Unexpected exception while sealing segment {Segment}; retrying")]
     private static partial void LogFailed(ILogger logger, SegmentId segment, Exception exception);
 
     [LoggerMessage(2221, LogLevel.Error, "Too few replicas of segment {Segment} can vouch for what they have, and no other node is left to ask: it ends at {End}, like the longest copy that is left. Acknowledged entries beyond it are lost")]
@@ -184,13 +184,13 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     [LoggerMessage(2225, LogLevel.Information, "Node {Node} has started again; {What}")]
     private static partial void LogRestarted(ILogger logger, NodeId node, string what);
 
-    [LoggerMessage(2226, LogLevel.Information, "What node {Node} led was sealed ({Reason}); {What}")]
+    [LoggerMessage(2226, LogLevel.Information, "The segments that node {Node} led were sealed ({Reason}); {What}")]
     private static partial void LogTaken(ILogger logger, NodeId node, SealReason reason, string what);
 
     [LoggerMessage(2227, LogLevel.Information, "Node {Node} answers again")]
     private static partial void LogAnswers(ILogger logger, NodeId node);
 
-    [LoggerMessage(2223, LogLevel.Debug, "Segment {Segment} has never had an entry and goes on with the next start of its node ({Reason}), after {Took}")]
+    [LoggerMessage(2223, LogLevel.Debug, "Segment {Segment} has never had an entry and stays open under its restarted node ({Reason}), after {Took}")]
     private static partial void LogContinued(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
     [LoggerMessage(2219, LogLevel.Critical, "The failover controller ended; no segment is sealed while this node leads")]

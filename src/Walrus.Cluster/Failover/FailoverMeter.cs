@@ -17,7 +17,7 @@ internal sealed class FailoverMeter : IDisposable
     {
         _meter = new Meter(new MeterOptions(Name) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
         _sealsBegun = _meter.CreateCounter<long>("walrus.failover.seals.begun", "{segment}", "Seals that this node began as the controller, by reason.");
-        _sealsEnded = _meter.CreateCounter<long>("walrus.failover.seals.ended", "{segment}", "Such seals that ended, by how.");
+        _sealsEnded = _meter.CreateCounter<long>("walrus.failover.seals.ended", "{segment}", "Seals that this node ended as the controller, by outcome.");
         _sealDuration = _meter.CreateHistogram<double>("walrus.failover.seal.duration", "s", "From the beginning of a seal to the next open segment.");
     }
 

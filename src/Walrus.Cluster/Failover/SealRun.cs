@@ -123,7 +123,7 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
             {
                 AskSeal ask => await AskAsync(ask.Replica, new SealRequest(segment, epoch), cancellationToken),
                 CopyPart part => await CopyAsync(part, segment, epoch, cancellationToken),
-                _ => throw new InvalidOperationException($"{effect.GetType().Name} is not for performing."),
+                _ => throw new InvalidOperationException($"{effect.GetType().Name} is not an effect that can be performed."),
             };
             answers.TryWrite(answer);
         }

@@ -281,6 +281,6 @@ public sealed partial class RolloverMonitor
     [LoggerMessage(2501, LogLevel.Warning, "Segment {Segment} could not be rolled over: {Why}")]
     private partial void LogRefused(SegmentId segment, string why);
 
-    [LoggerMessage(2502, LogLevel.Warning, "Segment {Segment} could not be rolled over within {Max}: it takes appends again")]
+    [LoggerMessage(2502, LogLevel.Warning, "Segment {Segment} could not be rolled over within {Max}; it accepts appends again")]
     private partial void LogTookTooLong(SegmentId segment, TimeSpan max);
 }

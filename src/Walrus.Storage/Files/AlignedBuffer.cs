@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// Bytes outside of the managed heap, at a multiple of <see cref="Limits.DirectIoBlockBytes"/>: the kernel may read them while the garbage
-/// collector runs. There is no finalizer on purpose: the owner frees it once nothing is under way, and nobody else may.
+/// Bytes outside of the managed heap, at a multiple of <see cref="Limits.DirectIoBlockBytes"/>: the kernel may read them while the garbage collector runs. There is no
+/// finalizer on purpose: only the owner frees it, once no I/O is in flight.
 /// </summary>
 internal sealed unsafe class AlignedBuffer : IDisposable
 {

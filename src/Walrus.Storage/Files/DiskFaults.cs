@@ -3,7 +3,7 @@ using Walrus.Storage.Files;
 namespace Walrus.Storage;
 
 /// <summary>A disk that fails on command, for tests of programs that keep their data in an engine: give it to <see cref="LogOptions.Faults"/>. Thread-safe.</summary>
-#pragma warning disable CA1001 // The lock's handles are made for who waits long, and are left to the collector: nobody knows when the last engine is done with the disk.
+#pragma warning disable CA1001 // The lock creates its handles only for long waits, and they are left to the collector: the last engine to use the disk is not known.
 public sealed class DiskFaults
 #pragma warning restore CA1001
 {

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Files;
 
-/// <summary>A directory that is held open: what <see cref="IFileSystem.Lock"/> gives where somebody may take it away.</summary>
+/// <summary>A directory that is held open, so that its removal can be noticed; <see cref="IFileSystem.Lock"/> returns one where that can happen.</summary>
 internal interface IHeldPlace
 {
     /// <summary>The directory.</summary>

@@ -37,8 +37,7 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
         SafeFileHandle handle;
         try
         {
-            // On Unix FileShare.None is flock(LOCK_EX | LOCK_NB) in the runtime; on Windows, Read keeps other writers out and lets the
-            // loser read who holds it.
+            // On Unix FileShare.None is flock(LOCK_EX | LOCK_NB) in the runtime; on Windows, Read keeps other writers out and lets the loser read the holder's process id.
             FileShare share = OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None;
             handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, share);
         }

@@ -29,7 +29,7 @@ internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
     /// <summary>The task of this use of the request.</summary>
     public ValueTask<AppendResult> Task => new(this, _core.Version);
 
-    /// <summary>The append is done. Whoever awaits it already is resumed by the pool's threads.</summary>
+    /// <summary>Completes the append. A caller that already awaits it is resumed on the thread pool.</summary>
     public void SetResult(Offset batchBase, Durability reached)
     {
         _result = new AppendResult(batchBase + IndexInBatch, Count, reached);
@@ -77,7 +77,7 @@ internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
         }
         else
         {
-            // Nobody awaits it yet, and whoever begins to just now is not to be resumed on the committer's thread.
+            // Not awaited yet; a caller that begins to await just now must not resume on the committer's thread.
             Complete(mayRunHere: false);
         }
     }

@@ -27,7 +27,7 @@ internal sealed partial class Committer
         AfterGroup?.Invoke(_isStarved);
     }
 
-    /// <summary>Lets those who were just answered come back before the next group begins, as far as they do.</summary>
+    /// <summary>Waits briefly before the next group, so that callers that were just answered can join it.</summary>
     private void Gather()
     {
         long since = Stopwatch.GetTimestamp();
@@ -184,7 +184,7 @@ internal sealed partial class Committer
 
         if (cause.IsTransient)
         {
-            // A full disk in the middle of a group: parts of it may be in the journal, so nobody may be told to simply try again.
+            // A full disk in the middle of a group: parts of it may be in the journal, so the error must not look retryable.
             cause = new EngineFailedException(cause);
         }
 

@@ -1,15 +1,14 @@
 namespace Walrus.Storage.Journal;
 
-/// <content>Lending the role to a caller who writes by himself, without a queue.</content>
+/// <content>Lends the role to a caller that writes directly, without the queue.</content>
 internal sealed partial class Committer
 {
     private const int RoleLooksMax = 50;
     private const int RoleLookSpins = 10;
 
     /// <summary>
-    /// Takes the role for a write without a queue; <see cref="ReturnRole"/> follows. False when somebody has it for longer than a moment, or
-    /// anything waits: a caller's earlier appends may be among it, and nothing may overtake them. False for good once the engine has stopped or
-    /// failed.
+    /// Takes the role for a write without a queue; <see cref="ReturnRole"/> follows. False when another thread holds it for longer than a moment, or anything waits: a
+    /// caller's earlier appends may be among it, and nothing may overtake them. False for good once the engine has stopped or failed.
     /// </summary>
     public bool TryTakeRole()
     {

@@ -3,9 +3,9 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// The one writer of the journal: takes all work that waits, writes it, flushes once for the whole group, completes it (group commit).
-/// A thread of its own does so under load. A caller who finds nobody at work may take the role for one group, which saves a lone
-/// caller the change of threads (measured on 2 cores: 10.7 k instead of 8.5 k durable appends/s).
+/// The one writer of the journal: takes all work that waits, writes it, flushes once for the whole group, completes it (group commit). A thread of its own does so under
+/// load. A caller that finds it idle may take the role for one group, which saves a lone caller the change of threads (measured on 2 cores: 10.7 k instead of 8.5 k durable
+/// appends/s).
 /// </summary>
 /// <remarks>
 /// When the ring has no file for the next record, work stays queued and only urgent work, which makes room, goes on in the reserve of the
@@ -61,10 +61,7 @@ internal sealed partial class Committer : IDisposable
     /// <summary>Counts the works handed over that are a barrier (<see cref="StagedWork.IsBarrier"/>).</summary>
     public int Barriers => Volatile.Read(ref _barriers);
 
-    /// <summary>
-    /// Whoever holds it hands over several works that are to be one group: no group is begun meanwhile, for <see cref="Limits.WriteGroupPatience"/> at
-    /// most.
-    /// </summary>
+    /// <summary>Held while a caller enqueues commands that must be committed as one group: no group begins meanwhile, for <see cref="Limits.WriteGroupPatience"/> at most.</summary>
     public Lock Together => _together;
 
     public void Start() => _worker.Start();
@@ -90,14 +87,14 @@ internal sealed partial class Committer : IDisposable
         _budget.SignalRoom();
     }
 
-    /// <summary>Gets queued work done: by the committer's thread or, if <paramref name="mayRunHere"/> and nobody is at it, one group by this one.</summary>
+    /// <summary>Gets queued work done: by the committer's thread or, if <paramref name="mayRunHere"/> and the role is free, one group by this one.</summary>
     public void Kick(bool mayRunHere)
     {
         if (mayRunHere && _lastWaiters <= 1 && !_isStarved && !_together.IsHeldByCurrentThread && _role.TryEnter())
         {
             try
             {
-                // Whoever closes the engine has the role for good once the thread has ended.
+                // After the commit thread has exited, the thread that closes the engine keeps the role for good.
                 if (!_isStopped)
                 {
                     RunGroup();

@@ -32,10 +32,10 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
     /// <summary>What can be written without touching the reserve; nothing while entries are refused.</summary>
     public long SpareBytes => _refusal is null ? BytesLeft() - bytes : 0;
 
-    /// <summary>What can be written by who frees more than that at once: half of the reserve stays for packing and for opening the store.</summary>
+    /// <summary>Space for operations that free more than they write. Half the reserve stays for packing and for opening the store.</summary>
     public long SpareBytesToFreeMore => BytesLeft() - (bytes / 2);
 
-    /// <summary>For who is about to hand entries over.</summary>
+    /// <summary>Call before accepting entries.</summary>
     /// <exception cref="DiskFullException">They are refused.</exception>
     public void ThrowIfShort()
     {

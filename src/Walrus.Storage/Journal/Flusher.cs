@@ -83,8 +83,8 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     }
 
     /// <summary>
-    /// Writes out a group and makes it durable in one step, then publishes it; false when that is not one step here: nothing has happened then.
-    /// Under the committer's role. The group is seen a flush later than if it were written first, by readers who ask for no durability.
+    /// Writes out a group and makes it durable in one step, then publishes it; false when that is not one step here: nothing has happened then. Under the committer's role.
+    /// Readers that ask for no durability see the group one flush later than if it were written first.
     /// </summary>
     /// <exception cref="StorageException">The write or the flush failed, which is final.</exception>
     public bool TryWriteOutAndFlush(List<StagedWork> group)
@@ -137,7 +137,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
                 index.IsTouched = false;
             }
 
-            // Whoever still saw an index on the list had published an end that is read here.
+            // A writer that still saw its index on the list had published an end that is read here.
             Interlocked.MemoryBarrier();
             foreach (FlushedLog index in _publishing)
             {

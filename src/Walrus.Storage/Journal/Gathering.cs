@@ -1,10 +1,9 @@
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Decides how long the committer waits for the callers it has just answered before it begins the next group. Callers who append again at once
-/// would otherwise split into two halves, of which one waits for the flush of the other: twice as many flushes for the same entries. (The idea
-/// is that of PostgreSQL's commit_delay, without a time to choose: waiting ends when nobody comes any more, or when another flush would have taken
-/// no longer, as with callers who come at their own pace and not because they were answered.)
+/// Decides how long the committer waits for the callers it has just answered before it begins the next group. Callers that append again at once would otherwise split into
+/// two halves, each waiting for the other's flush: twice as many flushes for the same entries. The idea is PostgreSQL's commit_delay, without a time to configure: waiting
+/// ends when no more callers arrive, or when another flush would have taken no longer, as with callers that arrive at their own pace.
 /// </summary>
 internal sealed class Gathering
 {

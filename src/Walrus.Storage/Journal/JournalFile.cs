@@ -4,8 +4,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// One file of the ring in one of its uses (a generation). Written by the committer only; read by anyone. A recycled file becomes a new
-/// <see cref="JournalFile"/> over the same <see cref="IJournalFile"/>, so whoever still holds the old one can tell.
+/// One file of the ring in one of its uses (a generation). Written by the committer only; read by anyone. A recycled file becomes a new <see cref="JournalFile"/> over the
+/// same <see cref="IJournalFile"/>, so a reader that still holds the old one notices.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -80,7 +80,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         }
     }
 
-    /// <summary>As <see cref="Append"/>, for one record with its padding: nobody sees a part of it as the journal's end.</summary>
+    /// <summary>As <see cref="Append"/>, for one record with its padding: no reader sees a part of it as the journal's end.</summary>
     public void AppendRecord(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> body)
     {
         Drain();
@@ -113,7 +113,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         }
     }
 
-    /// <summary>The same but for the page that is not full yet: for who only makes room. What is written of a page twice goes to the disk twice.</summary>
+    /// <summary>The same, except for the last partial page: for callers that only need room. A page that is written twice goes to the disk twice.</summary>
     /// <exception cref="StorageException">The file cannot be written.</exception>
     public void DrainPages() => DrainTo(Limits.DirectIoBlockBytes);
 
@@ -190,7 +190,8 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
     }
 
     /// <summary>
-    /// Has the kernel write what is in the file, a piece at a time, and waits for the pieces before those. Anyone may call it; one does it at a time, and who comes meanwhile does what is left.
+    /// Has the kernel write what is in the file, a piece at a time, and waits for the pieces before those. Thread-safe: one caller works at a time, and one that arrives
+    /// meanwhile does what is left.
     /// </summary>
     public void WriteBehind()
     {
@@ -209,7 +210,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         }
     }
 
-    /// <summary>Bytes were written: somebody else looks after them, unless that is too slow. Whoever writes faster than the disk waits here for it.</summary>
+    /// <summary>Called after a write. Another thread writes the bytes back; a writer that outruns the disk waits here.</summary>
     private void LookBehind()
     {
         if (WritesBehind is not { } behind)

@@ -120,7 +120,7 @@ internal sealed class JournalRing : IDisposable
         }
     }
 
-    /// <summary>Takes back a file whose records nobody needs any more.</summary>
+    /// <summary>Takes back a file whose records are no longer needed.</summary>
     public void AddFree(IJournalFile file)
     {
         lock (_gate)
@@ -153,7 +153,8 @@ internal sealed class JournalRing : IDisposable
     }
 
     /// <summary>
-    /// Removes the oldest full file, which must be <paramref name="file"/>: it is history from here on, and nobody writes to it any more. A new file takes its place when one is needed.
+    /// Removes the oldest full file, which must be <paramref name="file"/>: it is history from here on, and is never written again. A new file takes its place when one is
+    /// needed.
     /// </summary>
     public void Keep(JournalFile file)
     {

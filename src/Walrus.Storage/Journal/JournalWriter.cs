@@ -93,7 +93,7 @@ internal sealed class JournalWriter
     /// <summary>False where a flush follows each append: then nothing else is to write to the disk.</summary>
     public bool WritesBehind { get; init; }
 
-    /// <summary>Bytes that may be unflushed before somebody flushes them who was not asked to: no bound where the disk gets everything soon without that (<see cref="JournalFile.WritesBehind"/>).</summary>
+    /// <summary>Bytes that may be unflushed before a flush is forced: no bound where the disk gets everything soon without that (<see cref="JournalFile.WritesBehind"/>).</summary>
     public long UnflushedBytesMax => WritesBehind && Current.File.CanWriteBehind ? long.MaxValue : Limits.UnflushedBytesMax;
 
     /// <summary>How it writes.</summary>
@@ -210,10 +210,7 @@ internal sealed class JournalWriter
         _next += padded;
     }
 
-    /// <summary>
-    /// Everything so far is safe against a killed process, in a kept stage or in the file, and may be read. To be called before anybody is
-    /// told of it.
-    /// </summary>
+    /// <summary>Everything so far is safe against a killed process, in a kept stage or in the file, and may be read. Call before acknowledging or publishing it.</summary>
     public void WriteOut()
     {
         JournalFile current = Current;
@@ -352,8 +349,8 @@ internal sealed class JournalWriter
     }
 
     /// <summary>
-    /// A generation begins only once the one before it is on disk with its header and checkpoint: were two of them unflushed, a power cut
-    /// could keep the second header and lose the first, and recovery would miss a file that nobody damaged. Mostly done long before.
+    /// A generation begins only once the one before it is on disk with its header and checkpoint: were two of them unflushed, a power cut could keep the second header and
+    /// lose the first, and recovery would miss a file although nothing was damaged. Mostly done long before.
     /// </summary>
     private void Anchor(JournalFile current)
     {

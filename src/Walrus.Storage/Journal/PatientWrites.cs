@@ -31,7 +31,7 @@ internal sealed class PatientWrites
                 OnLacking?.Invoke();
                 lock (_rest)
                 {
-                    _ = Monitor.Wait(_rest, Limits.JournalRoomLookDelay); // Nobody wakes it: only time tells.
+                    _ = Monitor.Wait(_rest, Limits.JournalRoomLookDelay); // Never pulsed: this is a timed wait.
                 }
             }
         }

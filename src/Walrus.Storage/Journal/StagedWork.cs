@@ -35,6 +35,6 @@ internal abstract class StagedWork
     /// <summary>The records reached <paramref name="reached"/>. Must not throw.</summary>
     public abstract void Complete(Durability reached);
 
-    /// <summary>The work will not be done, or (after a failed flush) nobody knows whether it was. Must not throw.</summary>
+    /// <summary>The work will not be done, or (after a failed flush) its outcome is unknown. Must not throw.</summary>
     public abstract void Fail(StorageException cause);
 }

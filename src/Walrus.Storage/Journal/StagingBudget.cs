@@ -3,9 +3,8 @@ using Walrus.Storage.Inspection;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Bounds the bytes that callers have handed over and the committer has not yet written. Above the bound, <see cref="Take"/> blocks its
-/// caller: order is kept and memory is bounded even when someone starts appends without awaiting them. Who must not block asks
-/// <see cref="WaitForRoomAsync"/> first.
+/// Bounds the bytes that callers have handed over and the committer has not yet written. Above the bound, <see cref="Take"/> blocks its caller: order is kept and memory is
+/// bounded even when someone starts appends without awaiting them. A caller that must not block awaits <see cref="WaitForRoomAsync"/> first.
 /// </summary>
 internal sealed class StagingBudget
 {
@@ -34,7 +33,7 @@ internal sealed class StagingBudget
 
     public void Return(int bytes) => Interlocked.Add(ref _bytes, -bytes);
 
-    /// <summary>Wakes those who wait, once bytes were returned.</summary>
+    /// <summary>Wakes the waiters after bytes were returned.</summary>
     public void SignalRoom()
     {
         if (Volatile.Read(ref _bytes) > Limits.StagedBytesMax)

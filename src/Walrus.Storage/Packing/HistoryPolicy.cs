@@ -2,7 +2,7 @@ namespace Walrus.Storage.Packing;
 
 /// <summary>What decides how a full journal file becomes history.</summary>
 /// <param name="FileBytes">Its length.</param>
-/// <param name="LiveBytes">Bytes of the batches in it that somebody may still read.</param>
+/// <param name="LiveBytes">Bytes of the batches in it that are still readable.</param>
 /// <param name="Batches">How many.</param>
 /// <param name="Stretches">In how many places they lie, counted for each partition by itself: one for batches that follow one another.</param>
 internal readonly record struct HistoryFacts(long FileBytes, long LiveBytes, int Batches, int Stretches)

@@ -5,8 +5,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Packing;
 
 /// <summary>
-/// Keeps the ring turning, on a thread of its own: gets the next file ready in time, makes history of full files and frees those that were packed. When the disk has no
-/// room it says so to those who wait, and tries again.
+/// Keeps the ring turning, on a thread of its own: gets the next file ready in time, makes history of full files and frees those that were packed. When the disk has no room
+/// it tells the waiters, and retries.
 /// </summary>
 internal sealed class JournalKeeper : IDisposable
 {

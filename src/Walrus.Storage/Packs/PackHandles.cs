@@ -20,7 +20,7 @@ internal sealed class PackHandles(IFileSystem files) : IDisposable
         return new Handle(this, path, file.Length);
     }
 
-    /// <summary>Closes all files that nobody reads at the moment, the others when they have been read. Later reads throw <see cref="ObjectDisposedException"/>.</summary>
+    /// <summary>Closes idle files now, and the others when their reads end. Later reads throw <see cref="ObjectDisposedException"/>.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -115,7 +115,7 @@ internal sealed class PackHandles(IFileSystem files) : IDisposable
             }
         }
 
-        /// <summary>The pack is gone for good: who reads it now finishes, who comes later gets <see cref="ObjectDisposedException"/>.</summary>
+        /// <summary>The pack is gone for good: reads in progress finish, later ones throw <see cref="ObjectDisposedException"/>.</summary>
         public void Dispose()
         {
             IFile? idle;
@@ -128,7 +128,7 @@ internal sealed class PackHandles(IFileSystem files) : IDisposable
             idle?.Dispose();
         }
 
-        /// <summary>The open file, to be closed, when nobody reads it. Under the owner's gate.</summary>
+        /// <summary>The open file, to be closed, when it is idle. Under the owner's gate.</summary>
         public IFile? TakeIdle()
         {
             if (_readers > 0 || _file is not { } idle)

@@ -51,7 +51,7 @@ internal static class PackInflation
                         throw Fault(fault, at with { Position = position }, header);
                     }
 
-                    // What stands before is good; whoever goes on reading meets this one first thing.
+                    // Return the intact part; the next read fails at this batch.
                     records.CutTo(before);
                     break;
                 }
@@ -81,10 +81,10 @@ internal static class PackInflation
         return InflateFault.None;
     }
 
-    /// <summary>What a batch that does not inflate is to whoever needs it.</summary>
+    /// <summary>The exception for a batch that cannot be decompressed.</summary>
     public static StorageException Fault(InflateFault fault, in PackedPlace at, in BatchHeader header) =>
         new StoreCorruptException(
-            at.Path, at.Position, $"a compressed batch (code {(int)header.Compression}) cannot be inflated ({fault})", at.Topic, header.BaseOffset);
+            at.Path, at.Position, $"a compressed batch (code {(int)header.Compression}) cannot be decompressed ({fault})", at.Topic, header.BaseOffset);
 }
 
 /// <summary>Where batches that were read from a pack begin, and whose they are.</summary>

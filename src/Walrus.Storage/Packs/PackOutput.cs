@@ -103,7 +103,7 @@ internal sealed class PackOutput(IFile file) : IDisposable
         }
         catch (StorageException)
         {
-            // Thrown to whoever wrote, or the file is given up for another reason. Either way the write is over.
+            // Already thrown to the writer, or the file is abandoned for another reason. Either way the write is over.
         }
         finally
         {

@@ -10,8 +10,8 @@ namespace Walrus.Storage.Packs;
 /// at a time: there is no state but the open files.
 /// </summary>
 /// <remarks>
-/// The batches of a kept journal file lie there as they were appended, those of its partitions among one another; the pack beside it has their indexes. Who reads need not know: positions are those of the file that has the
-/// batches, and <see cref="ReadBatches"/> goes from one stretch of the run to the next.
+/// The batches of a kept journal file lie there as they were appended, those of its partitions among one another; the pack beside it has their indexes. This is transparent
+/// to readers: positions are those of the file that has the batches, and <see cref="ReadBatches"/> goes from one stretch of the run to the next.
 /// </remarks>
 internal sealed class PackReader : IDisposable
 {
@@ -72,7 +72,7 @@ internal sealed class PackReader : IDisposable
 
         PackHeader header = ReadHeader(file, identity, id);
         IReadOnlyFile? kept = header.KeptFile is not { } number ? null
-            : openKept?.Invoke(number) ?? throw Corrupt(file, 0, $"the pack's batches lie in journal file {number}, which is not at hand");
+            : openKept?.Invoke(number) ?? throw Corrupt(file, 0, $"the pack's batches are in journal file {number}, which is not available");
         try
         {
             if (kept is not null)
@@ -337,7 +337,7 @@ internal sealed class PackReader : IDisposable
         }
         catch (StoreCorruptException) when (batches > 0)
         {
-            // What stands before the damage is intact and is given out; whoever goes on reading meets the damage first thing.
+            // Return the intact part before the damage; the next read fails at it.
         }
 
         int needed = batches == 0 ? walk.PeekPaddedBytes(read) : 0;
@@ -468,7 +468,7 @@ internal sealed class PackReader : IDisposable
         }
         catch (StoreCorruptException) when (batches > 0)
         {
-            // What stands before the damage is intact and is given out; whoever goes on reading meets the damage first thing.
+            // Return the intact part before the damage; the next read fails at it.
         }
 
         int needed = batches == 0 ? walk.PeekPaddedBytes(into) : 0;

@@ -67,9 +67,8 @@ internal sealed class PackShelf(IFileSystem files, string directory, StoreIdenti
     }
 
     /// <summary>
-    /// Takes packs away that nothing is read from any more and deletes their files. Who still reads one looks again in its partition's layout.
-    /// A file that can not be deleted is left to the next open. First of all the packs are off the shelf: one that the journal calls dead must
-    /// never be merged again.
+    /// Takes packs away that nothing is read from any more and deletes their files. A reader that still holds one looks again in its partition's layout. A file that can not
+    /// be deleted is left to the next open. First of all the packs are off the shelf: one that the journal calls dead must never be merged again.
     /// </summary>
     public void Discard(IReadOnlyCollection<PackReader> packs)
     {

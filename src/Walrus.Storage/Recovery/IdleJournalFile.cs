@@ -28,5 +28,5 @@ internal sealed class IdleJournalFile(string path, long length) : IJournalFile
         // Nothing is open.
     }
 
-    private InvalidOperationException NotOpen() => new($"'{path}' is no part of the journal, and is not open.");
+    private InvalidOperationException NotOpen() => new($"'{path}' is not part of the journal and is not open.");
 }

@@ -72,7 +72,7 @@ internal sealed class StoreScan : IDisposable
         }
     }
 
-    /// <summary>Closes the journal files. For whoever does not go on with them.</summary>
+    /// <summary>Closes the journal files, when opening does not continue with them.</summary>
     public void Dispose()
     {
         foreach (ScannedFile file in JournalFiles)

@@ -16,8 +16,8 @@ internal interface IJournalFile : IDisposable
     long Length { get; }
 
     /// <summary>
-    /// Where the file's bytes lie in this process's memory, valid until disposed, when storing a byte there is writing it to the file; 0 when
-    /// the file must be written by <see cref="Write"/>. Whoever uses it sees to it that nothing is stored after the disposal.
+    /// Where the file's bytes lie in this process's memory, valid until disposed, when storing a byte there is writing it to the file; 0 when the file must be written by
+    /// <see cref="Write"/>. The caller must not store there after the disposal.
     /// </summary>
     nint Memory => 0;
 
@@ -52,8 +52,8 @@ internal interface IJournalFile : IDisposable
     bool LinksFlush => false;
 
     /// <summary>
-    /// Writes, and makes durable this and all that was written before. On return it is; after a <see cref="FlushFailedException"/> nobody knows,
-    /// and the file may not be flushed again.
+    /// Writes, and makes durable this and all that was written before. On return it is; after a <see cref="FlushFailedException"/> that is unknown, and the file may not be
+    /// flushed again.
     /// </summary>
     void WriteAndFlush(long position, ReadOnlySpan<byte> bytes)
     {

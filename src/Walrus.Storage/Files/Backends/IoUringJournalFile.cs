@@ -104,7 +104,7 @@ internal sealed class IoUringJournalFile : IJournalFile
         }
         catch (IOException fault)
         {
-            // The kernel may have done the flush, or failed it: nobody can vouch for these bytes any more.
+            // The kernel may have completed or failed the flush, so the state of these bytes is unknown.
             throw FileFaults.FlushFailure(fault, Path);
         }
     }

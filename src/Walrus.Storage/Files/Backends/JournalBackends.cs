@@ -32,7 +32,7 @@ internal static class JournalBackends
                 : chosen.Replace(JournalBackend.MappedReads, isLinux ? "io_uring was turned off" : "io_uring is a part of Linux");
         }
 
-        // Not told when nobody asked: on these systems it simply is the choice.
+        // Not reported unless a backend was requested: on these systems this is the normal choice.
         return chosen.Backend == JournalBackend.MappedReads && !isLinux
             ? wanted is null ? new JournalBackendInUse(JournalBackend.Positioned) : chosen.Replace(JournalBackend.Positioned, "only Linux has one page cache for maps and writes")
             : chosen;

@@ -99,7 +99,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         JournalRange.Check(position, bytes.Length, Length);
         if (_writes is not null)
         {
-            // Whoever writes a header begins to use the file anew.
+            // Writing a header begins a new use of the file.
             _isOwn |= position == 0;
             _writes.Write(position, bytes);
             return;
@@ -151,8 +151,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     /// <summary>Unmaps once the last running call has ended; later calls throw <see cref="ObjectDisposedException"/>. Does not flush.</summary>
     public void Dispose()
     {
-        // Not the accessor's own Dispose: on Unix it would msync the whole map first, a flush that nobody asked for and whose failure
-        // would surface here.
+        // Not the accessor's own Dispose: on Unix it would msync the whole map first, an unrequested flush whose failure would surface here.
         _bytes.Dispose();
         _mapping.Dispose();
         _handle.Dispose();

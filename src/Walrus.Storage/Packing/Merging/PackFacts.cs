@@ -6,7 +6,7 @@ namespace Walrus.Storage.Packing.Merging;
 /// <summary>What planning needs to know of a pack.</summary>
 /// <param name="Id">Which.</param>
 /// <param name="Bytes">Its file's length.</param>
-/// <param name="DeadBytes">How much of it nobody can read any more: trimmed, cut, or of deleted topics.</param>
+/// <param name="DeadBytes">How much of it is no longer readable: trimmed, cut, or of deleted topics.</param>
 internal readonly record struct PackFacts(PackId Id, long Bytes, long DeadBytes)
 {
     /// <summary>True for a pack that could not be read to the end: it stays as it is until all of it is dead.</summary>

@@ -29,7 +29,7 @@ internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatal
         }
         catch (StorageException fault) when (fault.IsTransient && merged is not null)
         {
-            // Refused before it was written: the packs stay as they were. After any other fault nobody knows, and the next open decides.
+            // Refused before it was written: the packs stay as they were. After any other fault the outcome is unknown, and the next open decides.
             shelf.Discard([merged]);
             throw;
         }

@@ -11,7 +11,7 @@ internal readonly record struct RetentionFacts(Offset Start, Offset DurableEnd)
     /// <summary>The first entry from which on no more than the wanted bytes are kept; null when bytes are not asked for.</summary>
     public Offset? FirstWithinBytes { get; init; }
 
-    /// <summary>The place of the cursor that is furthest behind; null when consumption is not asked for or nobody consumes.</summary>
+    /// <summary>The position of the slowest cursor; null when consumption is not asked for or there is no cursor.</summary>
     public Offset? Consumed { get; init; }
 
     /// <summary>Where the partition should start: all bounds hold, and only what is durable goes. Never below the present start.</summary>
