@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>How <see cref="BatchCompressor.TryDeflate"/> ended.</summary>
-internal enum DeflateStatus
+/// <summary>How <see cref="BatchCompressor.TryCompressBatch"/> ended.</summary>
+internal enum CompressStatus
 {
     /// <summary>There is a compressed batch.</summary>
     Done,
@@ -29,7 +29,7 @@ internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
     public CompressionCode Code => codec.Code;
 
     /// <summary>Compresses a whole plain batch; <paramref name="batch"/> is valid until the next call.</summary>
-    public DeflateStatus TryDeflate(ReadOnlySpan<byte> plain, out ReadOnlySpan<byte> batch)
+    public CompressStatus TryCompressBatch(ReadOnlySpan<byte> plain, out ReadOnlySpan<byte> batch)
     {
         batch = default;
         ReadOnlySpan<byte> entries = plain[BatchHeader.Bytes..];
@@ -37,15 +37,15 @@ internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
         int bytes = codec.Compress(entries, _compressed.AsSpan(BatchHeader.Bytes), level);
         if (bytes == 0 || !CompressionPolicy.IsWorthIt(plain.Length, BatchHeader.Bytes + bytes))
         {
-            return DeflateStatus.NotWorthIt;
+            return CompressStatus.NotWorthIt;
         }
 
         EnsureRoom(ref _inflated, entries.Length);
         Span<byte> inflated = _inflated.AsSpan(0, entries.Length);
-        if (codec.Inflate(_compressed.AsSpan(BatchHeader.Bytes, bytes), inflated, out int written) != InflateStatus.Done
+        if (codec.Decompress(_compressed.AsSpan(BatchHeader.Bytes, bytes), inflated, out int written) != DecompressStatus.Done
             || !entries.SequenceEqual(inflated[..written]))
         {
-            return DeflateStatus.Distrusted;
+            return CompressStatus.Distrusted;
         }
 
         Span<byte> made = _compressed.AsSpan(0, BatchHeader.Bytes + bytes);
@@ -57,7 +57,7 @@ internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
         }).Write(made);
         BatchHeader.WriteCrc(made, Crc32C.Compute(made[BatchHeader.PrefixBytes..]));
         batch = made;
-        return DeflateStatus.Done;
+        return CompressStatus.Done;
     }
 
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Batches;
 
 /// <summary>Why a compressed batch did not become a plain one.</summary>
-internal enum InflateFault
+internal enum DecompressFault
 {
     /// <summary>It did.</summary>
     None,
@@ -43,10 +43,10 @@ internal sealed class BatchDecompressor(Codecs codecs)
     public bool CanInflate(in BatchHeader header) => codecs.Find(header.Compression) is not null;
 
     /// <summary>Adds the plain batch to <paramref name="into"/>, which is as before when there is a fault. The checksums of <paramref name="batch"/> are good.</summary>
-    public InflateFault TryInflate(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer into)
+    public DecompressFault TryDecompress(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer into)
     {
-        InflateFault fault = TryInflateUnchecked(batch, header, into, out Span<byte> plain);
-        if (fault != InflateFault.None)
+        DecompressFault fault = TryDecompressUnchecked(batch, header, into, out Span<byte> plain);
+        if (fault != DecompressFault.None)
         {
             return fault;
         }
@@ -59,45 +59,45 @@ internal sealed class BatchDecompressor(Codecs codecs)
 
         if (reader.IsMalformed)
         {
-            return InflateFault.BadEntries;
+            return DecompressFault.BadEntries;
         }
 
         into.Commit(plain.Length);
-        return InflateFault.None;
+        return DecompressFault.None;
     }
 
-    /// <summary>As <see cref="TryInflate"/>, for a look at the entries: they are not checked, and the plain batch has no checksum. It lies in <paramref name="room"/>, which has no record more than before.</summary>
-    public InflateFault TryInflateUnchecked(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer room, out Span<byte> plain)
+    /// <summary>As <see cref="TryDecompress"/>, for a look at the entries: they are not checked, and the plain batch has no checksum. It lies in <paramref name="room"/>, which has no record more than before.</summary>
+    public DecompressFault TryDecompressUnchecked(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer room, out Span<byte> plain)
     {
         plain = default;
         if (codecs.Find(header.Compression) is not { } codec)
         {
-            return InflateFault.UnknownCode;
+            return DecompressFault.UnknownCode;
         }
 
         ReadOnlySpan<byte> compressed = batch[BatchHeader.Bytes..];
         if (codec.ClaimedBytes(compressed) > EntriesBytesMax)
         {
-            return InflateFault.TooLarge;
+            return DecompressFault.TooLarge;
         }
 
         int bytes = EntriesRoom(compressed, codec);
         while (true)
         {
             Span<byte> into = room.Reserve(BatchHeader.Bytes + bytes);
-            switch (codec.Inflate(compressed, into[BatchHeader.Bytes..], out int written))
+            switch (codec.Decompress(compressed, into[BatchHeader.Bytes..], out int written))
             {
-                case InflateStatus.Done:
+                case DecompressStatus.Done:
                     plain = into[..(BatchHeader.Bytes + written)];
                     (header with { Attributes = header.PlainAttributes, BatchLength = plain.Length - BatchHeader.UncountedBytes }).Write(plain);
-                    return InflateFault.None;
-                case InflateStatus.TooSmall when bytes < EntriesBytesMax:
+                    return DecompressFault.None;
+                case DecompressStatus.TooSmall when bytes < EntriesBytesMax:
                     bytes = (int)Math.Min(bytes * (long)GuessFactor, EntriesBytesMax);
                     break;
-                case InflateStatus.TooSmall:
-                    return InflateFault.TooLarge;
+                case DecompressStatus.TooSmall:
+                    return DecompressFault.TooLarge;
                 default:
-                    return InflateFault.Damaged;
+                    return DecompressFault.Damaged;
             }
         }
     }

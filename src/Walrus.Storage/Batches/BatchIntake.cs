@@ -62,10 +62,10 @@ public sealed class BatchIntake : IDisposable
     private const short ControlBits = 0b110_0000;
 
     private readonly Codecs _codecs = new();
-    private readonly BatchDecompressor _inflater;
+    private readonly BatchDecompressor _decompressor;
 
     /// <summary>An intake with the codecs of this machine.</summary>
-    public BatchIntake() => _inflater = new BatchDecompressor(_codecs);
+    public BatchIntake() => _decompressor = new BatchDecompressor(_codecs);
 
     /// <summary>Validates <paramref name="bytes"/>. A valid batch borrows them, compressed or not, unless its header had to be changed.</summary>
     public IntakeResult Take(ReadOnlyMemory<byte> bytes, in IntakeRules rules)
@@ -89,10 +89,10 @@ public sealed class BatchIntake : IDisposable
         }
 
         using RecordBuffer room = new();
-        return _inflater.TryInflateUnchecked(span, header, room, out Span<byte> plain) switch
+        return _decompressor.TryDecompressUnchecked(span, header, room, out Span<byte> plain) switch
         {
-            InflateFault.None => Take(bytes, header, plain, rules),
-            InflateFault.TooLarge => new IntakeResult(IntakeFault.TooLarge, default, []),
+            DecompressFault.None => Take(bytes, header, plain, rules),
+            DecompressFault.TooLarge => new IntakeResult(IntakeFault.TooLarge, default, []),
             _ => new IntakeResult(IntakeFault.Compression, default, []),
         };
     }

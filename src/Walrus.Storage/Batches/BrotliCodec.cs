@@ -36,22 +36,22 @@ internal sealed class BrotliCodec : ICodec
         compressed.Length >= HeadBytes ? BinaryPrimitives.ReadUInt32BigEndian(compressed) : null;
 
     /// <inheritdoc/>
-    public InflateStatus Inflate(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
+    public DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
     {
         written = 0;
         if (ClaimedBytes(compressed) is not { } claimed)
         {
-            return InflateStatus.Damaged;
+            return DecompressStatus.Damaged;
         }
 
         if (claimed > into.Length)
         {
-            return InflateStatus.TooSmall;
+            return DecompressStatus.TooSmall;
         }
 
         ReadOnlySpan<byte> stream = compressed[HeadBytes..];
         using BrotliDecoder decoder = default;
         OperationStatus status = decoder.Decompress(stream, into[..(int)claimed], out int consumed, out written);
-        return status == OperationStatus.Done && consumed == stream.Length && written == claimed ? InflateStatus.Done : InflateStatus.Damaged;
+        return status == OperationStatus.Done && consumed == stream.Length && written == claimed ? DecompressStatus.Done : DecompressStatus.Damaged;
     }
 }

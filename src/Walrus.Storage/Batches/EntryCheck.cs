@@ -8,7 +8,7 @@ namespace Walrus.Storage.Batches;
 /// </summary>
 internal sealed class EntryCheck(Codecs codecs)
 {
-    private readonly BatchDecompressor _inflater = new(codecs);
+    private readonly BatchDecompressor _decompressor = new(codecs);
 
     /// <summary>Total: any bytes give an answer.</summary>
     public BatchFault Verify(ReadOnlySpan<byte> batch)
@@ -20,6 +20,6 @@ internal sealed class EntryCheck(Codecs codecs)
         }
 
         using RecordBuffer records = new();
-        return _inflater.TryInflate(batch, header, records) == InflateFault.None ? BatchFault.None : BatchFault.BadEntries;
+        return _decompressor.TryDecompress(batch, header, records) == DecompressFault.None ? BatchFault.None : BatchFault.BadEntries;
     }
 }

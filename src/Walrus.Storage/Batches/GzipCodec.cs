@@ -43,12 +43,12 @@ internal sealed class GzipCodec : ICodec
         compressed.Length >= BytesMin ? BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) : null;
 
     /// <inheritdoc/>
-    public unsafe InflateStatus Inflate(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
+    public unsafe DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
     {
         written = 0;
         if (compressed.Length < BytesMin)
         {
-            return InflateStatus.Damaged;
+            return DecompressStatus.Damaged;
         }
 
         fixed (byte* source = compressed)
@@ -60,16 +60,16 @@ internal sealed class GzipCodec : ICodec
                 written = gzip.ReadAtLeast(into, into.Length, throwOnEndOfStream: false);
                 if (gzip.ReadByte() >= 0)
                 {
-                    return InflateStatus.TooSmall;
+                    return DecompressStatus.TooSmall;
                 }
             }
             catch (InvalidDataException)
             {
-                return InflateStatus.Damaged;
+                return DecompressStatus.Damaged;
             }
         }
 
         // The framework takes a stream that ends early for a whole one.
-        return written == BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) ? InflateStatus.Done : InflateStatus.Damaged;
+        return written == BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) ? DecompressStatus.Done : DecompressStatus.Damaged;
     }
 }

@@ -2,8 +2,8 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>How <see cref="ICodec.Inflate"/> ended.</summary>
-internal enum InflateStatus
+/// <summary>How <see cref="ICodec.Decompress"/> ended.</summary>
+internal enum DecompressStatus
 {
     /// <summary>All of it is there.</summary>
     Done,
@@ -31,7 +31,7 @@ internal interface ICodec
     long? ClaimedBytes(ReadOnlySpan<byte> compressed);
 
     /// <summary>Inflates all of <paramref name="compressed"/> to the start of <paramref name="into"/>.</summary>
-    InflateStatus Inflate(ReadOnlySpan<byte> compressed, Span<byte> into, out int written);
+    DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written);
 }
 
 /// <summary>Room that compression may need.</summary>

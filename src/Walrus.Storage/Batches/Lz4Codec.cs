@@ -88,13 +88,13 @@ internal sealed class Lz4Codec : ICodec
     }
 
     /// <inheritdoc/>
-    public InflateStatus Inflate(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
+    public DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
     {
         written = 0;
         const int flagsAt = sizeof(uint);
         if (compressed.Length <= flagsAt + 2 || BinaryPrimitives.ReadUInt32LittleEndian(compressed) != FrameMagic || (compressed[flagsAt] & (VersionBits | HasDictionary)) != Version)
         {
-            return InflateStatus.Damaged;
+            return DecompressStatus.Damaged;
         }
 
         byte flags = compressed[flagsAt];
@@ -105,18 +105,18 @@ internal sealed class Lz4Codec : ICodec
             at += sizeof(uint);
             if (head == 0)
             {
-                return compressed.Length - at == ((flags & ContentChecksum) != 0 ? sizeof(uint) : 0) ? InflateStatus.Done : InflateStatus.Damaged;
+                return compressed.Length - at == ((flags & ContentChecksum) != 0 ? sizeof(uint) : 0) ? DecompressStatus.Done : DecompressStatus.Damaged;
             }
 
             long bytes = head & ~PlainBlock;
             int checksum = (flags & BlockChecksums) != 0 ? sizeof(uint) : 0;
             if (bytes > compressed.Length - at - checksum)
             {
-                return InflateStatus.Damaged;
+                return DecompressStatus.Damaged;
             }
 
-            InflateStatus status = InflateBlock(compressed.Slice(at, (int)bytes), (head & PlainBlock) != 0, into, ref written);
-            if (status != InflateStatus.Done)
+            DecompressStatus status = InflateBlock(compressed.Slice(at, (int)bytes), (head & PlainBlock) != 0, into, ref written);
+            if (status != DecompressStatus.Done)
             {
                 return status;
             }
@@ -124,11 +124,11 @@ internal sealed class Lz4Codec : ICodec
             at += (int)bytes + checksum;
         }
 
-        return InflateStatus.Damaged;
+        return DecompressStatus.Damaged;
     }
 
     /// <summary>A block may refer to what came before it, up to <see cref="WindowBytes"/> back.</summary>
-    private static InflateStatus InflateBlock(ReadOnlySpan<byte> block, bool isPlain, Span<byte> into, ref int written)
+    private static DecompressStatus InflateBlock(ReadOnlySpan<byte> block, bool isPlain, Span<byte> into, ref int written)
     {
         Span<byte> room = into[written..];
         ReadOnlySpan<byte> window = into[Math.Max(written - WindowBytes, 0)..written];
@@ -136,10 +136,10 @@ internal sealed class Lz4Codec : ICodec
         if (bytes >= 0)
         {
             written += bytes;
-            return InflateStatus.Done;
+            return DecompressStatus.Done;
         }
 
-        return isPlain || IsSound(block, room.Length, window) ? InflateStatus.TooSmall : InflateStatus.Damaged;
+        return isPlain || IsSound(block, room.Length, window) ? DecompressStatus.TooSmall : DecompressStatus.Damaged;
     }
 
     private static int Decode(ReadOnlySpan<byte> block, Span<byte> into, ReadOnlySpan<byte> window) =>

@@ -42,7 +42,7 @@ internal sealed class SnappyCodec : ICodec
     }
 
     /// <inheritdoc/>
-    public InflateStatus Inflate(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
+    public DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
     {
         written = 0;
         bool isFramed = IsFramed(compressed);
@@ -51,23 +51,23 @@ internal sealed class SnappyCodec : ICodec
         {
             if (!TryTakeBlock(ref rest, isFramed, out ReadOnlySpan<byte> block) || !TryTakeSize(ref block, out uint size))
             {
-                return InflateStatus.Damaged;
+                return DecompressStatus.Damaged;
             }
 
             if (size > into.Length - written)
             {
-                return InflateStatus.TooSmall;
+                return DecompressStatus.TooSmall;
             }
 
             if (!TryInflateBlock(block, into.Slice(written, (int)size)))
             {
-                return InflateStatus.Damaged;
+                return DecompressStatus.Damaged;
             }
 
             written += (int)size;
         }
 
-        return compressed.IsEmpty ? InflateStatus.Damaged : InflateStatus.Done;
+        return compressed.IsEmpty ? DecompressStatus.Damaged : DecompressStatus.Done;
     }
 
     private static bool IsFramed(ReadOnlySpan<byte> compressed) => compressed.Length >= FramingBytes && compressed.StartsWith(FramingMagic);

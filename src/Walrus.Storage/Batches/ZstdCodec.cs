@@ -61,22 +61,22 @@ internal sealed class ZstdCodec : ICodec, IDisposable
     }
 
     /// <inheritdoc/>
-    public InflateStatus Inflate(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
+    public DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
     {
         written = 0;
         if (compressed.IsEmpty)
         {
-            return InflateStatus.Damaged;
+            return DecompressStatus.Damaged;
         }
 
         Decompressor decompressor = _inflating.Take();
         try
         {
-            return decompressor.TryUnwrap(compressed, into, out written) ? InflateStatus.Done : InflateStatus.TooSmall;
+            return decompressor.TryUnwrap(compressed, into, out written) ? DecompressStatus.Done : DecompressStatus.TooSmall;
         }
         catch (ZstdException)
         {
-            return InflateStatus.Damaged;
+            return DecompressStatus.Damaged;
         }
         finally
         {

@@ -150,11 +150,11 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         var direct = new DirectAppend(committer, writer, flusher, new StageDrainer(writer, health), meter, new BatchBuilder(ArrayPool<byte>.Shared));
         var codecs = new Codecs();
         var packs = new PackTarget(_folders.Packs, outcome.Identity, Encode(codecs, log, ring, writer));
-        var shelf = new PackShelf(files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number)));
+        var shelf = new PackSet(files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number)));
         var reserve = new DiskReserve(files, _folders.Root, DiskReserve.BytesFor(options.JournalFileBytes, options.JournalFilesMax), () => ring.BytesToCome);
         var history = new HistoryWriter(new Packer(files, packs, catalog, shelf, meter), new FileKeeper(files, packs, catalog, shelf, flusher), catalog, TermsFor(writer, ring, reserve));
         var merger = new PackMerger(files, packs, catalog, shelf, committer);
-        var tender = new StoreTender(catalog, shelf, merger, files, Tending(new TenderServices(health, time, log, meter, events)
+        var tender = new StoreMaintenance(catalog, shelf, merger, files, Tending(new TenderServices(health, time, log, meter, events)
         {
             Clock = times.Clock,
             OldestWalked = () => writer.OldestWalked,
@@ -175,7 +175,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
                 Catalog = catalog,
                 EntryCache = new EntryCache(),
                 ReadAhead = new PackReadAhead(files.WantsReadAhead(_folders.Root)),
-                Inflater = new BatchDecompressor(codecs),
+                Decompressor = new BatchDecompressor(codecs),
                 Events = events,
                 Salt = outcome.Identity.Salt,
                 Consistency = options.Consistency,
@@ -189,8 +189,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             Ring = ring,
             Stage = stage,
             Flusher = flusher,
-            Keeper = new JournalKeeper(
-                ring, writer, committer, history, pack => new PublishPackWork(pack.Body, catalog, flushes: !pack.IsKept),
+            Keeper = new JournalArchiver(
+                ring, writer, committer, history, pack => new PublishPackCommand(pack.Body, catalog, flushes: !pack.IsKept),
                 new KeeperServices(health, time, log, events) { AfterPack = tender.Notice, Flusher = flusher, Reserve = reserve, Workers = _workers }),
             History = history,
             Codecs = codecs,

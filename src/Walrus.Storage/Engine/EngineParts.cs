@@ -25,15 +25,15 @@ internal sealed class EngineParts
 
     public required Flusher Flusher { get; init; }
 
-    public required JournalKeeper Keeper { get; init; }
+    public required JournalArchiver Keeper { get; init; }
 
     public required HistoryWriter History { get; init; }
 
     public required Codecs Codecs { get; init; }
 
-    public required PackShelf Shelf { get; init; }
+    public required PackSet Shelf { get; init; }
 
-    public required StoreTender Tender { get; init; }
+    public required StoreMaintenance Tender { get; init; }
 
     public required IntervalFlusher Interval { get; init; }
 
@@ -121,7 +121,7 @@ internal sealed class EngineParts
         }
 
         Tender.Stop();
-        var barrier = new FlushWork();
+        JournalCommand barrier = JournalCommand.Flush();
         Services.Committer.Add(barrier);
         Services.Committer.Kick(mayRunHere: false);
         await barrier.Done.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
@@ -166,7 +166,7 @@ internal sealed class EngineParts
     {
         if (written is { } pack)
         {
-            var publication = new PublishPackWork(pack.Body, Services.Catalog, flushes: false);
+            var publication = new PublishPackCommand(pack.Body, Services.Catalog, flushes: false);
             Invariant.Holds(publication.TryWrite(Writer), "the reserve holds the publications of all files");
             Writer.WriteOut();
             Flusher.Flush();

@@ -23,7 +23,7 @@ public sealed partial class LogEngine
     public async ValueTask RaiseLevelAsync(FormatLevel level, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(level, FormatLevel.Newest);
-        _ = await RunAsync(new RaiseLevelWork(level), cancellationToken);
+        _ = await RunAsync(JournalCommand.RaiseLevel(level), cancellationToken);
     }
 
     /// <summary>Bytes of the largest batch that this store takes, overhead included: <see cref="Limits.BatchBytesMax"/>, or half a journal file if that is less.</summary>

@@ -28,7 +28,7 @@ public sealed partial class LogEngine
     public Topic CreateTopic(TopicName name, int partitions = 1)
     {
         CheckTopic(name, partitions);
-        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicWork(name, partitions, Offset.Zero, _parts.Services));
+        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, partitions, Offset.Zero, _parts.Services));
     }
 
     /// <summary>As <see cref="CreateTopicAsync(TopicName, Offset, bool, CancellationToken)"/>, blocking.</summary>
@@ -38,12 +38,12 @@ public sealed partial class LogEngine
     public Topic CreateTopic(TopicName name, Offset start, bool isEssential = false)
     {
         CheckTopic(name, start);
-        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicWork(name, 1, start, _parts.Services, isEssential));
+        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, 1, start, _parts.Services, isEssential));
     }
 
     /// <summary>As <see cref="DeleteTopicAsync"/>, blocking.</summary>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
-    public bool DeleteTopic(TopicName name) => Run(new DeleteTopicWork(name, _parts.Services));
+    public bool DeleteTopic(TopicName name) => Run(new DeleteTopicCommand(name, _parts.Services));
 
     /// <summary>As <see cref="SetRetentionAsync"/>, blocking.</summary>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
@@ -51,12 +51,12 @@ public sealed partial class LogEngine
     {
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(retention);
-        _ = Run(new SetRetentionWork(topic, retention, _parts.Services));
+        _ = Run(new SetRetentionCommand(topic, retention, _parts.Services));
     }
 
     /// <summary>As <see cref="FlushAsync"/>, blocking.</summary>
     /// <exception cref="FlushFailedException">It is not known what is durable; the engine has failed.</exception>
-    public void Flush() => _ = Run(new FlushWork());
+    public void Flush() => _ = Run(JournalCommand.Flush());
 
     /// <summary>As <see cref="DisposeAsync"/>, blocking until the directory is free.</summary>
     public void Dispose()
@@ -103,7 +103,7 @@ public sealed partial class LogEngine
         }
     }
 
-    private T Run<T>(ControlWork<T> work)
+    private T Run<T>(JournalCommand<T> work)
     {
         _parts.Health.ThrowIfNotWritable();
         _parts.Services.Committer.Add(work);

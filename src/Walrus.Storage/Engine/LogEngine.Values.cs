@@ -49,12 +49,12 @@ public sealed partial class LogEngine
     /// </summary>
     public WriteGroup BeginGroup() => new(_parts.Services.Committer.Together);
 
-    private SetValueWork NewSetValue(ValueName name, ReadOnlySpan<byte> value, Durability durability)
+    private SetValueCommand NewSetValue(ValueName name, ReadOnlySpan<byte> value, Durability durability)
     {
         ArgumentException.ThrowIfNullOrEmpty(name.Value, nameof(name));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, Limits.ValueBytesMax, nameof(value));
         return Enum.IsDefined(durability)
-            ? new SetValueWork(name, value.ToArray(), durability, _parts.Services.Catalog)
+            ? new SetValueCommand(name, value.ToArray(), durability, _parts.Services.Catalog)
             : throw new ArgumentOutOfRangeException(nameof(durability), durability, "There is no such durability.");
     }
 }

@@ -76,7 +76,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
             return existing;
         }
 
-        return await RunAsync(new CreateTopicWork(name, partitions, Offset.Zero, _parts.Services), cancellationToken);
+        return await RunAsync(new CreateTopicCommand(name, partitions, Offset.Zero, _parts.Services), cancellationToken);
     }
 
     /// <summary>
@@ -92,7 +92,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         CheckTopic(name, start);
         return FindTopic(name) is { IsDurable: true } existing
             ? existing
-            : await RunAsync(new CreateTopicWork(name, 1, start, _parts.Services, isEssential), cancellationToken);
+            : await RunAsync(new CreateTopicCommand(name, 1, start, _parts.Services, isEssential), cancellationToken);
     }
 
     /// <summary>
@@ -101,7 +101,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// </summary>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public ValueTask<bool> DeleteTopicAsync(TopicName name, CancellationToken cancellationToken = default) =>
-        RunAsync(new DeleteTopicWork(name, _parts.Services), cancellationToken);
+        RunAsync(new DeleteTopicCommand(name, _parts.Services), cancellationToken);
 
     /// <summary>Changes the topic's retention, durably whatever the fsync schedule; it is applied at the next check (<see cref="LogOptions.RetentionInterval"/>).</summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
@@ -110,7 +110,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     {
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(retention);
-        _ = await RunAsync(new SetRetentionWork(topic, retention, _parts.Services), cancellationToken);
+        _ = await RunAsync(new SetRetentionCommand(topic, retention, _parts.Services), cancellationToken);
     }
 
     /// <summary>The topic, or null.</summary>
@@ -119,7 +119,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>On completion everything that was appended before the call is durable.</summary>
     /// <exception cref="FlushFailedException">It is not known what is; the engine has failed.</exception>
     public async ValueTask FlushAsync(CancellationToken cancellationToken = default) =>
-        _ = await RunAsync(new FlushWork(), cancellationToken);
+        _ = await RunAsync(JournalCommand.Flush(), cancellationToken);
 
     /// <summary>
     /// Completes when an append would not have to wait for memory: queued appends are bounded, and above the bound the append call itself blocks. A server awaits this before
@@ -160,7 +160,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         }
     }
 
-    private async ValueTask<T> RunAsync<T>(ControlWork<T> work, CancellationToken cancellationToken)
+    private async ValueTask<T> RunAsync<T>(JournalCommand<T> work, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         _parts.Health.ThrowIfNotWritable();

@@ -19,8 +19,8 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
         }
 
         using Codecs codecs = new();
-        var inflater = new BatchDecompressor(codecs);
-        using var reader = new PieceReader(survey.Files, identity.Salt, inflater, cancellation);
+        var decompressor = new BatchDecompressor(codecs);
+        using var reader = new PieceReader(survey.Files, identity.Salt, decompressor, cancellation);
         var pieces = survey.State.Pieces.ToDictionary(found => found.Id);
         IEnumerable<TopicCreatedBody> topics = only is null
             ? survey.State.Store.Topics.OrderBy(topic => topic.Name.Value, StringComparer.Ordinal)
@@ -36,14 +36,14 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
                 {
                     foreach (FoundBatch batch in reader.Read(take))
                     {
-                        yield return new FoundEntries(topic.Name, number, Entries(batch, take, topic.Name, inflater));
+                        yield return new FoundEntries(topic.Name, number, Entries(batch, take, topic.Name, decompressor));
                     }
                 }
             }
         }
     }
 
-    private static IReadOnlyList<Entry> Entries(in FoundBatch batch, Take take, TopicName topic, BatchDecompressor inflater)
+    private static IReadOnlyList<Entry> Entries(in FoundBatch batch, Take take, TopicName topic, BatchDecompressor decompressor)
     {
         if (!batch.Header.IsCompressed)
         {
@@ -51,9 +51,9 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
         }
 
         using RecordBuffer plain = new();
-        InflateFault fault = inflater.TryInflate(batch.Bytes.Span, batch.Header, plain);
-        return fault == InflateFault.None
+        DecompressFault fault = decompressor.TryDecompress(batch.Bytes.Span, batch.Header, plain);
+        return fault == DecompressFault.None
             ? RecordBatches.ReadChecked(plain.Records[RecordFrame.Bytes..RecordFrame.LengthOf(plain.Records)], take.From, batch.Next)
-            : throw PackInflation.Fault(fault, new PackedPlace(take.Piece.Path, batch.Position, topic), batch.Header);
+            : throw PackDecompression.Fault(fault, new PackedPlace(take.Piece.Path, batch.Position, topic), batch.Header);
     }
 }

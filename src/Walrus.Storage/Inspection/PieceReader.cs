@@ -12,7 +12,7 @@ namespace Walrus.Storage.Inspection;
 internal readonly record struct FoundBatch(BatchHeader Header, ReadOnlyMemory<byte> Bytes, long Position, Offset Next);
 
 /// <summary>Reads batches from where the survey found them, one after another. Keeps the last file open until disposed.</summary>
-internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecompressor inflater, CancellationToken cancellation) : IDisposable
+internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecompressor decompressor, CancellationToken cancellation) : IDisposable
 {
     private IFile? _file;
     private byte[] _record = [];
@@ -50,7 +50,7 @@ internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecomp
             bool isDivisible = take.Piece.Slots is null
                 && next > take.From
                 && header.BaseOffset < take.To
-                && (!header.IsCompressed || inflater.CanInflate(header));
+                && (!header.IsCompressed || decompressor.CanInflate(header));
             if (isDivisible || (begins && next <= take.To))
             {
                 from = Offset.Min(from, Offset.Max(header.BaseOffset, take.From));

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Threading.Tasks.Sources;
 
 namespace Walrus.Storage.Journal;
@@ -98,38 +97,19 @@ internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
     /// <summary>Requests of one engine; keeps at most <see cref="Limits.PooledRequestsMax"/>.</summary>
     internal sealed class Pool
     {
-        private readonly ConcurrentQueue<AppendRequest> _free = new();
-        private int _count;
+        private readonly FreeList<AppendRequest> _free = new(Limits.PooledRequestsMax);
 
         /// <summary>Where the engine's finished requests wait for a thread.</summary>
         public AwakeningQueue Awakening { get; } = new();
 
         public AppendRequest Rent(int indexInBatch, int count)
         {
-            if (_free.TryDequeue(out AppendRequest? request))
-            {
-                _ = Interlocked.Decrement(ref _count);
-            }
-            else
-            {
-                request = new AppendRequest(this);
-            }
-
+            AppendRequest request = _free.Take() ?? new AppendRequest(this);
             request.IndexInBatch = indexInBatch;
             request.Count = count;
             return request;
         }
 
-        public void Return(AppendRequest request)
-        {
-            if (Interlocked.Increment(ref _count) <= Limits.PooledRequestsMax)
-            {
-                _free.Enqueue(request);
-            }
-            else
-            {
-                _ = Interlocked.Decrement(ref _count);
-            }
-        }
+        public void Return(AppendRequest request) => _ = _free.Keep(request);
     }
 }

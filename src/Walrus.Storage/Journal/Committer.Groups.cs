@@ -31,9 +31,9 @@ internal sealed partial class Committer
     private void Gather()
     {
         long since = Stopwatch.GetTimestamp();
-        if (_gathering.Begin(_lastWaiters, _lastBytes, _lastTime, _budget.Bytes))
+        if (_commitDelay.Begin(_lastWaiters, _lastBytes, _lastTime, _budget.Bytes))
         {
-            while (!_hasUrgent && !_stopping && _gathering.ShouldWait(_budget.Bytes, Stopwatch.GetElapsedTime(since)))
+            while (!_hasUrgent && !_stopping && _commitDelay.ShouldWait(_budget.Bytes, Stopwatch.GetElapsedTime(since)))
             {
                 _ = Thread.Yield();
             }

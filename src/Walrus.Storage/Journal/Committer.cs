@@ -22,7 +22,7 @@ internal sealed partial class Committer : IDisposable
     private readonly Lock _together = new();
     private readonly Queue<StagedWork> _pending = new();
     private readonly List<StagedWork> _group = [];
-    private readonly Gathering _gathering = new();
+    private readonly CommitDelay _commitDelay = new();
     private readonly EngineWorker _worker;
     private List<StagedWork> _queue = [];
     private List<StagedWork> _taken = [];

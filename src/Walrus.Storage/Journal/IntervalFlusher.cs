@@ -61,7 +61,7 @@ internal sealed class IntervalFlusher : IDisposable
                 _flusher.Flush();
                 if (coversEntries)
                 {
-                    _committer.Add(new FlushMarkWork());
+                    _committer.Add(JournalCommand.FlushMark());
                     _committer.Kick(mayRunHere: false);
                 }
             }

@@ -432,3 +432,16 @@ internal sealed class JournalWriter
     /// <summary>How far back the newest headers lead: that of the generation that <paramref name="Began"/> last, and the one before.</summary>
     private sealed record Walk(Generation Began, Generation Oldest, Generation OldestBefore);
 }
+
+/// <summary>Which part of a journal file's reserve a record may use. Without one, a full disk and a full ring would block each other for ever.</summary>
+internal enum JournalReserve
+{
+    /// <summary>None of it: what takes room.</summary>
+    None,
+
+    /// <summary>All but what publications need: what lets space on the disk be freed (trims, deletions, replaced packs).</summary>
+    Freeing,
+
+    /// <summary>All of it: what makes room in the ring.</summary>
+    Publishing,
+}

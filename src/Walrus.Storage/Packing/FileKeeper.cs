@@ -10,7 +10,7 @@ namespace Walrus.Storage.Packing;
 /// Makes history of a full journal file without writing its entries again: the file is made durable, and a pack that has only the indexes of its runs is written beside it. Publishing that pack is the one step that
 /// turns the file from journal into history; before it, a crash leaves a journal file like any other and an index that no record names.
 /// </summary>
-internal sealed class FileKeeper(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackShelf shelf, Flusher flusher)
+internal sealed class FileKeeper(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackSet shelf, Flusher flusher)
 {
     private readonly Queue<string> _cached = new();
 

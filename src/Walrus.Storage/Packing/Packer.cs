@@ -11,7 +11,7 @@ namespace Walrus.Storage.Packing;
 /// Writes the entries of one full journal file into a pack, sorted by partition, and moves the partitions' layouts over to it. Checks every
 /// batch on the way: damage found here is reported, not copied.
 /// </summary>
-internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackShelf shelf, StorageMeter meter)
+internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackSet shelf, StorageMeter meter)
 {
     /// <summary>
     /// Writes the pack of <paramref name="file"/>, durable with its directory entry but not yet published, and opens it, so that nothing can go
@@ -87,7 +87,7 @@ internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog c
     private PackSummary WriteFile(IFile target, PackId id, JournalFile source, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
     {
         using PackWriter writer = PackWriter.Begin(target, packs.Identity, id, source.Generation);
-        using PackFeed feed = new(writer, packs.Encoding);
+        using PackBatchWriter feed = new(writer, packs.Encoding);
         byte[] buffer = [];
         long restAt = Limits.PackWriteBytes;
         foreach ((PartitionLog log, JournalRun run) in runs)
@@ -134,7 +134,7 @@ internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog c
 }
 
 /// <summary>A pack that is on disk, open, and waits to be published.</summary>
-internal sealed record WrittenPack(PackPublishedBody Body, JournalFile File, (PartitionLog Log, JournalRun Run)[] Runs, PackReader Reader, PackShelf Shelf)
+internal sealed record WrittenPack(PackPublishedBody Body, JournalFile File, (PartitionLog Log, JournalRun Run)[] Runs, PackReader Reader, PackSet Shelf)
 {
     /// <summary>The journal file stays as it is, and the pack has only its indexes.</summary>
     public bool IsKept { get; init; }

@@ -15,7 +15,7 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
     public static int JoinedBytesMax(bool compresses) => compresses ? Limits.PackJoinedBytesMax : Limits.PackJoinedPlainBytesMax;
 
     /// <summary>What compresses the batches of one pack; null when packs are not compressed. The caller disposes it.</summary>
-    public BatchCompressor? NewDeflater() => codecs.Find(choice.Code) is { } codec ? new BatchCompressor(codec, choice.Level) : null;
+    public BatchCompressor? NewCompressor() => codecs.Find(choice.Code) is { } codec ? new BatchCompressor(codec, choice.Level) : null;
 
     /// <summary>What a compressed batch claims to have as a plain one.</summary>
     public int PlainBytes(ReadOnlySpan<byte> batch, in BatchHeader header) =>
@@ -28,10 +28,10 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
         using RecordBuffer records = new();
         if (header.IsCompressed)
         {
-            InflateFault fault = new BatchDecompressor(codecs).TryInflate(batch, header, records);
-            if (fault != InflateFault.None)
+            DecompressFault fault = new BatchDecompressor(codecs).TryDecompress(batch, header, records);
+            if (fault != DecompressFault.None)
             {
-                throw PackInflation.Fault(fault, at, header);
+                throw PackDecompression.Fault(fault, at, header);
             }
 
             batch = records.Records[RecordFrame.Bytes..RecordFrame.LengthOf(records.Records)];

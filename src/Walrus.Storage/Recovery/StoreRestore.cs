@@ -8,7 +8,7 @@ namespace Walrus.Storage.Recovery;
 /// Builds the live topics of a recovered store and checks that each partition's runs, in packs and in the journal, join into one sequence
 /// from its start to its end: a missing pack or journal file shows here, whatever became of it.
 /// </summary>
-internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, PackShelf shelf, PartitionServices services)
+internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, PackSet shelf, PartitionServices services)
 {
     private readonly Dictionary<PartitionId, List<PackedRun>> _packed = [];
 

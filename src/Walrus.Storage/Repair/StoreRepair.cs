@@ -23,15 +23,15 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         }
 
         using Codecs codecs = new();
-        var inflater = new BatchDecompressor(codecs);
-        using var reader = new PieceReader(survey.Files, identity.Salt, inflater, cancellation);
+        var decompressor = new BatchDecompressor(codecs);
+        using var reader = new PieceReader(survey.Files, identity.Salt, decompressor, cancellation);
         RepairPlan plan = new RepairPlanner(survey.State, options.Keep, reader.Tighten).Plan();
         files.CreateDirectory(_to.Root);
         using IDisposable held = files.Lock(_to.Lock);
         CheckEmpty();
         files.CreateDirectory(_to.Journal);
         files.CreateDirectory(_to.Packs);
-        using var writer = new StoreWriter(files, _to, IdentityAfter(identity, plan), LevelOf(survey), inflater);
+        using var writer = new StoreWriter(files, _to, IdentityAfter(identity, plan), LevelOf(survey), decompressor);
         long entries;
         try
         {

@@ -11,7 +11,7 @@ namespace Walrus.Storage.Repair;
 /// Writes a whole new store: packs with the batches byte for byte as they were (but for one that overlaps another: it is divided), and one journal file whose checkpoint names everything, as if
 /// the store had just been closed. The journal comes last and under its name in one step: until then no engine takes the directory for a store.
 /// </summary>
-internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, StoreIdentity identity, FormatLevel level, BatchDecompressor inflater) : IDisposable
+internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, StoreIdentity identity, FormatLevel level, BatchDecompressor decompressor) : IDisposable
 {
     private readonly List<PackPublishedBody> _packs = [];
     private readonly List<string> _made = [];
@@ -51,7 +51,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
     private void AddSlice(PartitionId partition, ReadOnlySpan<byte> batch, in BatchHeader header, Offset from, Offset to)
     {
         using RecordBuffer records = new();
-        if (header.IsCompressed && inflater.TryInflate(batch, header, records) == InflateFault.None)
+        if (header.IsCompressed && decompressor.TryDecompress(batch, header, records) == DecompressFault.None)
         {
             batch = records.Records[RecordFrame.Bytes..RecordFrame.LengthOf(records.Records)];
         }
@@ -77,7 +77,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         _isBegun = true;
         if (header.IsCompressed)
         {
-            _pack.AddCompressed(partition, batch, inflater.ClaimedBytes(batch, header));
+            _pack.AddCompressed(partition, batch, decompressor.ClaimedBytes(batch, header));
         }
         else
         {

@@ -55,7 +55,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        var work = new DeleteCursorWork(this, name, _services);
+        var work = new DeleteCursorCommand(this, name, _services);
         _services.Committer.Add(work);
         _services.Committer.Kick(mayRunHere: false);
         return await work.Done.WaitAsync(cancellationToken);
@@ -66,7 +66,7 @@ public sealed partial class PartitionLog
     public bool DeleteCursor(CursorName name)
     {
         ThrowIfNotWritable();
-        return Run(new DeleteCursorWork(this, name, _services));
+        return Run(new DeleteCursorCommand(this, name, _services));
     }
 
     internal Cursor? FindCursor(CursorName name) => _cursors.GetValueOrDefault(name);

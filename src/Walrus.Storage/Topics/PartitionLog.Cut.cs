@@ -22,7 +22,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        var work = new CutWork(this, end, _services);
+        var work = new CutCommand(this, end, _services);
         _services.Committer.Add(work);
         _services.Committer.Kick(mayRunHere: false);
         return await work.Done.WaitAsync(cancellationToken);
@@ -36,6 +36,6 @@ public sealed partial class PartitionLog
     public CutResult Cut(Offset end)
     {
         ThrowIfNotWritable();
-        return Run(new CutWork(this, end, _services));
+        return Run(new CutCommand(this, end, _services));
     }
 }

@@ -87,13 +87,13 @@ public sealed partial class PartitionLog
     public ValueTask<AppendResult> AppendAsync(in ReadyBatch batch)
     {
         ThrowIfNotAppendable();
-        return HandOver(_services.Level() < StoreLevels.Compression && BatchHeader.TryRead(batch.Bytes.Span, out BatchHeader header) && header.IsCompressed ? batch.In(Inflate(batch, header)) : batch);
+        return HandOver(_services.Level() < StoreLevels.Compression && BatchHeader.TryRead(batch.Bytes.Span, out BatchHeader header) && header.IsCompressed ? batch.In(Decompress(batch, header)) : batch);
     }
 
-    private byte[] Inflate(in ReadyBatch batch, in BatchHeader header)
+    private byte[] Decompress(in ReadyBatch batch, in BatchHeader header)
     {
         using RecordBuffer plain = new();
-        Invariant.Holds(_services.Inflater.TryInflate(batch.Bytes.Span, header, plain) == InflateFault.None, "a ready batch inflates");
+        Invariant.Holds(_services.Decompressor.TryDecompress(batch.Bytes.Span, header, plain) == DecompressFault.None, "a ready batch inflates");
         return plain.Records[RecordFrame.Bytes..RecordFrame.LengthOf(plain.Records)].ToArray();
     }
 
@@ -112,7 +112,7 @@ public sealed partial class PartitionLog
         ThrowIfNotAppendable();
         FormatLevel level = _services.Level();
         ReplicaRules rules = new(level >= StoreLevels.Holes, origin.MayLeaveOut, level >= StoreLevels.Compression);
-        if (ReplicaCheck.Fault(recordBatches, rules, origin.HasInflated ? null : _services.Inflater, out int recordBytes, out int position) is { } reason)
+        if (ReplicaCheck.Fault(recordBatches, rules, origin.HasInflated ? null : _services.Decompressor, out int recordBytes, out int position) is { } reason)
         {
             throw new BatchRefusedException(Topic, position, reason);
         }

@@ -11,7 +11,7 @@ public sealed partial class PartitionLog
     public SegmentSpan SealSegment(SegmentNumber expected)
     {
         ThrowIfNotWritable();
-        return Run(new SealSegmentWork(Topic, Number, Index, Chain, expected, _services));
+        return Run(new SealSegmentCommand(Topic, Number, Index, Chain, expected, _services));
     }
 
     /// <summary>As <see cref="TrimAsync"/>, blocking.</summary>
@@ -27,18 +27,18 @@ public sealed partial class PartitionLog
     internal void Trim(Offset start, CutHistory cuts)
     {
         ThrowIfNotWritable();
-        _ = Run(new TrimWork(Topic, Number, Index, Chain, start, _services, cuts));
+        _ = Run(new TrimCommand(Topic, Number, Index, Chain, start, _services, cuts));
     }
 
-    private TrimWork NewTrim(Offset start)
+    private TrimCommand NewTrim(Offset start)
     {
         Offset end = End;
         return start <= end
-            ? new TrimWork(Topic, Number, Index, Chain, start, _services)
+            ? new TrimCommand(Topic, Number, Index, Chain, start, _services)
             : throw new ArgumentOutOfRangeException(nameof(start), start, $"The partition ends at {end}.");
     }
 
-    private T Run<T>(ControlWork<T> work)
+    private T Run<T>(JournalCommand<T> work)
     {
         _services.Committer.Add(work);
         _services.Committer.Kick(mayRunHere: true);

@@ -25,7 +25,7 @@ public sealed partial class PartitionLog
         Chain = chain;
         _services = services;
         _staging = new Staging(topic, index, services.Committer, services.Batches, services.RecordBytesMax, services.Time);
-        _reader = new PartitionReader(index, topic, services.Salt, services.EntryCache, services.Inflater, services.ReadAhead);
+        _reader = new PartitionReader(index, topic, services.Salt, services.EntryCache, services.Decompressor, services.ReadAhead);
     }
 
     /// <summary>The topic that this is a partition of.</summary>
@@ -255,7 +255,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        var work = new SealSegmentWork(Topic, Number, Index, Chain, expected, _services);
+        var work = new SealSegmentCommand(Topic, Number, Index, Chain, expected, _services);
         _services.Committer.Add(work);
         _services.Committer.Kick(mayRunHere: false);
         return await work.Done.WaitAsync(cancellationToken);
@@ -271,7 +271,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        TrimWork work = NewTrim(start);
+        TrimCommand work = NewTrim(start);
         _services.Committer.Add(work);
         _services.Committer.Kick(mayRunHere: false);
         return await work.Done.WaitAsync(cancellationToken);

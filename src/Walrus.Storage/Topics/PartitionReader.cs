@@ -13,7 +13,7 @@ namespace Walrus.Storage.Topics;
 /// When a check fails because the file was packed and recycled meanwhile, the layout has changed and the read starts again; when it has
 /// not, the data is corrupt.
 /// </summary>
-internal sealed partial class PartitionReader(PartitionIndex index, TopicName topic, FrameSalt salt, EntryCache cache, BatchDecompressor inflater, PackReadAhead ahead)
+internal sealed partial class PartitionReader(PartitionIndex index, TopicName topic, FrameSalt salt, EntryCache cache, BatchDecompressor decompressor, PackReadAhead ahead)
 {
     /// <summary>Reads what is there. <paramref name="mayBeCompressed"/> leaves whole batches as they are stored; their entries cannot be looked at then.</summary>
     public ReadResult Read(Offset from, int bytesMax, Visibility visibility, bool mayBeCompressed = false)
@@ -140,12 +140,12 @@ internal sealed partial class PartitionReader(PartitionIndex index, TopicName to
             // Return the intact part before the failed batch; the next read fails at it.
             Offset next = Offset.Min(slots[intact - 1].Next, end);
             PackBatches batches = new(buffer.AsSpan(0, at), intact - first, next: 0, bytesNeeded: 0);
-            if (!PackInflation.IsNeeded(batches, from, next, mayBeCompressed))
+            if (!PackDecompression.IsNeeded(batches, from, next, mayBeCompressed))
             {
                 return ReadResult.Of(buffer, at, from, next, index.Start, end);
             }
 
-            PlainRecords plain = PackInflation.Inflate(inflater, batches, new PackedPlace(run.File.File.Path, slots[first].Position, topic), from, bytesMax);
+            PlainRecords plain = PackDecompression.Decompress(decompressor, batches, new PackedPlace(run.File.File.Path, slots[first].Position, topic), from, bytesMax);
             ArrayPool<byte>.Shared.Return(buffer);
             return ReadResult.Of(plain.Buffer, plain.Bytes, from, Offset.Min(plain.Next, next), index.Start, end);
         }
@@ -247,9 +247,9 @@ internal sealed partial class PartitionReader(PartitionIndex index, TopicName to
                 }
 
                 Invariant.Holds(read.Batches > 0, "a pack's run holds the offsets that its row names");
-                if (PackInflation.IsNeeded(read, from, Offset.Min(packed.Next, end), mayBeCompressed))
+                if (PackDecompression.IsNeeded(read, from, Offset.Min(packed.Next, end), mayBeCompressed))
                 {
-                    PlainRecords plain = PackInflation.Inflate(inflater, read, new PackedPlace(packed.Pack.BatchesPath, position, topic), from, bytesMax);
+                    PlainRecords plain = PackDecompression.Decompress(decompressor, read, new PackedPlace(packed.Pack.BatchesPath, position, topic), from, bytesMax);
                     GoOn(packed, position, plain.Position, plain.Next);
                     return ReadResult.Of(plain.Buffer, plain.Bytes, from, Least(plain.Next, packed.Next, end), index.Start, end);
                 }

@@ -22,7 +22,7 @@ internal sealed class PartitionServices
 
     public required EntryCache EntryCache { get; init; }
 
-    public required BatchDecompressor Inflater { get; init; }
+    public required BatchDecompressor Decompressor { get; init; }
 
     public required PackReadAhead ReadAhead { get; init; }
 

@@ -18,7 +18,7 @@ public static class RecordBatches
     public static bool TryMeasure(ReadOnlySpan<byte> batches, out (Offset First, Offset Next) range, out string fault)
     {
         range = default;
-        fault = ReplicaCheck.Fault(batches, new ReplicaRules(MayHaveHoles: true, MayLeaveOut: true, MayBeCompressed: true), inflater: null, out _, out int position) is { } reason ? $"the batch at byte {position} is invalid: {reason}" : "";
+        fault = ReplicaCheck.Fault(batches, new ReplicaRules(MayHaveHoles: true, MayLeaveOut: true, MayBeCompressed: true), decompressor: null, out _, out int position) is { } reason ? $"the batch at byte {position} is invalid: {reason}" : "";
         if (fault.Length > 0)
         {
             return false;
@@ -127,7 +127,7 @@ public static class RecordBatches
 
         using Codecs codecs = new();
         using RecordBuffer plain = new();
-        return new BatchDecompressor(codecs).TryInflate(batches[..header.TotalBytes], header, plain) == InflateFault.None
+        return new BatchDecompressor(codecs).TryDecompress(batches[..header.TotalBytes], header, plain) == DecompressFault.None
             ? BatchSlicer.TrySlice(plain.Records[RecordFrame.Bytes..], Offset.Zero, until)
             : null;
     }

@@ -5,7 +5,7 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Bounds;
 
-/// <summary>Retention's and background work's limits, at the bound and one beyond. Those of merging are in MergePlanTests, of open files in PackHandlesTests.</summary>
+/// <summary>Retention's and background work's limits, at the bound and one beyond. Those of merging are in MergePlanTests, of open files in PackHandleCacheTests.</summary>
 public sealed class RetentionBoundTests
 {
     [Fact]

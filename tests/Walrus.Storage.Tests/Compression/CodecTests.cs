@@ -31,7 +31,7 @@ public sealed class CodecTests : IDisposable
             byte[] compressed = Compress(codec, plain, level);
             codec.ClaimedBytes(compressed).ShouldBe(plain.Length);
             byte[] inflated = new byte[plain.Length];
-            codec.Inflate(compressed, inflated, out int written).ShouldBe(InflateStatus.Done);
+            codec.Decompress(compressed, inflated, out int written).ShouldBe(DecompressStatus.Done);
             written.ShouldBe(plain.Length);
             inflated.ShouldBe(plain);
         }).QuickCheckThrowOnFailure();
@@ -64,7 +64,7 @@ public sealed class CodecTests : IDisposable
         {
             byte[] guarded = new byte[room + 64];
             guarded.AsSpan(room).Fill(0xA5);
-            codec.Inflate(compressed, guarded.AsSpan(0, room), out _).ShouldBe(InflateStatus.TooSmall, $"room {room}");
+            codec.Decompress(compressed, guarded.AsSpan(0, room), out _).ShouldBe(DecompressStatus.TooSmall, $"room {room}");
             guarded.AsSpan(room).ContainsAnyExcept((byte)0xA5).ShouldBeFalse();
         }
     }
@@ -81,7 +81,7 @@ public sealed class CodecTests : IDisposable
         byte[] room = new byte[plain.Length + 64];
         for (int length = 0; length < compressed.Length; length++)
         {
-            codec.Inflate(compressed.AsSpan(0, length), room.AsSpan(0, plain.Length), out _).ShouldNotBe(InflateStatus.Done, $"cut to {length}");
+            codec.Decompress(compressed.AsSpan(0, length), room.AsSpan(0, plain.Length), out _).ShouldNotBe(DecompressStatus.Done, $"cut to {length}");
         }
 
         Random random = new(7);
@@ -95,7 +95,7 @@ public sealed class CodecTests : IDisposable
 
             room.AsSpan(plain.Length).Fill(0xA5);
             _ = codec.ClaimedBytes(changed);
-            _ = codec.Inflate(changed, room.AsSpan(0, plain.Length), out int written);
+            _ = codec.Decompress(changed, room.AsSpan(0, plain.Length), out int written);
             written.ShouldBeInRange(0, plain.Length);
             room.AsSpan(plain.Length).ContainsAnyExcept((byte)0xA5).ShouldBeFalse();
         }
@@ -111,12 +111,12 @@ public sealed class CodecTests : IDisposable
             byte[] framed = [0x82, .. "SNAPPY"u8, 0, 0, 0, 0, 1, 0, 0, 0, 1, .. Block(bare), .. Block(bare)];
             byte[] inflated = new byte[2 * plain.Length];
             codec.ClaimedBytes(bare).ShouldBe(plain.Length);
-            codec.Inflate(bare, inflated, out int written).ShouldBe(InflateStatus.Done);
+            codec.Decompress(bare, inflated, out int written).ShouldBe(DecompressStatus.Done);
             inflated.AsSpan(0, written).ToArray().ShouldBe(plain);
             codec.ClaimedBytes(framed).ShouldBe(2 * plain.Length);
-            codec.Inflate(framed, inflated, out written).ShouldBe(InflateStatus.Done);
+            codec.Decompress(framed, inflated, out written).ShouldBe(DecompressStatus.Done);
             inflated.ShouldBe([.. plain, .. plain]);
-            codec.Inflate(framed, inflated.AsSpan(1), out _).ShouldBe(InflateStatus.TooSmall);
+            codec.Decompress(framed, inflated.AsSpan(1), out _).ShouldBe(DecompressStatus.TooSmall);
         }).QuickCheckThrowOnFailure();
         codec.Compress(new byte[100], new byte[1000], 1).ShouldBe(0, "we do not write it");
     }
@@ -133,7 +133,7 @@ public sealed class CodecTests : IDisposable
             byte[] inflated = new byte[plain.Length];
             for (int i = 0; i < 20; i++)
             {
-                codec.Inflate(Compress(codec, plain, low), inflated, out _).ShouldBe(InflateStatus.Done);
+                codec.Decompress(Compress(codec, plain, low), inflated, out _).ShouldBe(DecompressStatus.Done);
                 inflated.ShouldBe(plain);
             }
         });
@@ -145,7 +145,7 @@ public sealed class CodecTests : IDisposable
         ICodec codec = Find(nameof(CompressionCode.Zstd));
         byte[] compressed = Compress(codec, new byte[1000], 1);
         _codecs.Dispose();
-        codec.Inflate(compressed, new byte[1000], out int written).ShouldBe(InflateStatus.Done);
+        codec.Decompress(compressed, new byte[1000], out int written).ShouldBe(DecompressStatus.Done);
         written.ShouldBe(1000);
     }
 

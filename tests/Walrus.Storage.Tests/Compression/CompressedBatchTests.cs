@@ -28,7 +28,7 @@ public sealed class CompressedBatchTests : IDisposable
         BatchHeader.TryRead(golden, out BatchHeader header).ShouldBeTrue();
         header.Compression.ToString().ShouldBe(name, StringCompareShould.IgnoreCase);
         Skip.If(_codecs.Find(header.Compression) is null, $"{name} is not installed here");
-        Inflate(golden, out byte[] plain).ShouldBe(InflateFault.None);
+        Decompress(golden, out byte[] plain).ShouldBe(DecompressFault.None);
         plain.ShouldBe(GoldenFile.Load("kafka-batch.hex"));
         new BatchDecompressor(_codecs).ClaimedBytes(golden, header).ShouldBe(Math.Max(plain.Length, golden.Length));
     }
@@ -41,14 +41,14 @@ public sealed class CompressedBatchTests : IDisposable
     public void Deflate_Batch_InflatesToTheSameBatch(string name)
     {
         byte[] plain = Batch(1000, 50, i => TestBytes(i, 300));
-        using BatchCompressor deflater = new(Find(name), 1);
-        deflater.TryDeflate(plain, out ReadOnlySpan<byte> compressed).ShouldBe(DeflateStatus.Done);
+        using BatchCompressor compressor = new(Find(name), 1);
+        compressor.TryCompressBatch(plain, out ReadOnlySpan<byte> compressed).ShouldBe(CompressStatus.Done);
         compressed.Length.ShouldBeLessThan(plain.Length / 2);
         BatchCheck.Verify(compressed).ShouldBe(BatchFault.None);
         BatchHeader.TryRead(plain, out BatchHeader expected).ShouldBeTrue();
         BatchHeader.TryRead(compressed, out BatchHeader header).ShouldBeTrue();
-        header.ShouldBe(expected with { Attributes = (short)deflater.Code, BatchLength = compressed.Length - 12, Crc = header.Crc });
-        Inflate(compressed.ToArray(), out byte[] again).ShouldBe(InflateFault.None);
+        header.ShouldBe(expected with { Attributes = (short)compressor.Code, BatchLength = compressed.Length - 12, Crc = header.Crc });
+        Decompress(compressed.ToArray(), out byte[] again).ShouldBe(DecompressFault.None);
         again.ShouldBe(plain);
     }
 
@@ -57,8 +57,8 @@ public sealed class CompressedBatchTests : IDisposable
     {
         byte[] noise = new byte[50_000];
         new Random(3).NextBytes(noise);
-        using BatchCompressor deflater = new(new GzipCodec(), 1);
-        deflater.TryDeflate(Samples.Batch(Offset.Zero, Samples.Time, noise), out _).ShouldBe(DeflateStatus.NotWorthIt);
+        using BatchCompressor compressor = new(new GzipCodec(), 1);
+        compressor.TryCompressBatch(Samples.Batch(Offset.Zero, Samples.Time, noise), out _).ShouldBe(CompressStatus.NotWorthIt);
     }
 
     [Fact]
@@ -67,8 +67,8 @@ public sealed class CompressedBatchTests : IDisposable
         byte[] plain = Batch(0, 50, i => TestBytes(i, 300));
         foreach (LyingCodec.Lie lie in Enum.GetValues<LyingCodec.Lie>())
         {
-            using BatchCompressor deflater = new(new LyingCodec(lie), 1);
-            deflater.TryDeflate(plain, out ReadOnlySpan<byte> made).ShouldBe(DeflateStatus.Distrusted, lie.ToString());
+            using BatchCompressor compressor = new(new LyingCodec(lie), 1);
+            compressor.TryCompressBatch(plain, out ReadOnlySpan<byte> made).ShouldBe(CompressStatus.Distrusted, lie.ToString());
             made.IsEmpty.ShouldBeTrue();
         }
     }
@@ -100,7 +100,7 @@ public sealed class CompressedBatchTests : IDisposable
         byte[] zeroes = new byte[Limits.BatchBytesMax - BatchHeader.Bytes + 1];
         byte[] bomb = codec.Code == CompressionCode.Snappy ? IronSnappy.Snappy.Encode(zeroes) : CodecTests.Compress(codec, zeroes, 1);
         long before = GC.GetAllocatedBytesForCurrentThread();
-        Inflate(Compressed(codec.Code, 1, bomb), out _).ShouldBe(InflateFault.TooLarge);
+        Decompress(Compressed(codec.Code, 1, bomb), out _).ShouldBe(DecompressFault.TooLarge);
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(64 * 1024 * 1024);
 
         byte[] silent = codec.Code switch
@@ -110,15 +110,15 @@ public sealed class CompressedBatchTests : IDisposable
             CompressionCode.Brotli => [0, 0, 0, 1, .. bomb[4..]],
             _ => bomb,
         };
-        Inflate(Compressed(codec.Code, 1, silent), out _).ShouldBeOneOf(InflateFault.TooLarge, InflateFault.Damaged);
+        Decompress(Compressed(codec.Code, 1, silent), out _).ShouldBeOneOf(DecompressFault.TooLarge, DecompressFault.Damaged);
     }
 
     [Fact]
     public void Inflate_ClaimOfFarTooMuch_TakesNoMemory()
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
-        Inflate(Compressed(CompressionCode.Brotli, 1, [0xFF, 0xFF, 0xFF, 0xFF, 3]), out _).ShouldBe(InflateFault.TooLarge);
-        Inflate(Compressed(CompressionCode.Snappy, 1, [0xFF, 0xFF, 0xFF, 0xFF, 0x0F, 0, 0]), out _).ShouldBe(InflateFault.TooLarge);
+        Decompress(Compressed(CompressionCode.Brotli, 1, [0xFF, 0xFF, 0xFF, 0xFF, 3]), out _).ShouldBe(DecompressFault.TooLarge);
+        Decompress(Compressed(CompressionCode.Snappy, 1, [0xFF, 0xFF, 0xFF, 0xFF, 0x0F, 0, 0]), out _).ShouldBe(DecompressFault.TooLarge);
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(1024 * 1024);
     }
 
@@ -128,24 +128,24 @@ public sealed class CompressedBatchTests : IDisposable
         byte[] plain = Batch(0, 3, i => TestBytes(i, 100));
         GzipCodec gzip = new();
         byte[] entries = plain[BatchHeader.Bytes..];
-        Inflate(Compressed(CompressionCode.Gzip, 3, CodecTests.Compress(gzip, entries, 1)), out byte[] good).ShouldBe(InflateFault.None);
+        Decompress(Compressed(CompressionCode.Gzip, 3, CodecTests.Compress(gzip, entries, 1)), out byte[] good).ShouldBe(DecompressFault.None);
         good.ShouldBe(plain);
-        Inflate(Compressed(CompressionCode.Gzip, 2, CodecTests.Compress(gzip, entries, 1)), out _).ShouldBe(InflateFault.BadEntries);
-        Inflate(Compressed(CompressionCode.Gzip, 4, CodecTests.Compress(gzip, entries, 1)), out _).ShouldBe(InflateFault.BadEntries);
-        Inflate(Compressed(CompressionCode.Gzip, 3, CodecTests.Compress(gzip, entries[..^1], 1)), out _).ShouldBe(InflateFault.BadEntries);
-        Inflate(Compressed(CompressionCode.Gzip, 3, entries), out _).ShouldBe(InflateFault.Damaged);
-        Inflate(Compressed(CompressionCode.Gzip, 3, []), out _).ShouldBe(InflateFault.Damaged);
+        Decompress(Compressed(CompressionCode.Gzip, 2, CodecTests.Compress(gzip, entries, 1)), out _).ShouldBe(DecompressFault.BadEntries);
+        Decompress(Compressed(CompressionCode.Gzip, 4, CodecTests.Compress(gzip, entries, 1)), out _).ShouldBe(DecompressFault.BadEntries);
+        Decompress(Compressed(CompressionCode.Gzip, 3, CodecTests.Compress(gzip, entries[..^1], 1)), out _).ShouldBe(DecompressFault.BadEntries);
+        Decompress(Compressed(CompressionCode.Gzip, 3, entries), out _).ShouldBe(DecompressFault.Damaged);
+        Decompress(Compressed(CompressionCode.Gzip, 3, []), out _).ShouldBe(DecompressFault.Damaged);
     }
 
     [Fact]
-    public void Inflate_CodeThatNobodyHas_IsAFaultOfItsOwn() => Inflate(Compressed((CompressionCode)5, 1, [1, 2, 3]), out _).ShouldBe(InflateFault.UnknownCode);
+    public void Inflate_CodeThatNobodyHas_IsAFaultOfItsOwn() => Decompress(Compressed((CompressionCode)5, 1, [1, 2, 3]), out _).ShouldBe(DecompressFault.UnknownCode);
 
     [Fact]
     public void Inflate_EveryFlippedBitOfACompressedBatch_IsFoundOrHarmless()
     {
         byte[] plain = Batch(0, 20, i => TestBytes(i, 50));
-        using BatchCompressor deflater = new(_codecs.Find(CompressionCode.Zstd) ?? new GzipCodec(), 1);
-        deflater.TryDeflate(plain, out ReadOnlySpan<byte> made).ShouldBe(DeflateStatus.Done);
+        using BatchCompressor compressor = new(_codecs.Find(CompressionCode.Zstd) ?? new GzipCodec(), 1);
+        compressor.TryCompressBatch(plain, out ReadOnlySpan<byte> made).ShouldBe(CompressStatus.Done);
         byte[] batch = made.ToArray();
         for (int bit = BatchHeader.Bytes * 8; bit < batch.Length * 8; bit++)
         {
@@ -154,7 +154,7 @@ public sealed class CompressedBatchTests : IDisposable
             BatchCheck.Verify(flipped).ShouldBe(BatchFault.BadCrc);
 
             // Even if the checksum did not see it: entries that come out are whole, never more than the header says.
-            if (Inflate(flipped, out byte[] other) == InflateFault.None)
+            if (Decompress(flipped, out byte[] other) == DecompressFault.None)
             {
                 Samples.ReadAll(other).Count.ShouldBe(20);
             }
@@ -182,11 +182,11 @@ public sealed class CompressedBatchTests : IDisposable
         return batch;
     }
 
-    private InflateFault Inflate(byte[] batch, out byte[] plain)
+    private DecompressFault Decompress(byte[] batch, out byte[] plain)
     {
         using RecordBuffer records = new();
         BatchHeader.TryRead(batch, out BatchHeader header).ShouldBeTrue();
-        InflateFault fault = new BatchDecompressor(_codecs).TryInflate(batch, header, records);
+        DecompressFault fault = new BatchDecompressor(_codecs).TryDecompress(batch, header, records);
         plain = records.Bytes == 0 ? [] : records.Records[RecordFrame.Bytes..RecordFrame.LengthOf(records.Records)].ToArray();
         return fault;
     }

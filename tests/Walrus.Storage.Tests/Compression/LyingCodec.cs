@@ -26,16 +26,16 @@ internal sealed class LyingCodec(LyingCodec.Lie lie) : ICodec
 
     public long? ClaimedBytes(ReadOnlySpan<byte> compressed) => null;
 
-    public InflateStatus Inflate(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
+    public DecompressStatus Decompress(ReadOnlySpan<byte> compressed, Span<byte> into, out int written)
     {
         _kept.CopyTo(into);
         into[into.Length / 2] ^= (byte)(lie == Lie.OtherBytes ? 1 : 0);
         written = lie == Lie.FewerBytes ? into.Length - 1 : into.Length;
         return lie switch
         {
-            Lie.Fault => InflateStatus.Damaged,
-            Lie.MoreBytes => InflateStatus.TooSmall,
-            _ => InflateStatus.Done,
+            Lie.Fault => DecompressStatus.Damaged,
+            Lie.MoreBytes => DecompressStatus.TooSmall,
+            _ => DecompressStatus.Done,
         };
     }
 }

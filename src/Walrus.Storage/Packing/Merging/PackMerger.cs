@@ -10,7 +10,7 @@ namespace Walrus.Storage.Packing.Merging;
 /// Replaces packs by one that holds what is alive in them. Every batch is checked on the way, so damage is reported where it is and never
 /// copied. The old files go once the replacement is durable; a crash before leaves a pack that no record names, which the next open deletes.
 /// </summary>
-internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackShelf shelf, Committer committer)
+internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackSet shelf, Committer committer)
 {
     /// <summary>Replaces <paramref name="old"/>: neighbours, older generations first. Blocks until it is done.</summary>
     /// <param name="old">What to replace.</param>
@@ -20,7 +20,7 @@ internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatal
     {
         PackReader? merged = Write(old, breathe, out PackPublishedBody? published);
         var body = new PacksReplacedBody([.. old.Select(pack => pack.Id)], published);
-        var work = new ReplacePacksWork(body, catalog);
+        var work = new ReplacePacksCommand(body, catalog);
         committer.Add(work);
         committer.Kick(mayRunHere: false);
         try
@@ -63,7 +63,7 @@ internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatal
             using (IFile target = files.Open(path, FileOpening.NewOutput))
             using (PackWriter writer = PackWriter.Begin(target, packs.Identity, id, source))
             {
-                using PackFeed feed = new(writer, packs.Encoding);
+                using PackBatchWriter feed = new(writer, packs.Encoding);
 
                 // One for all: there may be tens of thousands of partitions, with a few hundred bytes each.
                 byte[] buffer = new byte[Limits.ReadBytesDefault];
@@ -97,7 +97,7 @@ internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatal
         .OfType<PartitionLog>()
         .Where(log => old.Any(pack => pack.FindRun(log.Id) is { } run && log.Index.Layout.AliveIn(pack, run, log.Start) is not null));
 
-    private void Copy(PartitionLog log, IReadOnlyList<PackReader> old, PackFeed feed, Action<long> breathe, ref byte[] buffer)
+    private void Copy(PartitionLog log, IReadOnlyList<PackReader> old, PackBatchWriter feed, Action<long> breathe, ref byte[] buffer)
     {
         // One look for all packs: what is cut meanwhile lies at the end of what is copied, where the layout that replaces this one ends earlier.
         Offset start = log.Start;
@@ -134,7 +134,7 @@ internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatal
         }
     }
 
-    private Offset AddLive(PartitionLog log, OffsetRange alive, in PackBatches read, PackFeed feed, PackedPlace at)
+    private Offset AddLive(PartitionLog log, OffsetRange alive, in PackBatches read, PackBatchWriter feed, PackedPlace at)
     {
         Offset next = alive.From;
         foreach (ReadOnlySpan<byte> batch in read)

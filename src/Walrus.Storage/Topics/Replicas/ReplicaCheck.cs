@@ -17,10 +17,10 @@ internal static class ReplicaCheck
     /// </summary>
     /// <param name="batches">What was sent.</param>
     /// <param name="rules">What is taken.</param>
-    /// <param name="inflater">Looks at the entries of compressed batches; null when the other node has done that.</param>
+    /// <param name="decompressor">Looks at the entries of compressed batches; null when the other node has done that.</param>
     /// <param name="recordBytes">What they take in the journal, frames and padding included; at most <see cref="int.MaxValue"/>.</param>
     /// <param name="position">Where the wrong batch begins.</param>
-    public static string? Fault(ReadOnlySpan<byte> batches, in ReplicaRules rules, BatchDecompressor? inflater, out int recordBytes, out int position)
+    public static string? Fault(ReadOnlySpan<byte> batches, in ReplicaRules rules, BatchDecompressor? decompressor, out int recordBytes, out int position)
     {
         recordBytes = 0;
         position = 0;
@@ -43,7 +43,7 @@ internal static class ReplicaCheck
             BatchFault fault = BatchCheck.VerifyEntries(batch);
             if (fault == BatchFault.Compressed && rules.MayBeCompressed)
             {
-                if (inflater is not null && !Inflates(inflater, batch, header))
+                if (decompressor is not null && !Inflates(decompressor, batch, header))
                 {
                     return "its compressed entries cannot be read";
                 }
@@ -75,9 +75,9 @@ internal static class ReplicaCheck
         return null;
     }
 
-    private static bool Inflates(BatchDecompressor inflater, ReadOnlySpan<byte> batch, in BatchHeader header)
+    private static bool Inflates(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, in BatchHeader header)
     {
         using RecordBuffer room = new();
-        return inflater.TryInflate(batch, header, room) == InflateFault.None;
+        return decompressor.TryDecompress(batch, header, room) == DecompressFault.None;
     }
 }

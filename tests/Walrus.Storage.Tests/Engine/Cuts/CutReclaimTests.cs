@@ -65,7 +65,7 @@ public sealed class CutReclaimTests
     }
 
     /// <summary>Something done under the committer's role, in its turn.</summary>
-    private sealed class Step(Action action) : ControlWork<bool>
+    private sealed class Step(Action action) : JournalCommand<bool>
     {
         public override bool NeedsFlush => false;
 

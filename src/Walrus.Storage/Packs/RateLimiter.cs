@@ -4,7 +4,7 @@ namespace Walrus.Storage.Packs;
 /// Holds background work to a rate: says how long to wait before going on. Up to one second's worth may go at once after a rest, and at the
 /// beginning. Pure, time passed in; one thread at a time.
 /// </summary>
-internal sealed class Pace(long bytesPerSecond)
+internal sealed class RateLimiter(long bytesPerSecond)
 {
     private static readonly TimeSpan RestMin = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan RestMax = TimeSpan.FromSeconds(1);

@@ -5,7 +5,7 @@ namespace Walrus.Storage.Journal;
 /// two halves, each waiting for the other's flush: twice as many flushes for the same entries. The idea is PostgreSQL's commit_delay, without a time to configure: waiting
 /// ends when no more callers arrive, or when another flush would have taken no longer, as with callers that arrive at their own pace.
 /// </summary>
-internal sealed class Gathering
+internal sealed class CommitDelay
 {
     private long _target;
     private long _seen;

@@ -9,7 +9,7 @@ using Walrus.Testing;
 namespace Walrus.Storage.Tests.Compression;
 
 /// <summary>What a pack gets of the batches that are fed to it.</summary>
-public sealed class PackFeedTests
+public sealed class PackBatchWriterTests
 {
     private static readonly PackPressure Calm = new(FullFiles: 1, FilesMax: 4, CurrentBytes: 0, FileBytes: 100);
     private static readonly PackPressure Behind = Calm with { FullFiles = 3 };
@@ -73,7 +73,7 @@ public sealed class PackFeedTests
         MemoryFile file = new();
         PackSummary summary;
         using (PackWriter writer = PackWriter.Begin(file, Samples.Store, PackSamples.Id, Samples.Generation))
-        using (PackFeed feed = new(writer, encoding))
+        using (PackBatchWriter feed = new(writer, encoding))
         {
             foreach (byte[] batch in batches)
             {

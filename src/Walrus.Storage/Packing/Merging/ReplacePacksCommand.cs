@@ -5,11 +5,8 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing.Merging;
 
 /// <summary>Records in the journal that packs gave way to another one, or to none. When it completes, their files may go.</summary>
-internal sealed class ReplacePacksWork(PacksReplacedBody body, StoreCatalog catalog) : ControlWork<bool>
+internal sealed class ReplacePacksCommand(PacksReplacedBody body, StoreCatalog catalog) : JournalCommand<bool>
 {
-    /// <inheritdoc/>
-    public override bool NeedsFlush => true;
-
     /// <inheritdoc/>
     public override bool FreesSpace => true;
 

@@ -8,9 +8,9 @@ namespace Walrus.Storage.Packs;
 /// <param name="directory">Where they are.</param>
 /// <param name="identity">The store's.</param>
 /// <param name="keptPath">Where the kept journal file of a number is.</param>
-internal sealed class PackShelf(IFileSystem files, string directory, StoreIdentity identity, Func<int, string> keptPath) : IDisposable
+internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity identity, Func<int, string> keptPath) : IDisposable
 {
-    private readonly PackHandles _handles = new(files);
+    private readonly PackHandleCache _handles = new(files);
     private readonly Lock _gate = new();
     private readonly List<PackReader> _packs = [];
 

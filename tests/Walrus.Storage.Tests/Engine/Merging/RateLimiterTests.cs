@@ -2,14 +2,14 @@ using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Tests.Engine.Merging;
 
-public sealed class PaceTests
+public sealed class RateLimiterTests
 {
     private const long Rate = 1_000_000;
 
     [Fact]
     public void Take_OneSecondsWorth_GoesAtOnceAlsoAtTheBeginning()
     {
-        Pace pace = new(Rate);
+        RateLimiter pace = new(Rate);
         pace.Take(Rate, TimeSpan.Zero).ShouldBe(TimeSpan.Zero);
         pace.Take(Rate / 2, TimeSpan.Zero).ShouldBe(TimeSpan.FromSeconds(0.5));
 
@@ -22,7 +22,7 @@ public sealed class PaceTests
     [Fact]
     public void Take_AClockThatGoesBack_IsNoRest()
     {
-        Pace pace = new(Rate);
+        RateLimiter pace = new(Rate);
         pace.Take(Rate, TimeSpan.FromSeconds(10)).ShouldBe(TimeSpan.Zero);
         pace.Take(Rate, TimeSpan.FromSeconds(5)).ShouldBe(TimeSpan.FromSeconds(1));
     }
@@ -34,7 +34,7 @@ public sealed class PaceTests
     [InlineData(30_000_000)]
     public void Take_PiecesInARow_KeepsTheRate(int piece)
     {
-        Pace pace = new(Rate);
+        RateLimiter pace = new(Rate);
         TimeSpan now = TimeSpan.Zero;
         long moved = 0;
         while (moved < 100_000_000)

@@ -4,7 +4,7 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>Makes plain records of what was read from a pack or a journal file.</summary>
-internal static class PackInflation
+internal static class PackDecompression
 {
     /// <summary>Whether a batch is compressed that reaches beyond <paramref name="from"/>; with <paramref name="mayBeCompressed"/> only one that is ours, or is given in part because it reaches beyond the bounds.</summary>
     public static bool IsNeeded(in PackBatches read, Offset from, Offset until, bool mayBeCompressed)
@@ -26,13 +26,13 @@ internal static class PackInflation
     /// The plain records of the batches that reach beyond <paramref name="from"/>, of which there is one at least: whole ones up to
     /// <paramref name="bytesMax"/> bytes as plain records, at least one. Batches behind the budget are left for the next read.
     /// </summary>
-    /// <param name="inflater">Of the engine.</param>
+    /// <param name="decompressor">Of the engine.</param>
     /// <param name="read">Checked batches.</param>
     /// <param name="at">Where they lie.</param>
     /// <param name="from">The offset that the reader wants.</param>
     /// <param name="bytesMax">The reader's budget.</param>
     /// <exception cref="StoreCorruptException">The first of them does not inflate to what it says.</exception>
-    public static PlainRecords Inflate(BatchDecompressor inflater, in PackBatches read, in PackedPlace at, Offset from, int bytesMax)
+    public static PlainRecords Decompress(BatchDecompressor decompressor, in PackBatches read, in PackedPlace at, Offset from, int bytesMax)
     {
         using RecordBuffer records = new();
         long position = at.Position;
@@ -43,8 +43,8 @@ internal static class PackInflation
             if (header.NextOffset > from)
             {
                 int before = records.Bytes;
-                InflateFault fault = before > 0 && !Fits(inflater, batch, header, bytesMax - before) ? InflateFault.TooLarge : Add(inflater, batch, header, records);
-                if (fault != InflateFault.None || (before > 0 && records.Bytes > bytesMax))
+                DecompressFault fault = before > 0 && !Fits(decompressor, batch, header, bytesMax - before) ? DecompressFault.TooLarge : Add(decompressor, batch, header, records);
+                if (fault != DecompressFault.None || (before > 0 && records.Bytes > bytesMax))
                 {
                     if (before == 0)
                     {
@@ -66,23 +66,23 @@ internal static class PackInflation
         return new PlainRecords(records.Detach(), bytes, next, position);
     }
 
-    private static bool Fits(BatchDecompressor inflater, ReadOnlySpan<byte> batch, in BatchHeader header, int bytesLeft) =>
-        RecordFrame.PaddedBytes(RecordFrame.Bytes + (header.IsCompressed ? inflater.ClaimedBytes(batch, header) : batch.Length)) <= bytesLeft;
+    private static bool Fits(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, in BatchHeader header, int bytesLeft) =>
+        RecordFrame.PaddedBytes(RecordFrame.Bytes + (header.IsCompressed ? decompressor.ClaimedBytes(batch, header) : batch.Length)) <= bytesLeft;
 
-    private static InflateFault Add(BatchDecompressor inflater, ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer records)
+    private static DecompressFault Add(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer records)
     {
         if (header.IsCompressed)
         {
-            return inflater.TryInflate(batch, header, records);
+            return decompressor.TryDecompress(batch, header, records);
         }
 
         batch.CopyTo(records.Reserve(batch.Length));
         records.Commit(batch.Length);
-        return InflateFault.None;
+        return DecompressFault.None;
     }
 
     /// <summary>The exception for a batch that cannot be decompressed.</summary>
-    public static StorageException Fault(InflateFault fault, in PackedPlace at, in BatchHeader header) =>
+    public static StorageException Fault(DecompressFault fault, in PackedPlace at, in BatchHeader header) =>
         new StoreCorruptException(
             at.Path, at.Position, $"a compressed batch (code {(int)header.Compression}) cannot be decompressed ({fault})", at.Topic, header.BaseOffset);
 }

@@ -4,12 +4,9 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>Deletes a topic with its entries, cursors and segments. Always flushed. Its name is free at once; its ids are never given again.</summary>
-internal sealed class DeleteTopicWork(TopicName name, PartitionServices services) : ControlWork<bool>
+internal sealed class DeleteTopicCommand(TopicName name, PartitionServices services) : JournalCommand<bool>
 {
     private Topic? _deleted;
-
-    /// <inheritdoc/>
-    public override bool NeedsFlush => true;
 
     /// <inheritdoc/>
     public override bool FreesSpace => true;

@@ -8,13 +8,13 @@ namespace Walrus.Storage.Packing;
 /// Keeps the ring turning, on a thread of its own: gets the next file ready in time, makes history of full files and frees those that were packed. When the disk has no room
 /// it tells the waiters, and retries.
 /// </summary>
-internal sealed class JournalKeeper : IDisposable
+internal sealed class JournalArchiver : IDisposable
 {
     private readonly JournalRing _ring;
     private readonly JournalWriter _writer;
     private readonly Committer _committer;
     private readonly HistoryWriter _history;
-    private readonly Func<WrittenPack, PublishPackWork> _publication;
+    private readonly Func<WrittenPack, PublishPackCommand> _publication;
     private readonly KeeperServices _services;
     private readonly EngineWorker _worker;
     private readonly ITimer _retry;
@@ -24,8 +24,8 @@ internal sealed class JournalKeeper : IDisposable
     private bool _hasTime;
     private long _packedAt;
 
-    public JournalKeeper(
-        JournalRing ring, JournalWriter writer, Committer committer, HistoryWriter history, Func<WrittenPack, PublishPackWork> publication, KeeperServices services)
+    public JournalArchiver(
+        JournalRing ring, JournalWriter writer, Committer committer, HistoryWriter history, Func<WrittenPack, PublishPackCommand> publication, KeeperServices services)
     {
         _ring = ring;
         _writer = writer;
@@ -215,13 +215,13 @@ internal sealed class JournalKeeper : IDisposable
     /// </summary>
     private void Publish(WrittenPack pack)
     {
-        PublishPackWork publication = _publication(pack);
+        PublishPackCommand publication = _publication(pack);
         _committer.EnqueueUrgent(publication);
         _ = SyncWait.For(publication);
         if (!publication.NeedsFlush)
         {
             _services.Flusher.Flush();
-            _committer.Add(new FlushMarkWork());
+            _committer.Add(JournalCommand.FlushMark());
             _committer.Kick(mayRunHere: false);
         }
     }
@@ -245,7 +245,7 @@ internal sealed class JournalKeeper : IDisposable
         {
             // Nothing to pack, but what says so must be on disk before the file is reused: the checkpoint that replaces its other records, and a cut that
             // is in force already while its group is still being written. So the flush has its turn behind that group.
-            var flush = new FlushWork();
+            JournalCommand flush = JournalCommand.Flush();
             _committer.EnqueueUrgent(flush);
             _ = SyncWait.For(flush);
         }

@@ -4,11 +4,8 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>Changes what a topic keeps. Always flushed: a bound that was acknowledged is not forgotten.</summary>
-internal sealed class SetRetentionWork(Topic topic, RetentionPolicy retention, PartitionServices services) : ControlWork<bool>
+internal sealed class SetRetentionCommand(Topic topic, RetentionPolicy retention, PartitionServices services) : JournalCommand<bool>
 {
-    /// <inheritdoc/>
-    public override bool NeedsFlush => true;
-
     /// <inheritdoc/>
     public override bool FreesSpace => true;
 

@@ -4,12 +4,9 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics.Cursors;
 
 /// <summary>Deletes a cursor: its place in the checkpoint and its say in what was consumed go. Always flushed. Its name is free at once.</summary>
-internal sealed class DeleteCursorWork(PartitionLog log, CursorName name, PartitionServices services) : ControlWork<bool>
+internal sealed class DeleteCursorCommand(PartitionLog log, CursorName name, PartitionServices services) : JournalCommand<bool>
 {
     private bool _isDeleted;
-
-    /// <inheritdoc/>
-    public override bool NeedsFlush => true;
 
     /// <summary>What only this cursor held may be trimmed then.</summary>
     public override bool FreesSpace => true;

@@ -14,14 +14,11 @@ namespace Walrus.Storage.Topics;
 /// <param name="start">The new start.</param>
 /// <param name="services">The engine's.</param>
 /// <param name="of">The cuts that the start was chosen behind; when there were more by its turn, nothing is given up: other entries lie there. Null for a caller's own choice.</param>
-internal sealed class TrimWork(
+internal sealed class TrimCommand(
     TopicName topic, int partition, PartitionIndex index, SegmentChain chain, Offset start, PartitionServices services, CutHistory? of = null)
-    : ControlWork<Offset>
+    : JournalCommand<Offset>
 {
     private bool _isWritten;
-
-    /// <inheritdoc/>
-    public override bool NeedsFlush => true;
 
     /// <inheritdoc/>
     public override bool FreesSpace => true;

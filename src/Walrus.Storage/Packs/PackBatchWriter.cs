@@ -7,10 +7,10 @@ namespace Walrus.Storage.Packs;
 /// Hands batches to a pack's writer: small consecutive ones of a partition joined into larger ones, and compressed where that pays. Every
 /// batch is checked before it is touched, and what was made of it before it is written. One thread at a time; buffers are pooled until disposed.
 /// </summary>
-internal sealed class PackFeed(PackWriter writer, PackEncoding encoding) : IDisposable
+internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) : IDisposable
 {
     private readonly BatchJoiner _joiner = new();
-    private readonly BatchCompressor? _deflater = encoding.NewDeflater();
+    private readonly BatchCompressor? _compressor = encoding.NewCompressor();
     private PartitionId _partition;
     private int _joinedBytesMax;
     private bool _compresses;
@@ -53,7 +53,7 @@ internal sealed class PackFeed(PackWriter writer, PackEncoding encoding) : IDisp
             return;
         }
 
-        _compresses = _deflater is not null && encoding.MayCompress;
+        _compresses = _compressor is not null && encoding.MayCompress;
         _joinedBytesMax = PackEncoding.JoinedBytesMax(_compresses);
         if (isIntact && _joiner.TryAdd(batch, _joinedBytesMax))
         {
@@ -83,7 +83,7 @@ internal sealed class PackFeed(PackWriter writer, PackEncoding encoding) : IDisp
     public void Dispose()
     {
         _joiner.Dispose();
-        _deflater?.Dispose();
+        _compressor?.Dispose();
     }
 
     private void Write(ReadOnlySpan<byte> batch)
@@ -91,12 +91,12 @@ internal sealed class PackFeed(PackWriter writer, PackEncoding encoding) : IDisp
         ReadOnlySpan<byte> stored = batch;
         if (_compresses && BatchHeader.TryRead(batch, out BatchHeader header) && !header.IsCompressed)
         {
-            switch (_deflater!.TryDeflate(batch, out ReadOnlySpan<byte> compressed))
+            switch (_compressor!.TryCompressBatch(batch, out ReadOnlySpan<byte> compressed))
             {
-                case DeflateStatus.Done:
+                case CompressStatus.Done:
                     stored = compressed;
                     break;
-                case DeflateStatus.Distrusted:
+                case CompressStatus.Distrusted:
                     encoding.Distrust();
                     break;
                 default:

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Packs;
 /// Opens pack files when they are read and keeps the most recently used open, <see cref="Limits.OpenPackFilesMax"/> at most but for those that
 /// are being read at the moment: so a store may have any number of packs. Thread-safe.
 /// </summary>
-internal sealed class PackHandles(IFileSystem files) : IDisposable
+internal sealed class PackHandleCache(IFileSystem files) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<Handle> _open = [];
@@ -68,7 +68,7 @@ internal sealed class PackHandles(IFileSystem files) : IDisposable
     }
 
     /// <summary>One file: open, idle or not, or closed.</summary>
-    private sealed class Handle(PackHandles owner, string path, long length) : IReadOnlyFile
+    private sealed class Handle(PackHandleCache owner, string path, long length) : IReadOnlyFile
     {
         private IFile? _file;
         private int _readers;

@@ -7,13 +7,10 @@ namespace Walrus.Storage.Topics;
 /// Takes back a partition's entries at and beyond an offset. In force, for readers and for what is appended behind it, as soon as its record is written; always flushed. A
 /// crash before the flush may bring the entries back: the cut was not acknowledged yet.
 /// </summary>
-internal sealed class CutWork(PartitionLog log, Offset end, PartitionServices services) : ControlWork<CutResult>
+internal sealed class CutCommand(PartitionLog log, Offset end, PartitionServices services) : JournalCommand<CutResult>
 {
     private readonly PartitionIndex _index = log.Index;
     private CutResult _result;
-
-    /// <inheritdoc/>
-    public override bool NeedsFlush => true;
 
     /// <inheritdoc/>
     public override bool IsBarrier => true;

@@ -5,7 +5,7 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing;
 
 /// <summary>Records in the journal that a pack now holds a generation's entries. When the record is durable, the journal file may go.</summary>
-internal sealed class PublishPackWork(PackPublishedBody body, StoreCatalog catalog, bool flushes) : ControlWork<bool>
+internal sealed class PublishPackCommand(PackPublishedBody body, StoreCatalog catalog, bool flushes) : JournalCommand<bool>
 {
     /// <inheritdoc/>
     public override bool NeedsFlush => flushes;

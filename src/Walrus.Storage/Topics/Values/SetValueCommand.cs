@@ -4,7 +4,7 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics.Values;
 
 /// <summary>Sets or removes a durable value. The last record wins, so a value is whole, whatever crashes.</summary>
-internal sealed class SetValueWork(ValueName name, ReadOnlyMemory<byte> value, Durability durability, StoreCatalog catalog) : ControlWork<bool>
+internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value, Durability durability, StoreCatalog catalog) : JournalCommand<bool>
 {
     /// <inheritdoc/>
     public override bool NeedsFlush => durability == Durability.Disk;

@@ -6,13 +6,13 @@ using Walrus.Testing.Faults;
 
 namespace Walrus.Storage.Tests.Packs;
 
-public sealed class PackHandlesTests
+public sealed class PackHandleCacheTests
 {
     [Fact]
     public void Open_MoreThanTheBound_KeepsTheMostRecentlyUsed()
     {
         (SimFileSystem disk, FaultFileSystem files) = Disk(Limits.OpenPackFilesMax + 20);
-        PackHandles handles = new(files);
+        PackHandleCache handles = new(files);
         IReadOnlyFile[] all = [.. Enumerable.Range(0, Limits.OpenPackFilesMax + 20).Select(i => handles.Of(PathOf(i)))];
         disk.OpenFiles.ShouldBe(0, "nothing is opened before it is read");
         for (int i = 0; i < Limits.OpenPackFilesMax; i++)
@@ -42,7 +42,7 @@ public sealed class PackHandlesTests
     public async Task Dispose_WhileReading_ClosesAfterTheRead()
     {
         (SimFileSystem disk, FaultFileSystem files) = Disk(1);
-        PackHandles handles = new(files);
+        PackHandleCache handles = new(files);
         IReadOnlyFile file = handles.Of(PathOf(0));
         using SemaphoreSlim reached = new(0);
         using SemaphoreSlim release = new(0);
@@ -71,7 +71,7 @@ public sealed class PackHandlesTests
     public void Open_NoDescriptorLeft_GivesIdleOnesBackAndTriesOnce()
     {
         (SimFileSystem disk, FaultFileSystem files) = Disk(10);
-        using PackHandles handles = new(files);
+        using PackHandleCache handles = new(files);
         IReadOnlyFile[] all = [.. Enumerable.Range(0, 10).Select(i => handles.Of(PathOf(i)))];
         for (int i = 0; i < 9; i++)
         {
@@ -94,7 +94,7 @@ public sealed class PackHandlesTests
     {
         const int Count = Limits.OpenPackFilesMax + 60;
         (SimFileSystem disk, FaultFileSystem _) = Disk(Count);
-        PackHandles handles = new(disk);
+        PackHandleCache handles = new(disk);
         IReadOnlyFile[] all = [.. Enumerable.Range(0, Count).Select(i => handles.Of(PathOf(i)))];
         Task[] readers = [.. Enumerable.Range(0, 4).Select(seed => Task.Run(() =>
         {

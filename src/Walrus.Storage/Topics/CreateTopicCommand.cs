@@ -4,13 +4,10 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>Makes a topic, or finds that it is there already. Always flushed: a topic that was acknowledged does not vanish.</summary>
-internal sealed class CreateTopicWork(TopicName name, int partitions, Offset start, PartitionServices services, bool isEssential = false) : ControlWork<Topic>
+internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset start, PartitionServices services, bool isEssential = false) : JournalCommand<Topic>
 {
     private Topic? _topic;
     private bool _isNew;
-
-    /// <inheritdoc/>
-    public override bool NeedsFlush => true;
 
     /// <inheritdoc/>
     protected override Topic Outcome => _topic!;

@@ -3,7 +3,7 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Tests.Journal;
 
 /// <summary>How long the committer waits for callers to come back before it begins the next group.</summary>
-public sealed class GatheringTests
+public sealed class CommitDelayTests
 {
     private const int Crowd = Limits.GatherWaitersMin;
     private const long GroupBytes = 8_000;
@@ -13,12 +13,12 @@ public sealed class GatheringTests
     [InlineData(Crowd - 1, GroupBytes, "too few share a flush as it is")]
     [InlineData(Crowd, 0, "nothing was flushed for anybody")]
     public void Begin_WithoutACrowd_WaitsForNobody(int waiters, long groupBytes, string because) =>
-        new Gathering().Begin(waiters, groupBytes, _groupTime, 0).ShouldBeFalse(because);
+        new CommitDelay().Begin(waiters, groupBytes, _groupTime, 0).ShouldBeFalse(because);
 
     [Fact]
     public void ShouldWait_UntilHalfOfAllAreBack_ThenNot()
     {
-        Gathering gathering = new();
+        CommitDelay gathering = new();
         gathering.Begin(Crowd, GroupBytes, _groupTime, stagedBytes: 500).ShouldBeTrue();
         gathering.ShouldWait(500, TimeSpan.Zero).ShouldBeTrue();
         gathering.ShouldWait(4_249, TimeSpan.Zero).ShouldBeTrue();
@@ -26,12 +26,12 @@ public sealed class GatheringTests
     }
 
     [Fact]
-    public void ShouldWait_WhenNobodyComes_EndsAfterItsLooks() => Looks(new Gathering(), 0).ShouldBe(Limits.GatherLooksMax);
+    public void ShouldWait_WhenNobodyComes_EndsAfterItsLooks() => Looks(new CommitDelay(), 0).ShouldBe(Limits.GatherLooksMax);
 
     [Fact]
     public void ShouldWait_EachTimeSomebodyComes_BeginsToCountAnew()
     {
-        Gathering gathering = new();
+        CommitDelay gathering = new();
         gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue();
         for (int i = 1; i < Limits.GatherLooksMax; i++)
         {
@@ -51,7 +51,7 @@ public sealed class GatheringTests
     [Fact]
     public void ShouldWait_AsLongAsTheLastGroupTook_EndsThoughSomebodyComesAtEachLook()
     {
-        Gathering gathering = new();
+        CommitDelay gathering = new();
         gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue();
         gathering.ShouldWait(100, _groupTime - TimeSpan.FromTicks(1)).ShouldBeTrue();
         gathering.ShouldWait(200, _groupTime).ShouldBeFalse("another flush would have been over by now");
@@ -61,7 +61,7 @@ public sealed class GatheringTests
     [Fact]
     public void Begin_AfterWaitingInVain_SkipsMoreAndMoreGroups()
     {
-        Gathering gathering = new();
+        CommitDelay gathering = new();
         foreach (int expected in new[] { 1, 2, 4, 8, 16, 32, 64, Limits.GatherGroupsSkippedMax, Limits.GatherGroupsSkippedMax })
         {
             Looks(gathering, 0).ShouldBe(Limits.GatherLooksMax);
@@ -78,7 +78,7 @@ public sealed class GatheringTests
     [Fact]
     public void Begin_AfterAllCameBack_SkipsNothingAnyMore()
     {
-        Gathering gathering = new();
+        CommitDelay gathering = new();
         _ = Looks(gathering, 0);
         gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeFalse();
         gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue();
@@ -89,7 +89,7 @@ public sealed class GatheringTests
         gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue("for the first time since: one group");
     }
 
-    private static int Looks(Gathering gathering, long stagedBytes)
+    private static int Looks(CommitDelay gathering, long stagedBytes)
     {
         _ = gathering.Begin(Crowd, GroupBytes, _groupTime, stagedBytes);
         int looks = 1;

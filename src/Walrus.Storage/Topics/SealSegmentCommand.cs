@@ -7,9 +7,9 @@ namespace Walrus.Storage.Topics;
 /// Seals a partition's open segment. Its end is read when its turn in the journal comes, so every append before it is inside and every
 /// append behind it belongs to the next segment: the count can not be wrong.
 /// </summary>
-internal sealed class SealSegmentWork(
+internal sealed class SealSegmentCommand(
     TopicName topic, int partition, PartitionIndex index, SegmentChain chain, SegmentNumber expected, PartitionServices services)
-    : ControlWork<SegmentSpan>
+    : JournalCommand<SegmentSpan>
 {
     private Offset? _sealedEnd;
 

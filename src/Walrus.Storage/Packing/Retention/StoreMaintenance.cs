@@ -14,17 +14,17 @@ namespace Walrus.Storage.Packing.Retention;
 /// Keeps the store in shape beside appends, on a thread of its own: applies retention, gives back what is dead, merges packs. Held to a rate,
 /// and stands back while the journal's keeper is behind with packing. What it leaves undone is due again after the next start.
 /// </summary>
-internal sealed class StoreTender : IDisposable
+internal sealed class StoreMaintenance : IDisposable
 {
     private const int BytesPunchedPerByteMoved = 1024;
     private const int RestShare = 9;
     private readonly StoreCatalog _catalog;
-    private readonly PackShelf _shelf;
+    private readonly PackSet _shelf;
     private readonly PackMerger _merger;
     private readonly HolePuncher _puncher;
     private readonly TenderServices _services;
     private readonly RetentionPass _retention;
-    private readonly Pace _pace;
+    private readonly RateLimiter _pace;
     private readonly EngineWorker _worker;
     private readonly ITimer _timer;
     private readonly HashSet<PackId> _setAside = [];
@@ -33,7 +33,7 @@ internal sealed class StoreTender : IDisposable
     private volatile bool _isStopping;
     private volatile bool _isClockRunning;
 
-    public StoreTender(StoreCatalog catalog, PackShelf shelf, PackMerger merger, IFileSystem files, TenderServices services)
+    public StoreMaintenance(StoreCatalog catalog, PackSet shelf, PackMerger merger, IFileSystem files, TenderServices services)
     {
         _catalog = catalog;
         _shelf = shelf;
@@ -41,7 +41,7 @@ internal sealed class StoreTender : IDisposable
         _puncher = new HolePuncher(files, services.Bounds);
         _services = services;
         _retention = new RetentionPass(catalog);
-        _pace = new Pace(services.BytesPerSecond);
+        _pace = new RateLimiter(services.BytesPerSecond);
         _worker = services.Workers.Create("walrus-tend", Round);
         _timer = services.Time.CreateTimer(_ => LookAtRetention(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
