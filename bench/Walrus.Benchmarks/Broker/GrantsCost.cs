@@ -21,7 +21,7 @@ internal static class GrantsCost
     {
         await using BenchCluster cluster = await BenchCluster.StartAsync(Path.Combine(options.Directory, Name), 1, static settings => settings with { Fsync = "200ms" });
         string address = cluster.Address(1);
-        string password = (await CliProgram.RunAsync(address, TimeSpan.Zero, "users", "create", User, "--generate")).Trim();
+        string password = (await CliProgram.RunAsync(address, TimeSpan.Zero, "users", "create", User, "--generate")).Split('\n')[0];
         _ = await CliProgram.RunAsync(address, TimeSpan.Zero, "grants", "add", User, "produce", Name + "*");
 
         LoadLine put = new(cluster[1].Client, LoadVerb.Put, Name) { Connections = 8, Depth = PutRate.Deep, Bytes = EntryBytes, Time = options.Time / 2, WarmUp = TimeSpan.Zero };
