@@ -7,7 +7,7 @@ using Walrus.Testing;
 namespace Walrus.Broker.Tests;
 
 /// <summary>What goes wrong with backups: each is one plain line, and nothing of the good ones is lost.</summary>
-public sealed class BackupFailureTests : IAsyncLifetime
+public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
 {
     private readonly TempDirectory _folder = new();
     private WalrusBroker _broker = null!;
@@ -26,11 +26,9 @@ public sealed class BackupFailureTests : IAsyncLifetime
         await BackupAsync(Target);
     }
 
-    public async Task DisposeAsync()
-    {
-        await _broker.DisposeAsync();
-        _folder.Dispose();
-    }
+    public async Task DisposeAsync() => await _broker.DisposeAsync();
+
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Verify_OfADamagedBackup_NamesTheFileAndWhatIsInIt()
@@ -116,7 +114,10 @@ public sealed class BackupFailureTests : IAsyncLifetime
         if (!OperatingSystem.IsWindows())
         {
             const UnixFileMode others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
-            Directory.EnumerateFileSystemEntries(Target, "*", SearchOption.AllDirectories).Append(Target).Where(static path => (File.GetUnixFileMode(path) & others) != 0).ShouldBeEmpty();
+            foreach (string path in Directory.EnumerateFileSystemEntries(Target, "*", SearchOption.AllDirectories).Append(Target))
+            {
+                (File.GetUnixFileMode(path) & others).ShouldBe(UnixFileMode.None, path);
+            }
         }
     }
 
@@ -138,7 +139,7 @@ public sealed class BackupFailureTests : IAsyncLifetime
         Directory.EnumerateFiles(target, "*.part", SearchOption.AllDirectories).ShouldBeEmpty();
     }
 
-    private Task BackupAsync(string target) => WalrusCli.RunAsync("backup", target, "--addr", _broker.Address);
+    private Task<string> BackupAsync(string target) => WalrusCli.RunAsync("backup", target, "--addr", _broker.Address);
 
     private Task<string> FailAsync(params string[] arguments) => WalrusCli.FailAsync([.. arguments, "--addr", _broker.Address]);
 }

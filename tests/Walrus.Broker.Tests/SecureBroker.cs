@@ -6,7 +6,7 @@ namespace Walrus.Broker.Tests;
 /// <summary>
 /// A broker with TLS, made with <c>walrus-cli</c> as an operator does it. The user <c>shop</c> may use the topics <c>orders…</c> with the group <c>billing</c>; <c>crawler</c> may write to them, <see cref="CrawlerBytesMax"/> in a second.
 /// </summary>
-public sealed class SecureBroker : IAsyncLifetime
+public sealed class SecureBroker : IAsyncLifetime, IDisposable
 {
     /// <summary>How much <c>crawler</c> may send in a second.</summary>
     public const int CrawlerBytesMax = 100_000;
@@ -39,11 +39,9 @@ public sealed class SecureBroker : IAsyncLifetime
         await AdministerAsync("users", "limit", "crawler", "--send", CrawlerBytesMax.ToString(CultureInfo.InvariantCulture));
     }
 
-    public async Task DisposeAsync()
-    {
-        await _broker.DisposeAsync();
-        _folder.Dispose();
-    }
+    public async Task DisposeAsync() => await _broker.DisposeAsync();
+
+    public void Dispose() => _folder.Dispose();
 
     public Task<string> AdministerAsync(params string[] arguments) =>
         WalrusCli.RunAsync([.. arguments, "--addr", Address, "--ca", Authority, "--user", "admin", "--password-file", Write("admin", AdminPassword)]);

@@ -31,7 +31,7 @@ internal abstract class Speaker
 
     protected static SomeEntry Of(EntryData data) => SomeEntry.Of(data.Value, data.Key, data.Headers);
 
-    private class LibrarySpeaker : Speaker
+    private sealed class LibrarySpeaker : Speaker
     {
         public override async Task WriteAsync(string address, string topic, IReadOnlyList<EntryData> entries)
         {
@@ -103,7 +103,7 @@ internal abstract class Speaker
                     return read;
                 }
 
-                read.Add(SomeEntry.Of(answer["OK ".Length..]));
+                read.Add(SomeEntry.Of(answer.AsMemory("OK ".Length)));
             }
         }
     }

@@ -6,7 +6,7 @@ using Walrus.Testing;
 namespace Walrus.Console.Tests;
 
 /// <summary>Three nodes with something in them, and a browser to look at them: for all tests together, which leave the cluster whole.</summary>
-public sealed class Scene : IAsyncLifetime
+public sealed class Scene : IAsyncLifetime, IDisposable
 {
     private readonly TempDirectory _folder = new();
     private IBrowser? _browser;
@@ -45,9 +45,9 @@ public sealed class Scene : IAsyncLifetime
             await Client.DisposeAsync();
             await Cluster.DisposeAsync();
         }
-
-        _folder.Dispose();
     }
+
+    public void Dispose() => _folder.Dispose();
 
     /// <summary>Opens a page with a profile of its own.</summary>
     internal async Task<Visitor> VisitAsync(Uri console, string path, bool isDark = false, int width = 1280) => await Visitor.OpenAsync(_browser!, console, path, isDark, width);

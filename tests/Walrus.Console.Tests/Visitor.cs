@@ -60,9 +60,9 @@ internal sealed class Visitor : IAsyncDisposable
         {
             await Page.WaitForFunctionAsync(function, new WaitForFunctionOptions { Timeout = (int)Patience.Step.TotalMilliseconds, Polling = WaitForFunctionPollingOption.Raf }, arguments);
         }
-        catch (WaitTaskTimeoutException)
+        catch (WaitTaskTimeoutException late)
         {
-            throw new TimeoutException($"{function} ({string.Join(", ", arguments)}) did not come true on:\n{await TextAsync()}");
+            throw new TimeoutException($"{function} ({string.Join(", ", arguments)}) did not come true on:\n{await TextAsync()}", late);
         }
     }
 

@@ -29,7 +29,7 @@ public sealed class UserRatesTests
         Task waits = _rates.HoldBackAsync(first, BytesMax, static () => false).AsTask();
         Task waitsToo = _rates.HoldBackAsync(second, 1, static () => false).AsTask();
         (waits.IsCompleted, waitsToo.IsCompleted).ShouldBe((false, false));
-        _rates.HoldBackAsync(other, 1_000 * BytesMax, static () => false).IsCompletedSuccessfully.ShouldBeTrue();
+        _rates.HoldBackAsync(other, 1_000 * BytesMax, static () => false).AsTask().IsCompletedSuccessfully.ShouldBeTrue();
 
         for (int tick = 0; tick < 5; tick++)
         {
@@ -44,7 +44,7 @@ public sealed class UserRatesTests
     {
         ClientSession session = Of("busy");
         session.WasSent(3 * BytesMax);
-        _rates.HoldBackAsync(session, 1, static () => false).IsCompleted.ShouldBeFalse();
+        _rates.HoldBackAsync(session, 1, static () => false).AsTask().IsCompleted.ShouldBeFalse();
     }
 
     [Fact]

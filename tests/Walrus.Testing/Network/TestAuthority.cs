@@ -24,7 +24,7 @@ public sealed class TestAuthority : IDisposable
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
         _own = above is null
             ? request.CreateSelfSigned(From, DateTimeOffset.UtcNow.AddDays(2))
-            : request.Create(above._own, From, above._own.NotAfter, above.NextSerial()).CopyWithPrivateKey(_key);
+            : request.Create(above._own, From, new DateTimeOffset(above._own.NotAfter), above.NextSerial()).CopyWithPrivateKey(_key);
         File = Write("authority", Pem);
     }
 
