@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Walrus.Client.Tests;
@@ -164,7 +163,7 @@ public sealed class PolicyTests
             SegmentPosition at = map.Resolve(ReadFrom.Offset(offset));
             (counts.Take(at.Segment - 1).Sum() + at.Index).ShouldBe(offset);
             map.StepOver(at, isReached: false).ShouldBe(at);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void RingDeque_AnyUse_IsAList()
@@ -198,7 +197,7 @@ public sealed class PolicyTests
 
                 Enumerable.Range(0, ring.Count).Select(at => ring[at]).ShouldBe(list);
             }
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     private static SegmentMap Map(int current, long openBase, long start, long end, params (int Segment, long Count)[] counts)

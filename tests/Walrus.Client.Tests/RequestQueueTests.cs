@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Protocol;
 
@@ -178,7 +177,7 @@ public sealed class RequestQueueTests
 
     [Fact]
     public void AnyHistory_EachRequestEndsOnceWithItsOwnAnswer() =>
-        Prop.ForAll(Gen.Choose(0, 6).ArrayOf().ToArbitrary(), steps => new RequestHistory(inFlightMax: 3).Run(steps)).QuickCheckThrowOnFailure();
+        Prop.ForAll(Gen.Choose(0, 6).ArrayOf().ToArbitrary(), steps => new RequestHistory(inFlightMax: 3).Run(steps)).ShouldHold();
 
     private Task Put(int number, long now = 0)
     {

@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Walrus.Primitives.Tests;
@@ -34,7 +33,7 @@ public sealed class Crc32CTests
         {
             int at = Math.Min(cut, bytes.Length);
             Crc32C.Append(Crc32C.Compute(bytes.AsSpan(0, at)), bytes.AsSpan(at)).ShouldBe(Crc32C.Compute(bytes));
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Compute_EveryLengthAndAlignment_EqualsOneBitAtATime()

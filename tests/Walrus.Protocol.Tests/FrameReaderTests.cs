@@ -21,7 +21,7 @@ public sealed class FrameReaderTests
             byte[] stream = StreamOf(frames);
             ReadWhole(stream).ShouldBe(Expected(frames));
             ReadInSteps(stream, at).ShouldBe(Expected(frames));
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     [Fact]

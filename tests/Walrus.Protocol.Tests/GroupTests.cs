@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Walrus.Protocol.Tests;
@@ -97,7 +96,7 @@ public sealed class GroupTests
         read.Select(entry => Convert.ToHexString(entry.Payload.Span)).ShouldBe(entries.Select(entry => Convert.ToHexString(entry.Payload.Span)));
         DeliveredEntries.TryParse(bytes.AsMemory(0, bytes.Length - 1)).ShouldBeNull();
         DeliveredEntries.TryParse((byte[])[.. bytes, 1]).ShouldBeNull();
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void DeliveredEntries_LargerThanAPiece_AreAWholeFrame()

@@ -79,7 +79,7 @@ public sealed class ProducerCommandTests
                 && request.Lengths.Span.SequenceEqual(entries.Select(entry => entry.Length).ToArray())
                 && request.Payload.ToArray().SequenceEqual(entries.SelectMany(entry => entry.ToArray()))
                 && frame.WrittenCount <= RequestWriter.ProduceOverheadBytesMax(Logs, entries.Length) + request.Payload.Length;
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     [Fact]

@@ -255,7 +255,7 @@ public sealed class RequestParserTests
             Request request = RequestParser.Parse(Pieces.Of(body, cuts));
             request.Error.ShouldBeNull();
             Encoding.UTF8.GetString(request.Payload).ShouldBe(payload);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     [Fact]
@@ -270,7 +270,7 @@ public sealed class RequestParserTests
             Request request = RequestParser.Parse(Pieces.Of(body, cuts));
             (request.Error is null).ShouldBe(IsUtf8ByTheStrictDecoder(body));
             (request.Error ?? ErrorTexts.InvalidUtf8).ShouldBe(ErrorTexts.InvalidUtf8);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     [Fact]
@@ -281,7 +281,7 @@ public sealed class RequestParserTests
             byte[] body = Encoding.UTF8.GetBytes(string.Concat(words));
             Request request = RequestParser.Parse(new ReadOnlySequence<byte>(body));
             (request.Kind == RequestKind.Invalid).ShouldBe(request.Error is not null);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     private static Request Parse(string command) => RequestParser.Parse(Encoding.UTF8.GetBytes(command).AsMemory());
 

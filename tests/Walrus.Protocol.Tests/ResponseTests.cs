@@ -105,5 +105,5 @@ public sealed class ResponseTests
                 RequestKind.Fetch, new ReadOnlySequence<byte>(Frames.Body(o => ResponseWriter.WriteFetched(o, next.Get, payload))));
             fetched.Payload.ToArray().ShouldBe(payload);
             fetched.Next.ShouldBe(next.Get);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 }

@@ -88,7 +88,7 @@ public sealed class SettingsPatchTests
         };
         Read(Encoding.UTF8.GetString(SettingsPatchJson.Write(patch))).ShouldBe(patch);
         patch.Problem.ShouldBeNull();
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Read_AnyText_NeverThrows() => Prop.ForAll(
@@ -97,7 +97,7 @@ public sealed class SettingsPatchTests
         {
             bool isRead = SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(string.Concat(words))), out SettingsPatch? patch, out string? error);
             (patch is null, error is null).ShouldBe((!isRead, isRead));
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     private static SettingsPatch Read(string json)
     {

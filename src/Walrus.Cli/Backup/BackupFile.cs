@@ -58,7 +58,7 @@ internal sealed class BackupFile(string path, string temporary) : IAsyncDisposab
         }
     }
 
-    /// <summary>How to open a file that only its owner may read, and that is nobody else's meanwhile.</summary>
+    /// <summary>How to open a file that only its owner may read, and that no other process opens meanwhile.</summary>
     public static FileStreamOptions OwnersOnly(FileMode mode)
     {
         var options = new FileStreamOptions { Mode = mode, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };

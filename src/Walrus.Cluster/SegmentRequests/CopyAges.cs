@@ -59,7 +59,7 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
         foreach (StoredAge stored in ages?.Ages ?? [])
         {
             writer.Int64(stored.From.Value);
-            writer.Int64((long)stored.Age.TotalMilliseconds);
+            writer.Int64(stored.Age.Ticks / TimeSpan.TicksPerMillisecond);
         }
 
         return bytes;

@@ -29,7 +29,7 @@ public sealed class LatencyHistogramTests
         histogram.Count.ShouldBe(ticks.Length);
         histogram.Max.Ticks.ShouldBe(sorted[^1]);
         histogram.AtShare(1).ShouldBe(histogram.Max);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Record_BelowZeroAndBeyondTheLongest_CountsAtTheEnds()

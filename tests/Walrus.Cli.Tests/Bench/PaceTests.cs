@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Cli.Bench.Run;
 using Walrus.Testing;
@@ -22,7 +21,7 @@ public sealed class PaceTests
         schedule.CountBefore(due + 1).ShouldBe(number + 1L);
         schedule.CountBefore(17).ShouldBe(0);
         schedule.DueAt(rate * 3600L).ShouldBe(17 + (TicksPerSecond * 3600), "an hour later it is exact still");
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public async Task OpenLoop_LaneThatWasHeldUp_BeginsLateAndCountsFromWhenItWasToBegin()

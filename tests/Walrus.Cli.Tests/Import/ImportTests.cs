@@ -1,5 +1,4 @@
 using System.Text;
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Cli.Import;
 using Walrus.Cli.Tests.Broker;
@@ -387,7 +386,7 @@ public sealed class ImportTests
                 : sample.Landed < sample.Acknowledged ? ReconcileOutcome.AcknowledgedMissing
                 : ReconcileOutcome.TopicEnded;
             return reconciliation.Present == sample.Landed && reconciliation.Outcome == expected;
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     /// <summary>Real-looking lines: their number, then empty ones, long ones, carriage returns and several scripts.</summary>

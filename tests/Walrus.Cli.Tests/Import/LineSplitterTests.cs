@@ -45,7 +45,7 @@ public sealed class LineSplitterTests
                 && lines.Zip(whole).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second))
                 && lines.All(line => !line.Contains((byte)'\n'))
                 && joined.SequenceEqual(sample.Content);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     [Theory]

@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Cli.Settings;
 using Walrus.Protocol;
@@ -76,7 +75,7 @@ public sealed class SettingWordsTests
         bytes.ShouldBe(value);
         UnitText.TryTime(UnitText.Time(value), out var milliseconds).ShouldBeTrue();
         milliseconds.ShouldBe(value);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     private static SettingsPatch Parse(params string[] words)
     {

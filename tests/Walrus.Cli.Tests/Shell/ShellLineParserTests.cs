@@ -42,7 +42,7 @@ public sealed class ShellLineParserTests
                 .Replace("\\", "\\\\", StringComparison.Ordinal)
                 .Replace("\"", "\\\"", StringComparison.Ordinal);
             return ShellLineParser.Parse($"PUT logs \"{quoted}\"").Command?.Payload == text.Get;
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Parse_AnyText_GivesACommandOrAMistakeOrNothing() =>
@@ -50,7 +50,7 @@ public sealed class ShellLineParserTests
         {
             var parsed = ShellLineParser.Parse(text.Get);
             return parsed.Command is null || parsed.Error is null;
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Parse_EachCommand_IsUnderstood()

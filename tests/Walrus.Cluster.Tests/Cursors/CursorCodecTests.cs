@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Cluster.Tests.Encoding;
 using Walrus.Storage;
@@ -68,7 +67,7 @@ public sealed class CursorCodecTests
         _ = CursorRecordCodec.Decode(some);
         _ = CursorQuestionCodec.TryDecode(some, out _);
         _ = CursorAnswerCodec.TryDecode(some, out _);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     /// <summary>Code and documented bytes stay together. A difference is a change of format and needs a new version.</summary>
     [Fact]

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Walrus.Cluster.Tests.Cursors;
@@ -10,7 +9,7 @@ internal static class CursorDraw
     public static CursorKey Key(int topic, string name, int partition = 0) => new(new PartitionId(new TopicId(topic), new PartitionNumber(partition)), new CursorName(name));
 
     /// <summary>A property of anything that is drawn.</summary>
-    public static void ForAnything(Action<System.Random> property) => Prop.ForAll<int>(seed => property(new System.Random(seed))).QuickCheckThrowOnFailure();
+    public static void ForAnything(Action<System.Random> property) => Prop.ForAll<int>(seed => property(new System.Random(seed))).ShouldHold();
 
     public static List<CursorRecord> Records(System.Random random, int max) => [.. Enumerable.Range(0, random.Next(max)).Select(_ => Change(random))];
 

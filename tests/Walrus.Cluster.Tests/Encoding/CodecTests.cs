@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Cluster.Tests.Random;
 using static Walrus.Cluster.Tests.Scene;
@@ -24,7 +23,7 @@ public sealed class CodecTests
                 decoded.ShouldBe(command);
             }
         }
-    }).Check(Config.QuickThrowOnFailure.WithMaxTest(2_000));
+    }).ShouldHold(cases: 2_000);
 
     [Fact]
     public void Apply_ArbitraryBytes_IsRefusedAndNeverThrows() => Prop.ForAll(ArbMap.Default.ArbFor<byte[]>(), bytes =>
@@ -35,7 +34,7 @@ public sealed class CodecTests
         {
             (Busy.State with { Version = before.Version }).ShouldBe(before);
         }
-    }).Check(Config.QuickThrowOnFailure.WithMaxTest(2_000));
+    }).ShouldHold(cases: 2_000);
 
     /// <summary>Bytes that are nearly right reach further than random ones.</summary>
     [Fact]
@@ -51,7 +50,7 @@ public sealed class CodecTests
             CommandCodec.Encode(command).ShouldBe(bytes);
             MetadataRules.Apply(Busy.State, command).ShouldNotBeNull();
         }
-    }).Check(Config.QuickThrowOnFailure.WithMaxTest(5_000));
+    }).ShouldHold(cases: 5_000);
 
     [Fact]
     public void Read_DamagedSnapshots_GiveASoundStateOrNone()
@@ -64,8 +63,8 @@ public sealed class CodecTests
             {
                 MetadataInvariants.Check(state).ShouldBeEmpty();
             }
-        }).Check(Config.QuickThrowOnFailure.WithMaxTest(3_000));
-        Prop.ForAll(ArbMap.Default.ArbFor<byte[]>(), bytes => SnapshotCodec.Read(bytes) is null).QuickCheckThrowOnFailure();
+        }).ShouldHold(cases: 3_000);
+        Prop.ForAll(ArbMap.Default.ArbFor<byte[]>(), bytes => SnapshotCodec.Read(bytes) is null).ShouldHold();
     }
 
     [Fact]
@@ -79,7 +78,7 @@ public sealed class CodecTests
             {
                 ResultCodec.Encode(result).ShouldBe(bytes);
             }
-        }).Check(Config.QuickThrowOnFailure.WithMaxTest(3_000));
+        }).ShouldHold(cases: 3_000);
     }
 
     [Fact]

@@ -106,7 +106,7 @@ public sealed class ProducerCodecTests
             _ = ProducerAsk.TryDecode(bytes, out _);
             _ = ProducerKeep.TryDecode(bytes, out _);
             _ = SequencedRequestCodec.TryRead(bytes, out _, out _);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     [Theory]

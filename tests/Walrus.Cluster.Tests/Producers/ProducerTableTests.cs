@@ -199,7 +199,7 @@ public sealed class ProducerTableTests
             from back in Gen.Choose(0, 3)
             from count in Gen.Choose(1, 3)
             select new Step(kind, producer, epoch, back, count);
-        Prop.ForAll(step.ListOf().ToArbitrary(), steps => Holds([.. steps])).QuickCheckThrowOnFailure();
+        Prop.ForAll(step.ListOf().ToArbitrary(), steps => Holds([.. steps])).ShouldHold();
     }
 
     [Fact]
@@ -233,7 +233,7 @@ public sealed class ProducerTableTests
             merged.Merge(late);
             merged.Merge(early);
             return Bytes(merged).SequenceEqual(Bytes(whole));
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     internal static ProducerStamp Stamp(int producer, int first, int epoch = 0) =>

@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Walrus.Cluster.Tests.Routing;
@@ -17,7 +16,7 @@ public sealed class RoutingCodecTests
         AppendRequestCodec.Write(bytes, header);
         AppendRequestCodec.TryRead(bytes, out AppendRequestHeader read).ShouldBeTrue();
         read.ShouldBe(header);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Answer_OfAnyKind_ComesBack() => Prop.ForAll<int, long, string>((fate, offset, reason) =>
@@ -27,7 +26,7 @@ public sealed class RoutingCodecTests
             (AppendFate)Math.Abs(fate % 6), new Offset(Math.Abs(offset % 1_000_000)), new SegmentNumber(Math.Abs(fate % 1000)), new SegmentEpoch(Math.Abs(offset % 77)), text);
         AppendAnswerCodec.TryDecode(AppendAnswerCodec.Encode(answer), out AppendAnswer read).ShouldBeTrue();
         read.ShouldBe(answer);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Answer_WithALongReason_IsCutBetweenCharacters()
@@ -45,7 +44,7 @@ public sealed class RoutingCodecTests
         _ = AppendAnswerCodec.TryDecode(some, out _);
         _ = AppendRequestCodec.TryRead([2, .. some], out _);
         _ = AppendAnswerCodec.TryDecode([1, .. some], out _);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     /// <summary>Its header was shorter: what follows would be taken for a part of the header, and the rest for the entry.</summary>
     [Fact]

@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Cluster.Tests.Encoding;
 using Walrus.Storage;
@@ -72,7 +71,16 @@ public sealed class SegmentRequestTests
             byte[] bytes = [.. example];
             bytes[(int)((uint)change.At % (uint)bytes.Length)] = change.Value;
             (again(bytes) is not { } same || same.SequenceEqual(bytes)).ShouldBeTrue();
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
+
+    [Fact]
+    public void Ages_TooLargeForADouble_KeepTheirMilliseconds()
+    {
+        (byte[] example, Func<byte[], byte[]?> again) = Kinds[^1];
+        byte[] bytes = [.. example];
+        bytes[(int)(unchecked((uint)-3) % (uint)bytes.Length)] = 105;
+        again(bytes).ShouldBe(bytes);
+    }
 
     [Theory]
     [InlineData(0, 2)]

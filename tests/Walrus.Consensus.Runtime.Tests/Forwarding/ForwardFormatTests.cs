@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Testing;
 
@@ -34,14 +33,14 @@ public sealed class ForwardFormatTests
         ForwardFormat.TryReadAnswer(written, out ForwardAnswer read, out ReadOnlySpan<byte> rest).ShouldBeTrue();
         read.ShouldBe(answer);
         rest.ToArray().ShouldBe(machine);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Answer_AnyBytes_NeverThrows() => Prop.ForAll<byte[]>(bytes =>
     {
         ForwardFormat.TryReadAnswer([1, .. bytes, .. new byte[ForwardFormat.AnswerHeadBytes]], out ForwardAnswer answer, out _);
         Enum.IsDefined(answer.End).ShouldBe(answer.End <= ForwardEnd.Unknown);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Answer_ThatNoNodeGives_IsRefused()

@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Walrus.Consensus.Runtime.Tests.Store;
@@ -35,7 +34,7 @@ public sealed class RecentEntriesTests
             recent.TryGetTerm(whole[^1].Index, out Term last).ShouldBeTrue();
             last.ShouldBe(whole[^1].Term);
         }
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Entries_BeyondTheBytes_AreForgottenButForTheNewest()

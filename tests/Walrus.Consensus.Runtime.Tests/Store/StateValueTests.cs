@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Testing;
 
@@ -37,7 +36,7 @@ public sealed class StateValueTests
         bytes.Length.ShouldBeLessThanOrEqualTo(Limits.ValueBytesMax);
         StateValueCodec.TryDecode(bytes, out StateValue? read).ShouldBeTrue();
         read.ShouldBe(state);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Codec_AnyBytes_NeverThrows() => Prop.ForAll<byte[]>(bytes =>
@@ -45,7 +44,7 @@ public sealed class StateValueTests
         StateValueCodec.TryDecode(bytes, out StateValue? state).ShouldBe(state is not null);
         byte[] versioned = [1, .. bytes, .. new byte[60]];
         StateValueCodec.TryDecode(versioned, out _).ShouldBeFalse();
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Codec_EveryFlippedBit_IsFound()

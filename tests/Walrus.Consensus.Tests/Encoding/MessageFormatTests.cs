@@ -35,13 +35,13 @@ public sealed class MessageFormatTests
         Message message = MessageSamples.Draw(seed);
         MessageReader.TryRead(Encode(message), out Message? read).ShouldBe(MessageReadOutcome.Read);
         MessageSamples.Text(read!).ShouldBe(MessageSamples.Text(message));
-    }).Check(Config.QuickThrowOnFailure.WithMaxTest(1000));
+    }).ShouldHold(cases: 1000);
 
     [Fact]
     public void Reader_AnyBytes_NeverThrows() => Prop.ForAll<byte[]>(bytes =>
     {
         (MessageReader.TryRead(bytes, out Message? message) == MessageReadOutcome.Read).ShouldBe(message is not null);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Reader_MessageWithChangedBytes_NeverThrowsAndReadsOnlyWhatIsThere() =>
@@ -60,7 +60,7 @@ public sealed class MessageFormatTests
                 MessageReader.TryRead(again, out Message? same).ShouldBe(MessageReadOutcome.Read);
                 MessageSamples.Text(same!).ShouldBe(MessageSamples.Text(message!));
             }
-        }).Check(Config.QuickThrowOnFailure.WithMaxTest(1000));
+        }).ShouldHold(cases: 1000);
 
     [Fact]
     public void Reader_CutShortOrTooLong_Refuses()

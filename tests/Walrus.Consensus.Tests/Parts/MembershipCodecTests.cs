@@ -15,7 +15,7 @@ public sealed class MembershipCodecTests
             bool isThere = MembershipCodec.TryDecode(MembershipCodec.Encode(members!), out MemberSet? decoded);
             isThere.ShouldBe(voting.Length > 0);
             (isThere ? decoded : members).ShouldBe(members);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Codec_AnyBytes_NeverThrows() =>
@@ -23,7 +23,7 @@ public sealed class MembershipCodecTests
         {
             bool isThere = MembershipCodec.TryDecode(bytes, out MemberSet? members);
             isThere.ShouldBe(members is not null);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Codec_CutShortOrTooLong_IsRefused()

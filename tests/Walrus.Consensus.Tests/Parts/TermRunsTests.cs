@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Walrus.Consensus.Tests.Parts;
@@ -34,7 +33,7 @@ public sealed class TermRunsTests
 
                 Compare(runs, model, first);
             }
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Add_WithAGapOrAnEarlierTerm_IsABrokenInvariant()

@@ -38,7 +38,7 @@ public sealed class FrameCodecTests
                 FrameCodec.TryRead(ref buffer, 1000, out frame).ShouldBe(FrameStatus.Frame);
                 frame.Header.Kind.ShouldBe(FrameKind.Ping);
                 buffer.IsEmpty.ShouldBeTrue();
-            }).QuickCheckThrowOnFailure();
+            }).ShouldHold();
 
     [Fact]
     public void TryRead_AnyBytes_NeverThrows() =>
@@ -51,7 +51,7 @@ public sealed class FrameCodecTests
             {
                 ReadOnlySequence<byte> buffer = sample.Bytes.Length == 0 ? ReadOnlySequence<byte>.Empty : Pieces.Of(sample.Bytes, sample.cuts);
                 FrameCodec.TryRead(ref buffer, 1000, out _).ShouldNotBe(FrameStatus.Frame);
-            }).QuickCheckThrowOnFailure();
+            }).ShouldHold();
 
     [Fact]
     public void TryRead_EveryPrefix_NeedsMore()

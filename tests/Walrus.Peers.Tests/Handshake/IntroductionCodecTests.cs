@@ -1,5 +1,4 @@
 using System.Buffers;
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Peers.Tests.Frames;
 
@@ -29,7 +28,7 @@ public sealed class IntroductionCodecTests
                 sample.bytes.AsSpan(0, Math.Min(sample.bytes.Length, damaged.Length - sample.at)).CopyTo(damaged.AsSpan(sample.at));
                 _ = Read(damaged);
                 _ = Read(sample.bytes);
-            }).QuickCheckThrowOnFailure();
+            }).ShouldHold();
 
     [Fact]
     public void TryRead_FieldsOfALaterVersion_AreIgnored() =>

@@ -29,7 +29,7 @@ public sealed class HistoryPropertyTests
     {
         IReadOnlyList<Contradiction> found = HistoryChecker.Check(SimulatedHistory.Of(seed, clients: 2 + (seed % 5), each: 30));
         found.Select(contradiction => contradiction.Words).ShouldBeEmpty();
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Check_OfSeveralCorrectPartitions_FindsNothing_AndWhatIsHandedOutTwiceOrDeniedIsFound() => Prop.ForAll(Seed, seed =>
@@ -38,7 +38,7 @@ public sealed class HistoryPropertyTests
         HistoryChecker.Check(history).Select(contradiction => contradiction.Words).ShouldBeEmpty();
         (Damage.HandOutAgain(history, new Random(seed)) is not { } again || HistoryChecker.Check(again)[0].Breach == Breach.HandedOutTwice).ShouldBeTrue();
         (Damage.SayEmpty(history, new Random(seed)) is not { } denied || HistoryChecker.Check(denied)[0].Breach == Breach.EmptyUnjustified).ShouldBeTrue();
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Theory]
     [MemberData(nameof(Damages))]
@@ -55,7 +55,7 @@ public sealed class HistoryPropertyTests
                 found.ShouldAllBe(contradiction => breaches.Contains(contradiction.Breach), found[0].Words);
                 spoilt++;
             }
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
         spoilt.ShouldBeGreaterThan(50);
     }
 
@@ -72,7 +72,7 @@ public sealed class HistoryPropertyTests
             bool isRight = EveryOrder.Explains(history);
             (found.Count == 0).ShouldBe(isRight, found.Count == 0 ? string.Join('\n', history.Operations) : found[0].Words);
             (right, wrong) = isRight ? (right + 1, wrong) : (right, wrong + 1);
-        }).Check(Config.QuickThrowOnFailure.WithMaxTest(3_000));
+        }).ShouldHold(cases: 3_000);
         right.ShouldBeGreaterThan(200);
         wrong.ShouldBeGreaterThan(200);
     }

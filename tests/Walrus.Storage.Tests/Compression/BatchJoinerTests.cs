@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
@@ -32,7 +31,7 @@ public sealed class BatchJoinerTests
                     header.MaxTimestamp.ShouldBe(expected.Max(entry => entry.Timestamp));
                     header.Count.ShouldBe(expected.Count);
                 }
-            }).QuickCheckThrowOnFailure();
+            }).ShouldHold();
 
     [Fact]
     public void Join_OneBatch_ComesOutAsItWentIn()

@@ -34,7 +34,7 @@ public sealed class CodecTests : IDisposable
             codec.Decompress(compressed, inflated, out int written).ShouldBe(DecompressStatus.Done);
             written.ShouldBe(plain.Length);
             inflated.ShouldBe(plain);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     [Theory]
@@ -117,7 +117,7 @@ public sealed class CodecTests : IDisposable
             codec.Decompress(framed, inflated, out written).ShouldBe(DecompressStatus.Done);
             inflated.ShouldBe([.. plain, .. plain]);
             codec.Decompress(framed, inflated.AsSpan(1), out _).ShouldBe(DecompressStatus.TooSmall);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
         codec.Compress(new byte[100], new byte[1000], 1).ShouldBe(0, "we do not write it");
     }
 

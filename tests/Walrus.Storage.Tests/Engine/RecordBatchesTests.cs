@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Testing;
 
@@ -71,7 +70,7 @@ public sealed class RecordBatchesTests
                 bytes[at] ^= (byte)(change.Flip | 1);
                 RecordBatches.TryRead(bytes, Offset.Zero, new Offset(99), out _, out string fault).ShouldBeFalse();
                 fault.ShouldNotBeEmpty();
-            }).QuickCheckThrowOnFailure();
+            }).ShouldHold();
     }
 
     [Fact]

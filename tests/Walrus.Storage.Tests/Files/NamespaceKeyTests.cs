@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 
 namespace Walrus.Storage.Tests.Files;
@@ -81,7 +80,7 @@ public class NamespaceKeyTests
         bool same = (one ?? string.Empty) == (other ?? string.Empty);
         bool below = string.IsNullOrEmpty(one) || Path.GetDirectoryName(Path.GetFullPath(first)) == Root;
         return below && same == string.Equals(first, second, StringComparison.OrdinalIgnoreCase);
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     /// <summary>The name of a store on disk may never change between versions.</summary>
     [Fact]

@@ -54,7 +54,7 @@ public sealed class BatchTests
             {
                 ShouldBeSame(read[i], entries[i], new Offset(41 + i));
             }
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void EntryBytesMax_AnyEntry_IsAnUpperBound() =>
@@ -69,7 +69,7 @@ public sealed class BatchTests
             before = builder.RecordBytes;
             builder.Add(new EntryTimestamp(long.MinValue), entry.Value.Span);
             (builder.RecordBytes - before).ShouldBeLessThanOrEqualTo(BatchBuilder.EntryBytesMax(entry.Value.Length));
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void EntryBytesMax_HugeValue_SaturatesAboveTheLimit() =>

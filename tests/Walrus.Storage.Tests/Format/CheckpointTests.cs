@@ -68,7 +68,7 @@ public sealed class CheckpointTests
 
             reader.State.ShouldBe(CheckpointState.Complete);
             reader.Items.ShouldBe(many);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Split_NoItems_IsOneCompletePart()

@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Storage.Format;
 
@@ -118,7 +117,7 @@ public sealed class DamageTests
             byte[] block = new byte[JournalFileHeader.Bytes];
             bytes.AsSpan(0, Math.Min(bytes.Length, block.Length)).CopyTo(block);
             ReadEverything(block);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Reader_EntriesChangedUnderARightChecksum_NeverThrows() =>
@@ -132,7 +131,7 @@ public sealed class DamageTests
 
             Samples.Reseal(batch);
             ReadEverything(batch);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Reader_EveryByteSetToEveryEdge_NeverThrows()

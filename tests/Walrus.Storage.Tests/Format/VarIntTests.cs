@@ -1,4 +1,3 @@
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Storage.Format;
 
@@ -43,7 +42,7 @@ public sealed class VarIntTests
                 VarInt.TryRead(bytes.AsSpan(0, length - 1), out _, out int none).ShouldBeFalse();
                 none.ShouldBe(0);
             }
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Theory]
     [InlineData("")]

@@ -33,7 +33,7 @@ public sealed class PackTests
 
                 reader.FindRun(new PartitionId(2)).ShouldBeNull();
                 reader.FindRun(new PartitionId(uint.MaxValue)).ShouldBeNull();
-            }).QuickCheckThrowOnFailure();
+            }).ShouldHold();
 
     [Fact]
     public void Pack_Golden_IsWrittenByteForByte()

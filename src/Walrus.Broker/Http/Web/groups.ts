@@ -30,7 +30,7 @@ export class GroupsPage implements Page {
         const behind = groups.groups.filter(group => group.lag > 0).length;
         return [
             h("div", { class: "verdict" },
-                h("h1", { class: groups.total > 0 && behind === 0 ? "good" : "", "aria-live": "polite" }, groups.total === 0 ? "No consumer groups" : behind === 0 ? "Nobody is behind" : `${count(behind, "group")} ${behind === 1 ? "is" : "are"} behind`),
+                h("h1", { class: groups.total > 0 && behind === 0 ? "good" : "", "aria-live": "polite" }, groups.total === 0 ? "No consumer groups" : behind === 0 ? "No group is behind" : `${count(behind, "group")} ${behind === 1 ? "is" : "are"} behind`),
                 h("p", null, groups.total > 0 && `${count(groups.total, "group")}, ${count(groups.groups.reduce((sum, group) => sum + group.lag, 0), "entry", "entries")} to go`),
                 (groups.total > 8 || this.#find) && h("input", {
                     type: "search", placeholder: "Find groups or topics", "aria-label": "Find groups or topics", value: this.#find,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Cluster.Tests.Encoding;
 using Walrus.Storage;
@@ -51,7 +50,7 @@ public sealed class GroupCodecTests
             _ = GroupQuestionCodec.Decode(begun);
             _ = GroupAnswerCodec.Decode(begun);
         }
-    }).QuickCheckThrowOnFailure();
+    }).ShouldHold();
 
     [Fact]
     public void Receipt_OfAnything_ComesBackAsOneWord() => ForAnything(random =>

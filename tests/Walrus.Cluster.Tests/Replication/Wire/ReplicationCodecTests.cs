@@ -32,7 +32,7 @@ public sealed class ReplicationCodecTests
             byte[] bytes = new byte[ReplicationCodec.AppendBytes + 3];
             ReplicationCodec.Write(message, bytes);
             return ReplicationCodec.TryRead(bytes, out AppendMessage read) && read == message && !ReplicationCodec.TryRead(bytes.AsSpan(0, bytes.Length - 1), out AppendMessage _);
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Answer_Written_IsReadAgain() =>
@@ -43,7 +43,7 @@ public sealed class ReplicationCodecTests
             byte[] bytes = new byte[ReplicationCodec.AnswerBytes];
             ReplicationCodec.Write(message, bytes);
             return ReplicationCodec.TryRead(bytes, out AnswerMessage read) && read == message;
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Fact]
     public void Read_OfAnyBytes_NeverThrowsAndGivesOnlyWhatIsInBounds() =>
@@ -52,7 +52,7 @@ public sealed class ReplicationCodecTests
             bytes[0] = 1;
             _ = ReplicationCodec.TryRead(bytes.AsSpan(0, length), out AnswerMessage _);
             return !ReplicationCodec.TryRead(bytes.AsSpan(0, length), out AppendMessage read) || read.Next >= read.Base;
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
 
     [Theory]
     [InlineData(0, 2)] // another version

@@ -37,5 +37,5 @@ public sealed class CursorPaceTests
                 Offset confirmed = new(place.Confirmed.Get);
                 Offset until = CursorPace.Until(at, confirmed, place.Every.Get);
                 return until == at || (until > at && until - confirmed <= place.Every.Get && at >= confirmed);
-            }).QuickCheckThrowOnFailure();
+            }).ShouldHold();
 }

@@ -102,7 +102,7 @@ public sealed class MergePlanTests
             // A stretch of as many as are worth a merge has one above all its others together, or is too large: sizes double along the way.
             int doublings = 21;
             packs.Count.ShouldBeLessThanOrEqualTo((int)((2 * Limits.PacksMergedMin * (total / Limits.MergedPackBytesMax)) + (Limits.PacksMergedMin * (doublings + 2))));
-        }).QuickCheckThrowOnFailure();
+        }).ShouldHold();
     }
 
     /// <summary>640 GB in files of 64 MiB as the journal makes them.</summary>
