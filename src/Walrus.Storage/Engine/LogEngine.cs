@@ -46,6 +46,9 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         remove => _parts.Services.Reserve.Changed -= value;
     }
 
+    /// <summary>True while retention by age is suspended, because the machine's clock was far ahead at the start.</summary>
+    internal bool DoubtsClock => _parts.Services.Times.Clock.IsDoubted;
+
     /// <summary>All topics, ordered by name. A snapshot.</summary>
     public IReadOnlyList<Topic> Topics => _parts.Services.Catalog.Topics;
 

@@ -8,17 +8,20 @@ internal sealed class RetentionEnd(ClusterWorld world)
     /// <summary>Longer than a decision that was made before is under way in a healed network.</summary>
     private static readonly TimeSpan UnderWayMax = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Whatever clocks have said and still say, the sealed segments of topics with an age go.</summary>
+    /// <summary>Whatever clocks have said and still say, the sealed segments of topics with an age go, unless too many of their replicas doubt their clocks, which they do for an hour.</summary>
     public Task DemandOldOnesGoneAsync(TimeSpan patience)
     {
         (PartitionId Id, Offset End)[] aging =
         [
             .. from item in world.Oracle.Metadata.Newest.Partitions()
                where !item.Topic.IsInternal && item.Topic.Configuration.Retention?.AgeMax is not null
-               select (item.Id, item.Partition.Last.Base),
+               select (item.Id, item.Partition.Segments.First(segment => !segment.IsSealed || IsHeldBack(segment)).Base),
         ];
         return world.UntilAsync(() => aging.All(item => world.Oracle.Metadata.Newest.FindPartition(item.Id)!.Start >= item.End), "old entries to be given up", patience);
     }
+
+    private bool IsHeldBack(SegmentMetadata segment) =>
+        segment.Replicas.Nodes.Count(node => world.Up.GetValueOrDefault((int)node.Value)?.Engine.DoubtsClock != true) <= segment.Replicas.Count / 2;
 
     public async Task StopAsync(TimeSpan patience)
     {
