@@ -129,6 +129,8 @@ public sealed class DurableProducerTests : IDisposable
         (Process brokers, string address) = await NumberProcess.StartAsync(_folder.Path, "mock");
         (Process first, _) = await NumberProcess.StartAsync(_folder.Path, "kafka", address, _folder.File("outbox"), $"{Count}");
         using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = "readers", EnablePartitionEof = true }).Build();
+        using IAdminClient admin = new DependentAdminClientBuilder(consumer.Handle).Build();
+        await UntilAsync(() => admin.GetMetadata(Patience.Step).Topics.Exists(static topic => topic.Topic == "numbers")); // The program makes it.
         await UntilAsync(() => consumer.QueryWatermarkOffsets(new TopicPartition("numbers", 0), Patience.Step).High.Value > 0);
         await NumberProcess.KillAsync(first);
         await RunToEndAsync("kafka", address, Count);

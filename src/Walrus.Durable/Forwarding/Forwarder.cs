@@ -39,7 +39,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         _first = _trimmed = store.Start;
         _arrived = new ArrivedEntries(_first);
         _log = logging.CreateLogger("Walrus.Durable");
-        _parts = new ForwarderParts(time, Arrived, Report, Save, _stop.Token, _abort.Token);
+        _parts = new ForwarderParts(time, Arrived, Report, _stop.Token, _abort.Token);
         _running = Task.Run(RunAsync);
     }
 

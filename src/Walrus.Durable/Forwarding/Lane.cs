@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Walrus.Durable.Outbox;
+using Walrus.Storage;
 
 namespace Walrus.Durable.Forwarding;
 
@@ -35,18 +36,11 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
 
             try
             {
-                if (!isReady)
-                {
-                    _state = await target.BeginAsync(place, _state, _batch[0].Number, mustLook, parts.Stop).ConfigureAwait(false);
-                    (isReady, mustLook) = (true, false);
-                    await store.SetStateAsync(place, _state.Value with { IsSettled = false }).ConfigureAwait(false); // Before anything leaves that a killed program would have to know of.
-                }
-                else
-                {
-                    _state = await target.SendAsync(place, _state!.Value, _batch, parts.Abort).ConfigureAwait(false);
-                    parts.Save(store.SetStateAsync(place, _state.Value with { IsSettled = false }));
-                }
-
+                LaneState reached = isReady
+                    ? await target.SendAsync(place, _state!.Value, _batch, parts.Abort).ConfigureAwait(false)
+                    : await target.BeginAsync(place, _state, _batch[0].Number, mustLook, parts.Stop).ConfigureAwait(false);
+                await NoteAsync(reached).ConfigureAwait(false);
+                (isReady, mustLook) = (true, false);
                 parts.Report(place, null);
                 _failures = 0;
                 Arrived();
@@ -99,6 +93,23 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
         }
 
         return true;
+    }
+
+    /// <summary>
+    /// The note is on the disk before anything leaves by it, and before entries are given up by it. A log that had given up entries beyond its note would send the next ones under the numbers of those,
+    /// and the broker would take them for repeats.
+    /// </summary>
+    private async Task NoteAsync(LaneState reached)
+    {
+        try
+        {
+            await store.SetStateAsync(place, reached with { IsSettled = false }).ConfigureAwait(false);
+            _state = reached;
+        }
+        catch (StorageException failure)
+        {
+            throw new TargetException(failure.Message, mustLook: true, failure);
+        }
     }
 
     private void Arrived()

@@ -123,10 +123,10 @@ internal sealed class EntryStore : IAsyncDisposable
         await _noting.WaitAsync().ConfigureAwait(false);
         try
         {
-            _known[key] = value;
             bool isLong = _notes.End - _notes.Start >= NotesKept + _known.Count;
-            NewEntry[] notes = [.. (isLong ? _known.ToArray() : [KeyValuePair.Create(key, value)]).Select(static note => new NewEntry(note.Value) { Key = Encoding.UTF8.GetBytes(note.Key) })];
+            NewEntry[] notes = [.. (isLong ? _known.ToArray() : []).Append(KeyValuePair.Create(key, value)).Select(static note => new NewEntry(note.Value) { Key = Encoding.UTF8.GetBytes(note.Key) })];
             AppendResult stored = await _notes.AppendAsync(notes).ConfigureAwait(false);
+            _known[key] = value; // Only now: entries are given up by it.
             if (isLong)
             {
                 _ = await _notes.TrimAsync(stored.First).ConfigureAwait(false);

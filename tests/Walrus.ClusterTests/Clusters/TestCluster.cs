@@ -25,6 +25,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>How often nodes went or came back: connections may have broken between two looks that differ.</summary>
     public int Changes => Volatile.Read(ref _changes);
 
+    /// <summary>Counts a cut or a healing of links that the test has made itself: a node repeats a question whose answer a cut has lost.</summary>
+    public void LinksChange() => Interlocked.Increment(ref _changes);
+
     /// <summary>The numbers of the nodes that run.</summary>
     public IReadOnlyList<int> Running => [.. _nodes.Where(node => node.Value is not null).Select(node => node.Key).Order()];
 

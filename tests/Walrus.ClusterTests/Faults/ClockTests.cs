@@ -73,11 +73,13 @@ public sealed class ClockTests : IDisposable
         foreach (int node in cluster.Running)
         {
             await MovesOnAsync(cluster, writing, ledger, taken);
+            cluster.LinksChange();
             network.Cut(node);
             _clocks[node - 1].Ahead = Errors[node - 1];
             int produced = once.Acknowledged;
             await MovesOnAsync(cluster, writing, ledger, taken, [.. cluster.Running.Where(other => other != node).Select(static other => other - 1)]);
             await Eventually.SoAsync(() => Task.FromResult(once.Acknowledged >= produced + 50), "the producer goes on", () => cluster.Logs);
+            cluster.LinksChange();
             network.Heal(node);
             await cluster.StrongAsync();
             await MovesOnAsync(cluster, writing, ledger, taken);

@@ -132,8 +132,10 @@ public sealed class RefusedNodesTests
         await using TestCluster cluster = await StartAsync(1);
         NodeSettings stranger = cluster.StrangerOf(member: 1, node: 2);
 
-        await NodeStarts.ComplainsAsync(stranger with { Join = cluster.ClientAddress(1) }, cluster.ClientAddress(1), "does not speak the peer protocol");
+        Finished end = await NodeStarts.RefusedAsync(stranger with { Join = cluster.ClientAddress(1) });
 
+        end.ExitCode.ShouldBe(1);
+        end.Errors.ShouldContain($"{cluster.ClientAddress(1)} is no address for nodes (the other side does not speak the peer protocol");
         await GoesOnAsync(cluster);
     }
 
