@@ -12,6 +12,8 @@ public sealed class PackageTests : IDisposable
 {
     private readonly Sandbox _sandbox = new();
 
+    private static string PackageCache => typeof(PackageTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(item => item.Key == "PackageCache").Value!;
+
     public void Dispose() => _sandbox.Dispose();
 
     [Fact]
@@ -106,7 +108,9 @@ public sealed class PackageTests : IDisposable
     public async Task DebianPackage_WithoutDotNet_HoldsABrokerAndItsClientAndAUnit()
     {
         string folder = Path.Combine(_sandbox.Folder, "standalone");
-        Finished made = await _sandbox.RunAsync(RepositoryFile.PathOf("eng/standalone"), folder, "linux-x64");
+
+        // It restores the checkout's projects, which must not come to name a cache that goes with the sandbox.
+        Finished made = await _sandbox.RunAsync("/usr/bin/env", $"NUGET_PACKAGES={PackageCache}", RepositoryFile.PathOf("eng/standalone"), folder, "linux-x64");
         made.ExitCode.ShouldBe(0, made.Output + made.Errors);
 
         Finished run = await _sandbox.RunAsync("/usr/bin/env", "-i", "PATH=/usr/bin:/bin", "DOTNET_ROOT=/nowhere", $"HOME={_sandbox.Folder}", "/bin/bash", "-c", $"""
@@ -176,10 +180,9 @@ public sealed class PackageTests : IDisposable
     /// <summary>Runs commands in one shell, up to the first that fails. The packages are made already, and the public source is this build's cache.</summary>
     private Task<Finished> RunAsync(IEnumerable<string> commands)
     {
-        string source = typeof(PackageTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(item => item.Key == "PackageCache").Value!;
         IEnumerable<string> lines = commands.Select(line => line
             .Replace("make pack", "true", StringComparison.Ordinal)
-            .Replace("dotnet new nugetconfig", $"dotnet new nugetconfig && sed -i 's|https://api.nuget.org/v3/index.json|{source}|' nuget.config", StringComparison.Ordinal));
+            .Replace("dotnet new nugetconfig", $"dotnet new nugetconfig && sed -i 's|https://api.nuget.org/v3/index.json|{PackageCache}|' nuget.config", StringComparison.Ordinal));
         return _sandbox.RunAsync("/bin/bash", "-c", $"set -e\nexport DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false DOTNET_CLI_TELEMETRY_OPTOUT=1\nunset NUGET_PACKAGES\n{string.Join('\n', lines)}");
     }
 }

@@ -82,6 +82,12 @@ public sealed class SampleTests : IDisposable
         try
         {
             string address = (await LineWithAsync(service, "Now listening on: ")).Split("on: ")[1];
+            using CancellationTokenSource patience = new(Patience.Step);
+            while ((await _sandbox.RunAsync(Path.Combine(_sandbox.Folder, "out", "walrus-cli"), "state", "orders", "--addr", _sandbox.ClientAddress)).ExitCode != 0)
+            {
+                patience.Token.ThrowIfCancellationRequested(); // The broker starts at the same time, and then the service's consumer makes the topic.
+            }
+
             using HttpClient http = new();
             (await http.PostAsync(new Uri($"{address}/orders/herrings"), content: null)).IsSuccessStatusCode.ShouldBeTrue();
             _ = await LineWithAsync(service, "charged for herrings");
