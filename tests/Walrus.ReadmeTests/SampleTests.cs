@@ -83,7 +83,7 @@ public sealed class SampleTests : IDisposable
         {
             string address = (await LineWithAsync(service, "Now listening on: ")).Split("on: ")[1];
             using CancellationTokenSource patience = new(Patience.Step);
-            while ((await _sandbox.RunAsync(Path.Combine(_sandbox.Folder, "out", "walrus-cli"), "state", "orders", "--addr", _sandbox.ClientAddress)).ExitCode != 0)
+            while ((await _sandbox.RunAsync(Path.Combine(_sandbox.Folder, "out", "walrus-cli"), "state", "orders")).ExitCode != 0)
             {
                 patience.Token.ThrowIfCancellationRequested(); // The broker starts at the same time, and then the service's consumer makes the topic.
             }
