@@ -46,7 +46,7 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
             yield break;
         }
 
-        using var window = new ByteWindow(file, end, cancellation);
+        using var window = new TolerantWindow(file, end, cancellation);
         if ((generation ?? LostHeader.FindGeneration(window, salt)) is not { } known)
         {
             yield break;

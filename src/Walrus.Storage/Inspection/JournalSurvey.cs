@@ -51,7 +51,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
     {
         JournalWalk walk = file.Walk = new JournalWalk();
         using IFile opened = files.Open(file.Path, FileOpening.ExistingReadOnly);
-        using var window = new ByteWindow(opened, file.RecordsEnd, cancellation);
+        using var window = new TolerantWindow(opened, file.RecordsEnd, cancellation);
         var scan = new RecordScan(window, HeaderBlock.Bytes, file.Generation!.Value, RecordSalt.OfJournal(salt), entries);
         bool isFailed = false;
         while (true)
@@ -153,7 +153,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
     private bool Fold(SurveyedJournal file, long end, bool isWhole)
     {
         using IFile opened = files.Open(file.Path, FileOpening.ExistingReadOnly);
-        using var window = new ByteWindow(opened, end, cancellation);
+        using var window = new TolerantWindow(opened, end, cancellation);
         var scan = new RecordScan(window, HeaderBlock.Bytes, file.Generation!.Value, RecordSalt.OfJournal(salt), entries);
         fold.BeginGeneration();
         for (ScanStep step = scan.Step(); step != ScanStep.End; step = scan.Step())

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Walrus.Storage.Format;
+using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
@@ -99,8 +100,8 @@ internal static class LostHeader
 
     private static long ValidBytes(ByteWindow window, long position, Generation generation, RecordSalt salt)
     {
-        var scan = new RecordScan(window, position, generation, salt);
-        return scan.IsRecordHere() ? scan.Frame.PaddedBytes : 0;
+        FoundRecord record = new RecordReader(window, generation, salt).At(position);
+        return record.IsGood ? record.Frame.PaddedBytes : 0;
     }
 
     /// <summary>The start that gives the checksum which the frame has. The checksum is linear over single bits in what it starts from.</summary>

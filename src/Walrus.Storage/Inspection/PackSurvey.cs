@@ -2,6 +2,7 @@ using Walrus.Storage.Batches;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Packs;
+using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
@@ -109,7 +110,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
     /// <summary>Without a footer, every place where a record may stand; with it, each run as far as it is still readable.</summary>
     private void Scan(IFile file, SurveyedPack pack, PieceRank rank, PackReader? reader)
     {
-        using var window = new ByteWindow(file, long.MaxValue, cancellation);
+        using var window = new TolerantWindow(file, long.MaxValue, cancellation);
         Generation? generation = pack.Check == HeaderCheck.Good ? pack.Header.Source : LostHeader.FindGeneration(window, RecordSalt.OfPack(identity.Salt));
         if (generation is not { } source)
         {
@@ -131,7 +132,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
             }
 
             long from = CheckIndex(pack, reader!, run, first);
-            using var part = new ByteWindow(file, run.End, cancellation);
+            using var part = new TolerantWindow(file, run.End, cancellation);
             _ = ScanRange(pack, rank, pack.Path, new RecordScan(part, from, source, RecordSalt.OfPack(identity.Salt), entries), run.End, first);
             unreadable += part.UnreadableBytes;
         }
@@ -154,7 +155,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
 
         pack.IsScanned = true;
         RecordSalt salts = RecordSalt.OfJournal(identity.Salt);
-        using var window = new ByteWindow(file, long.MaxValue, cancellation);
+        using var window = new TolerantWindow(file, long.MaxValue, cancellation);
         if (reader is null)
         {
             _ = ScanRange(pack, rank, path, new RecordScan(window, HeaderBlock.Bytes, source, salts, entries), end: null, first: null);
@@ -172,7 +173,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
             long from = CheckIndex(pack, reader!, run, first.Value);
             foreach ((long begin, long end) in RangesOf(pack, reader!, run).Where(range => range.To > from))
             {
-                using var part = new ByteWindow(file, end, cancellation);
+                using var part = new TolerantWindow(file, end, cancellation);
                 first = ScanRange(pack, rank, path, new RecordScan(part, Math.Max(begin, from), source, salts, entries), end, first);
                 unreadable += part.UnreadableBytes;
             }

@@ -1,6 +1,7 @@
 using Walrus.Storage.Batches;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
+using Walrus.Storage.Recovery;
 using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Inspection;
@@ -84,7 +85,7 @@ internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecomp
 
     private IEnumerable<FoundBatch> WalkRange(IFile file, Piece piece, RangeOfRecords range)
     {
-        using var window = new ByteWindow(file, range.To, cancellation);
+        using var window = new TolerantWindow(file, range.To, cancellation);
         var scan = new RecordScan(window, range.From, piece.Generation, range.Salts);
         for (ScanStep step = scan.Step(); step != ScanStep.End; step = scan.Step())
         {

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
+using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
@@ -24,8 +25,7 @@ internal enum ScanStep
 /// </summary>
 internal sealed class RecordScan(ByteWindow window, long from, Generation generation, RecordSalt salt, EntryCheck? entries = null)
 {
-    private const int PeekBytes = RecordFrame.Bytes + BatchHeader.PrefixBytes;
-
+    private readonly RecordReader _reader = new(window, generation, salt, entries);
     private long _next = from;
 
     /// <summary>Where the present record, damage or end begins.</summary>
@@ -52,11 +52,8 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
     /// <summary>At the end: a record of this generation was begun here.</summary>
     public bool WasBegun { get; private set; }
 
-    /// <summary>The record as a whole, padding excluded. Valid until the next step.</summary>
-    public ReadOnlySpan<byte> Record => window.From(Position, Frame.Length)[..Frame.Length];
-
     /// <summary>What the frame frames. Valid until the next step.</summary>
-    public ReadOnlySpan<byte> Body => Record[RecordFrame.Bytes..];
+    public ReadOnlySpan<byte> Body => window.From(Position, Frame.Length)[RecordFrame.Bytes..Frame.Length];
 
     /// <summary>False when bytes between the present record and the next are not zero, as they should be.</summary>
     public bool IsPaddingZero
@@ -68,115 +65,44 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
         }
     }
 
-    /// <summary>Whether a whole record with right checksums stands at the place where the scan goes on; then it is the present one.</summary>
-    public bool IsRecordHere()
-    {
-        Position = _next;
-        ReadOnlySpan<byte> record = Peek(Position, out FrameCheck check, out FrameHeader frame);
-        return check == FrameCheck.Good && Framed(record, frame) == ScanStep.Record;
-    }
-
     /// <summary>Goes on.</summary>
     public ScanStep Step()
     {
         Position = _next;
         IsFrameGood = false;
         Base = null;
-        ReadOnlySpan<byte> record = Peek(Position, out FrameCheck check, out FrameHeader frame);
-        if (check == FrameCheck.Good)
+        FoundRecord record = _reader.At(Position);
+        if (record.Check == FrameCheck.Good)
         {
-            return Framed(record, frame);
+            return Framed(record);
         }
 
-        Reason = Position >= window.End ? "the records end here" : $"no valid record ({check})";
+        Reason = Position >= window.End ? "the records end here" : record.Reason;
 
         // Nothing is written behind the record of an orderly close: a number of an older use may be the same by chance.
-        WasBegun = Frame.Kind != RecordKind.Closed && RecordFrame.Names(record, generation);
-        Owner = record.Length >= RecordFrame.Bytes ? RecordFrame.PartitionOf(record) : default;
-        _next = FindNext(Position + RecordFrame.Alignment);
+        WasBegun = Frame.Kind != RecordKind.Closed && RecordFrame.Names(record.Bytes, generation);
+        Owner = record.Bytes.Length >= RecordFrame.Bytes ? RecordFrame.PartitionOf(record.Bytes) : default;
+        _next = _reader.FindFrame(Position + RecordFrame.Alignment, out _);
         return _next < window.End ? ScanStep.Damage : ScanStep.End;
     }
 
     /// <summary>A frame that can be believed: whatever it frames, the next record begins at its end.</summary>
-    private ScanStep Framed(ReadOnlySpan<byte> record, in FrameHeader frame)
+    private ScanStep Framed(in FoundRecord record)
     {
-        Frame = frame;
-        _next = Position + frame.PaddedBytes;
-        BatchFault fault = frame.Length > record.Length ? BatchFault.Truncated
-            : frame.Kind != RecordKind.Batch ? BatchFault.None
-            : entries is not null ? entries.Verify(record[RecordFrame.Bytes..frame.Length])
-            : BatchCheck.Verify(record[RecordFrame.Bytes..frame.Length]);
-        if (fault == BatchFault.None)
+        Frame = record.Frame;
+        _next = Position + Frame.PaddedBytes;
+        if (record.IsGood)
         {
             return ScanStep.Record;
         }
 
         IsFrameGood = true;
         WasBegun = true;
-        Owner = frame.Partition;
-        Reason = fault == BatchFault.BadEntries
-            ? "a batch's checksum is right, but its entries can not be read"
-            : $"a batch does not match its checksum ({fault})";
-        long first = BinaryPrimitives.ReadInt64BigEndian(record[RecordFrame.Bytes..]);
+        Owner = Frame.Partition;
+        Reason = record.Reason;
+        long first = BinaryPrimitives.ReadInt64BigEndian(record.Bytes[RecordFrame.Bytes..]);
         Base = first >= 0 ? new Offset(first) : null;
         return ScanStep.Damage;
-    }
-
-    /// <summary>The bytes of the record at <paramref name="position"/>, all of them if its frame can be believed and the file has them.</summary>
-    private ReadOnlySpan<byte> Peek(long position, out FrameCheck check, out FrameHeader frame)
-    {
-        ReadOnlySpan<byte> bytes = window.From(position, PeekBytes);
-        check = RecordFrame.TryPeek(bytes, generation, salt.At(position), RecordFrame.RecordBytesMax, out frame);
-        if (check == FrameCheck.Truncated)
-        {
-            // A control record's checksum covers all of it: more bytes are needed to tell.
-            bytes = window.From(position, RecordFrame.Bytes + Limits.CheckpointPartBytesMax);
-            check = RecordFrame.TryPeek(bytes, generation, salt.At(position), RecordFrame.RecordBytesMax, out frame);
-        }
-
-        if (check != FrameCheck.Good)
-        {
-            return bytes;
-        }
-
-        bytes = window.From(position, frame.Length);
-        if (bytes.Length < frame.Length && frame.Kind != RecordKind.Batch)
-        {
-            check = FrameCheck.Truncated;
-        }
-
-        return bytes;
-    }
-
-    /// <summary>The next place where a believable frame stands; the window's end when there is none.</summary>
-    private long FindNext(long position)
-    {
-        while (position + RecordFrame.Bytes <= window.End)
-        {
-            ReadOnlySpan<byte> bytes = window.From(position, RecordFrame.Bytes);
-            int at = 0;
-            while (at + RecordFrame.Bytes <= bytes.Length
-                && BinaryPrimitives.ReadUInt64LittleEndian(bytes[(at + RecordFrame.GenerationAt)..]) != generation.Value)
-            {
-                at += RecordFrame.Alignment;
-            }
-
-            position += at;
-            if (at + RecordFrame.Bytes > bytes.Length)
-            {
-                continue;
-            }
-
-            _ = Peek(position, out FrameCheck check, out _);
-            if (check == FrameCheck.Good)
-            {
-                return position;
-            }
-
-            position += RecordFrame.Alignment;
-        }
-
-        return window.End;
     }
 }
 

@@ -20,19 +20,19 @@ internal static class StagedEnd
         }
 
         using IFile file = files.Open(last.Path, FileOpening.ExistingReadOnly);
-        using var window = new ByteWindow(file, last.RecordsEnd, cancellation);
+        using var window = new TolerantWindow(file, last.RecordsEnd, cancellation);
+        var reader = new RecordReader(window, generation, RecordSalt.OfJournal(salt));
         long position = HeaderBlock.Bytes;
         while (position < window.End)
         {
-            var scan = new RecordScan(window, position, generation, RecordSalt.OfJournal(salt));
-            if (scan.IsRecordHere())
+            if (reader.At(position) is { IsGood: true } record)
             {
-                position = scan.Next;
+                position += record.Frame.PaddedBytes;
             }
-            else if (tail.TryTake((int)position, (int)window.End, generation, salt, out ReadOnlySpan<byte> record, out _))
+            else if (tail.TryTake((int)position, (int)window.End, generation, salt, out FoundRecord staged))
             {
-                files.OverlayOf(last.Path).Lay(position, record);
-                position += record.Length;
+                files.OverlayOf(last.Path).Lay(position, staged.Bytes[..staged.Frame.PaddedBytes]);
+                position += staged.Frame.PaddedBytes;
             }
             else
             {

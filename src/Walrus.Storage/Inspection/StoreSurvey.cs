@@ -145,7 +145,7 @@ internal sealed class StoreSurvey
         {
             using IFile file = _files.Open(path, FileOpening.ExistingReadOnly);
             length = file.Length;
-            using var window = new ByteWindow(file, HeaderBlock.Bytes, _cancellation);
+            using var window = new TolerantWindow(file, HeaderBlock.Bytes, _cancellation);
             return window.From(0, HeaderBlock.Bytes).ToArray();
         }
         catch (FileAccessException fault)
@@ -178,7 +178,7 @@ internal sealed class StoreSurvey
         foreach ((string path, bool isJournal) in _journals.Select(file => (file.Path, true)).Concat(_packs.Select(pack => (pack.Path, false))))
         {
             using IFile file = _files.Open(path, FileOpening.ExistingReadOnly);
-            using var window = new ByteWindow(file, long.MaxValue, _cancellation);
+            using var window = new TolerantWindow(file, long.MaxValue, _cancellation);
             if (LostHeader.FindSalt(window, isJournal) is { } salt)
             {
                 return new StoreIdentity(Guid.Empty, salt);
@@ -193,7 +193,7 @@ internal sealed class StoreSurvey
         foreach (SurveyedJournal file in _journals.Where(file => file.Check != HeaderCheck.Good && file.Length > HeaderBlock.Bytes))
         {
             using IFile opened = _files.Open(file.Path, FileOpening.ExistingReadOnly);
-            using var window = new ByteWindow(opened, long.MaxValue, _cancellation);
+            using var window = new TolerantWindow(opened, long.MaxValue, _cancellation);
             file.Generation = Identity is { } identity ? LostHeader.FindGeneration(window, RecordSalt.OfJournal(identity.Salt)) : null;
         }
 

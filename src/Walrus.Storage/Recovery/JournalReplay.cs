@@ -49,25 +49,26 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         _begun = null;
         var file = new JournalFile(scanned.File, generation, end);
         using var window = new JournalWindow(scanned.File, end);
+        var reader = new RecordReader(window, generation, RecordSalt.OfJournal(identity.Salt));
         int position = JournalFileHeader.Bytes;
         while (position < end)
         {
-            ReadOnlySpan<byte> record = Peek(window, position, generation);
-            string? reason = Check(record, position, generation, out FrameHeader frame);
-            if (reason is not null && isLast && TryTakeStaged(scanned, position, end, out ReadOnlySpan<byte> staged, out FrameHeader stagedFrame))
+            FoundRecord record = reader.At(position);
+            if (!record.IsGood && isLast && tail is not null && tail.TryTake(position, end, generation, identity.Salt, out FoundRecord staged))
             {
+                // The process that was killed had put the record into the stage only: it goes to the file now.
+                scanned.File.Write(position, staged.Bytes[..staged.Frame.PaddedBytes]);
                 record = staged;
-                frame = stagedFrame;
-                reason = null;
             }
 
-            reason ??= Apply(file, position, frame, record[RecordFrame.Bytes..frame.Length], isFirst: link == 0);
+            FrameHeader frame = record.Frame;
+            string? reason = record.IsGood ? Apply(file, position, frame, record.Body, isFirst: link == 0) : ReasonOf(record);
             if (reason is not null)
             {
                 // The same object that the runs in it name: the packer looks for them by it.
                 file.EndAt(position);
                 _files.Add(file);
-                return new Failure(position, reason, WasBegun: !IsClosedBefore(position) && RecordFrame.Names(record, generation));
+                return new Failure(position, reason, WasBegun: !IsClosedBefore(position) && RecordFrame.Names(record.Bytes, generation));
             }
 
             _lastKind = frame.Kind;
@@ -88,49 +89,9 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
     /// </summary>
     private bool IsClosedBefore(int position) => _lastKind == RecordKind.Closed && position > JournalFileHeader.Bytes;
 
-    /// <summary>The bytes of the record at <paramref name="position"/>, all of them if its frame can be believed.</summary>
-    private ReadOnlySpan<byte> Peek(JournalWindow window, int position, Generation generation)
-    {
-        ReadOnlySpan<byte> bytes = window.From(position, RecordFrame.Bytes + BatchHeader.PrefixBytes);
-        FrameCheck check = RecordFrame.TryPeek(bytes, generation, identity.Salt.At(position), RecordFrame.RecordBytesMax, out FrameHeader frame);
-        return check switch
-        {
-            FrameCheck.Good when frame.Length > bytes.Length => window.From(position, frame.Length),
-
-            // A control record's checksum covers all of it: more bytes are needed to tell.
-            FrameCheck.Truncated => window.From(position, RecordFrame.RecordBytesMax),
-            _ => bytes,
-        };
-    }
-
-    /// <summary>Why there is no valid record here; null when there is one. A batch is checked beyond what the frame's checksum covers.</summary>
-    private string? Check(ReadOnlySpan<byte> record, int position, Generation generation, out FrameHeader frame)
-    {
-        FrameCheck check = RecordFrame.TryRead(record, generation, identity.Salt.At(position), RecordFrame.RecordBytesMax, out frame);
-        if (check != FrameCheck.Good)
-        {
-            return $"no valid record ({check})";
-        }
-
-        BatchFault fault = frame.Kind == RecordKind.Batch ? BatchCheck.Verify(record[RecordFrame.Bytes..frame.Length]) : BatchFault.None;
-        return fault == BatchFault.None ? null : $"a batch does not match its checksum ({fault})";
-    }
-
-    /// <summary>
-    /// What the file lacks may stand in the stage, where the process that was killed had put it: then it goes to the file now.
-    /// </summary>
-    private bool TryTakeStaged(scoped in ScannedFile scanned, int position, int end, out ReadOnlySpan<byte> record, out FrameHeader frame)
-    {
-        record = default;
-        frame = default;
-        if (tail is null || !tail.TryTake(position, end, scanned.Header.Generation, identity.Salt, out record, out frame))
-        {
-            return false;
-        }
-
-        scanned.File.Write(position, record);
-        return true;
-    }
+    /// <summary>Why there is no valid record here. A batch that reaches beyond the end of the file's records is no record at all to recovery.</summary>
+    private static string ReasonOf(in FoundRecord record) =>
+        record.Frame.Length > record.Bytes.Length ? $"no valid record ({FrameCheck.Truncated})" : record.Reason;
 
     /// <summary>Applies a record whose checksums are right. One that does not fit is no torn write: it means damage or a defect.</summary>
     /// <exception cref="StoreCorruptException">The record contradicts what came before it.</exception>

@@ -24,22 +24,19 @@ internal sealed class StagedTail(byte[] bytes)
     }
 
     /// <summary>
-    /// The record, padding included, that was made for this position of the journal file in this generation; false when it is not here. It is
+    /// The record that was made for this position of the journal file in this generation; false when it is not here. It is
     /// checked for its place, so it is the one record that was ever written for it.
     /// </summary>
     /// <param name="position">Where in the journal file it belongs.</param>
     /// <param name="end">Past the last byte of the file that it may take.</param>
     /// <param name="generation">The use of the file.</param>
     /// <param name="salt">The store's.</param>
-    /// <param name="record">Lent for as long as this object lives.</param>
-    /// <param name="frame">Its frame.</param>
-    public bool TryTake(int position, int end, Generation generation, FrameSalt salt, out ReadOnlySpan<byte> record, out FrameHeader frame)
+    /// <param name="record">Its bytes include its padding, and are lent for as long as this object lives.</param>
+    public bool TryTake(int position, int end, Generation generation, FrameSalt salt, out FoundRecord record)
     {
-        record = bytes.AsSpan(position & (Limits.JournalStageBytes - 1), Limits.JournalStagedRecordBytesMax);
-        bool isGood = RecordFrame.TryRead(record, generation, salt.At(position), RecordFrame.RecordBytesMax, out frame) == FrameCheck.Good
-            && (frame.Kind != RecordKind.Batch || BatchCheck.Verify(record[RecordFrame.Bytes..frame.Length]) == BatchFault.None)
-            && frame.PaddedBytes <= Math.Min(record.Length, end - position);
-        record = isGood ? record[..frame.PaddedBytes] : default;
-        return isGood;
+        ReadOnlySpan<byte> place = bytes.AsSpan(position & (Limits.JournalStageBytes - 1), Limits.JournalStagedRecordBytesMax);
+        FrameCheck check = RecordFrame.TryPeek(place, generation, salt.At(position), RecordFrame.RecordBytesMax, out FrameHeader frame);
+        record = new FoundRecord(place, check, frame);
+        return record.IsGood && frame.PaddedBytes <= Math.Min(place.Length, end - position);
     }
 }

@@ -16,21 +16,13 @@ internal readonly record struct TailEvidence(JournalPosition FlushedTo, int Trac
     {
         JournalPosition flushedTo = default;
         int traceEnd = position;
-        while (position + RecordFrame.Bytes <= window.End)
+        var reader = new RecordReader(window, generation, RecordSalt.OfJournal(salt));
+        while ((position = (int)reader.FindFrame(position, out FrameHeader frame)) < window.End)
         {
-            ReadOnlySpan<byte> bytes = window.From(position, Limits.RecoveryWindowBytes);
-            int step = NextCandidate(bytes, generation, generation);
-            position += step;
-            if (step > bytes.Length - RecordFrame.Bytes)
-            {
-                continue;
-            }
-
-            ReadOnlySpan<byte> record = window.From(position, RecordFrame.RecordBytesMax);
-            if (RecordFrame.TryRead(record, generation, salt.At(position), RecordFrame.RecordBytesMax, out FrameHeader frame) == FrameCheck.Good)
+            if (position + frame.Length <= window.End)
             {
                 flushedTo = frame.FlushedTo > flushedTo ? frame.FlushedTo : flushedTo;
-                position += RecordFrame.PaddedBytes(frame.Length);
+                position += frame.PaddedBytes;
                 traceEnd = position;
             }
             else
@@ -50,7 +42,7 @@ internal readonly record struct TailEvidence(JournalPosition FlushedTo, int Trac
         Generation newest = default;
         while (position + RecordFrame.Bytes <= window.End)
         {
-            position += NextCandidate(window.From(position, Covered), first, new Generation(uint.MaxValue));
+            position += RecordReader.NextCandidate(window.From(position, Covered), first, new Generation(uint.MaxValue));
             ReadOnlySpan<byte> bytes = window.From(position, Covered);
             if (bytes.Length < RecordFrame.Bytes)
             {
@@ -67,18 +59,5 @@ internal readonly record struct TailEvidence(JournalPosition FlushedTo, int Trac
         }
 
         return newest;
-    }
-
-    /// <summary>How many bytes on the first place lies whose bytes name one of these generations where a frame would.</summary>
-    private static int NextCandidate(ReadOnlySpan<byte> bytes, Generation first, Generation last)
-    {
-        int at = 0;
-        while (at + RecordFrame.Bytes <= bytes.Length
-            && BinaryPrimitives.ReadUInt64LittleEndian(bytes[(at + RecordFrame.GenerationAt)..]) - first.Value > last.Value - first.Value)
-        {
-            at += RecordFrame.Alignment;
-        }
-
-        return at;
     }
 }

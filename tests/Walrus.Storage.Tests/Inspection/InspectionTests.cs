@@ -140,7 +140,7 @@ public sealed class InspectionTests
     {
         DamagedStore store = await DamagedStore.MakeAsync(isPacked: false);
         using IFile file = new BadSector(store.Copy().Open(store.Files[0], FileOpening.ExistingReadOnly), 4096);
-        using var window = new ByteWindow(file, long.MaxValue, default);
+        using var window = new TolerantWindow(file, long.MaxValue, default);
         byte[] before = window.From(0, 4096)[..4096].ToArray();
         before.AsSpan().ContainsAnyExcept((byte)0).ShouldBeTrue();
         window.From(4096, 4096)[..4096].ContainsAnyExcept((byte)0).ShouldBeFalse();

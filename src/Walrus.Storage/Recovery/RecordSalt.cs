@@ -1,6 +1,6 @@
 using Walrus.Storage.Format;
 
-namespace Walrus.Storage.Inspection;
+namespace Walrus.Storage.Recovery;
 
 /// <summary>What the frame checksums of one file start from: in the journal from another number at each place, in packs from the store's own.</summary>
 internal readonly record struct RecordSalt

@@ -1,0 +1,68 @@
+using System.Buffers;
+using Walrus.Storage.Files.Backends;
+using Walrus.Storage.Format;
+
+namespace Walrus.Storage.Recovery;
+
+/// <summary>A file seen through a buffer that moves along: large reads, little memory. Not thread-safe. The file stays the caller's.</summary>
+internal abstract class ByteWindow(long end) : IDisposable
+{
+    protected const int PageBytes = 4096;
+
+    private byte[] _buffer = ArrayPool<byte>.Shared.Rent((int)Math.Clamp(end, PageBytes, Limits.RecoveryWindowBytes));
+    private long _start;
+    private int _length;
+
+    /// <summary>Past the last byte that may be looked at.</summary>
+    public long End { get; private set; } = end;
+
+    /// <summary>
+    /// The bytes from <paramref name="position"/> on: at least <paramref name="wanted"/> of them unless <see cref="End"/> comes before.
+    /// Valid until the next call.
+    /// </summary>
+    public ReadOnlySpan<byte> From(long position, int wanted)
+    {
+        if (position >= End)
+        {
+            return default;
+        }
+
+        int available = (int)Math.Min(End - position, wanted);
+        if (position < _start || position + available > _start + _length)
+        {
+            Load(position, available);
+        }
+
+        return _buffer.AsSpan((int)(position - _start), (int)(_start + _length - position));
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => PooledBytes.Return(ref _buffer);
+
+    /// <summary>Reads until <paramref name="into"/> is full or the file ends; returns the bytes read.</summary>
+    protected abstract int Read(long position, Span<byte> into);
+
+    private void Load(long position, int wanted)
+    {
+        PooledBytes.Grow(ref _buffer, wanted);
+        _start = position;
+        _length = 0; // The buffer holds nothing if the read throws.
+        int length = (int)Math.Min(_buffer.Length, End - position);
+        _length = Read(position, _buffer.AsSpan(0, length));
+        if (_length < length)
+        {
+            End = position + _length; // Cut short while it was looked at.
+        }
+    }
+}
+
+/// <summary>Recovery's window on a journal file. A read that fails throws, because recovery must not take unreadable bytes for the journal's end.</summary>
+internal sealed class JournalWindow(IJournalFile file, int end) : ByteWindow(end)
+{
+    /// <inheritdoc/>
+    protected override int Read(long position, Span<byte> into)
+    {
+        file.Read(position, into);
+        return into.Length;
+    }
+}
