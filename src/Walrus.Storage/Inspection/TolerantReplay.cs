@@ -56,7 +56,9 @@ internal sealed class TolerantReplay
     /// <summary>The records of the next generation follow.</summary>
     public void BeginGeneration() => _checkpoint = new CheckpointReader();
 
-    /// <summary>Takes over a valid record; a batch only when <see cref="AddBatch"/> was given it.</summary>
+    /// <summary>
+    /// Takes over a valid record that is no batch. First makes true what the record implies and a gap may have taken; then applies it as recovery does.
+    /// </summary>
     /// <returns>Null, or why it does not fit what came before.</returns>
     public string? Apply(in FrameHeader frame, ReadOnlySpan<byte> body)
     {
@@ -64,33 +66,24 @@ internal sealed class TolerantReplay
         {
             case RecordKind.CheckpointPart:
                 return AddCheckpoint(frame, body);
-            case RecordKind.TopicCreated:
-                return TopicCreatedBody.TryRead(body, out TopicCreatedBody created) ? Apply(created) : Unreadable(frame.Kind);
-            case RecordKind.CursorMoved:
-                return CursorMovedBody.TryRead(body, out CursorMovedBody moved) ? Apply(frame.Partition, moved) : Unreadable(frame.Kind);
-            case RecordKind.SegmentSealed:
-                return SegmentSealedBody.TryRead(body, out SegmentSealedBody seal) ? Apply(frame.Partition, seal) : Unreadable(frame.Kind);
-            case RecordKind.PackPublished:
-                return PackPublishedBody.TryRead(body, out PackPublishedBody published) ? Store.Apply(published) : Unreadable(frame.Kind);
-            case RecordKind.TopicDeleted:
-                return TopicDeletedBody.TryRead(body, out TopicDeletedBody deleted) ? Store.Apply(deleted) : Unreadable(frame.Kind);
-            case RecordKind.Trimmed:
-                return TrimmedBody.TryRead(body, out TrimmedBody trimmed) ? Apply(frame.Partition, trimmed) : Unreadable(frame.Kind);
-            case RecordKind.TopicConfigured:
-                return TopicConfiguredBody.TryRead(body, out TopicConfiguredBody configured) ? Store.Apply(configured) : Unreadable(frame.Kind);
-            case RecordKind.PacksReplaced:
-                return PacksReplacedBody.TryRead(body, out PacksReplacedBody replaced) ? Store.Apply(replaced) : Unreadable(frame.Kind);
-            case RecordKind.CursorDeleted:
-                return CursorDeletedBody.TryRead(body, out CursorDeletedBody gone) ? Store.Apply(frame.Partition, gone) : Unreadable(frame.Kind);
-            case RecordKind.Cut:
-                return CutBody.TryRead(body, out CutBody cut) ? Apply(frame, cut) : Unreadable(frame.Kind);
-            case RecordKind.Stored:
-                return StoredBody.TryRead(body, out StoredBody stored) ? Store.Apply(frame.Partition, stored, frame.Generation) : Unreadable(frame.Kind);
-            case RecordKind.ValueSet:
-                return ValueSetBody.TryRead(body, out ValueSetBody set) ? Store.Apply(set) : Unreadable(frame.Kind);
-            default:
-                return null;
+            case RecordKind.TopicCreated when TopicCreatedBody.TryRead(body, out TopicCreatedBody created):
+                return Apply(created);
+            case RecordKind.CursorMoved when CursorMovedBody.TryRead(body, out CursorMovedBody moved):
+                Reach(frame.Partition, moved.Position);
+                break;
+            case RecordKind.SegmentSealed when SegmentSealedBody.TryRead(body, out SegmentSealedBody seal):
+                Reach(frame.Partition, seal.End);
+                break;
+            case RecordKind.Trimmed when TrimmedBody.TryRead(body, out TrimmedBody trimmed):
+                Reach(frame.Partition, trimmed.Start);
+                break;
+            case RecordKind.Cut when CutBody.TryRead(body, out CutBody cut):
+                Reach(frame.Partition, cut.End);
+                TakeBack(frame, cut.End);
+                break;
         }
+
+        return Store.Apply(frame, body);
     }
 
     /// <summary>Takes over a valid batch of a journal file.</summary>
@@ -127,8 +120,6 @@ internal sealed class TolerantReplay
         }
     }
 
-    private static string Unreadable(RecordKind kind) => $"a record of kind {kind} can not be read";
-
     private string? Apply(in TopicCreatedBody created)
     {
         TopicName name = created.Name;
@@ -145,31 +136,6 @@ internal sealed class TolerantReplay
         }
 
         return refusal;
-    }
-
-    private string? Apply(PartitionId owner, in CursorMovedBody moved)
-    {
-        Reach(owner, moved.Position);
-        return Store.Apply(owner, moved);
-    }
-
-    private string? Apply(PartitionId owner, in SegmentSealedBody seal)
-    {
-        Reach(owner, seal.End);
-        return Store.Apply(owner, seal);
-    }
-
-    private string? Apply(PartitionId owner, in TrimmedBody trimmed)
-    {
-        Reach(owner, trimmed.Start);
-        return Store.Apply(owner, trimmed);
-    }
-
-    private string? Apply(in FrameHeader frame, in CutBody cut)
-    {
-        Reach(frame.Partition, cut.End);
-        TakeBack(frame, cut.End);
-        return Store.Apply(frame.Partition, cut);
     }
 
     private void TakeBack(in FrameHeader frame, Offset end)

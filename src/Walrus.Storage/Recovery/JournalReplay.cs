@@ -104,45 +104,8 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
                 : "the checkpoint at the beginning of the file is not complete";
         }
 
-        string? contradiction = ApplyInOrder(file, position, frame, body);
+        string? contradiction = frame.Kind == RecordKind.Batch ? ApplyBatch(file, position, frame, body) : _store.Apply(frame, body);
         return contradiction is null ? null : throw new StoreCorruptException(file.File.Path, position, contradiction);
-    }
-
-    private string? ApplyInOrder(JournalFile file, int position, in FrameHeader frame, ReadOnlySpan<byte> body)
-    {
-        switch (frame.Kind)
-        {
-            case RecordKind.Batch:
-                return ApplyBatch(file, position, frame, body);
-            case RecordKind.TopicCreated:
-                return TopicCreatedBody.TryRead(body, out TopicCreatedBody created) ? _store.Apply(created) : Unreadable(frame.Kind);
-            case RecordKind.CursorMoved:
-                return CursorMovedBody.TryRead(body, out CursorMovedBody moved) ? _store.Apply(frame.Partition, moved) : Unreadable(frame.Kind);
-            case RecordKind.SegmentSealed:
-                return SegmentSealedBody.TryRead(body, out SegmentSealedBody seal) ? _store.Apply(frame.Partition, seal) : Unreadable(frame.Kind);
-            case RecordKind.PackPublished:
-                return PackPublishedBody.TryRead(body, out PackPublishedBody published) ? _store.Apply(published) : Unreadable(frame.Kind);
-            case RecordKind.TopicDeleted:
-                return TopicDeletedBody.TryRead(body, out TopicDeletedBody deleted) ? _store.Apply(deleted) : Unreadable(frame.Kind);
-            case RecordKind.Trimmed:
-                return TrimmedBody.TryRead(body, out TrimmedBody trimmed) ? _store.Apply(frame.Partition, trimmed) : Unreadable(frame.Kind);
-            case RecordKind.TopicConfigured:
-                return TopicConfiguredBody.TryRead(body, out TopicConfiguredBody configured) ? _store.Apply(configured) : Unreadable(frame.Kind);
-            case RecordKind.PacksReplaced:
-                return PacksReplacedBody.TryRead(body, out PacksReplacedBody replaced) ? _store.Apply(replaced) : Unreadable(frame.Kind);
-            case RecordKind.Cut:
-                return CutBody.TryRead(body, out CutBody cut) ? _store.Apply(frame.Partition, cut) : Unreadable(frame.Kind);
-            case RecordKind.CursorDeleted:
-                return CursorDeletedBody.TryRead(body, out CursorDeletedBody gone) ? _store.Apply(frame.Partition, gone) : Unreadable(frame.Kind);
-            case RecordKind.ValueSet:
-                return ValueSetBody.TryRead(body, out ValueSetBody set) ? _store.Apply(set) : Unreadable(frame.Kind);
-            case RecordKind.Stored:
-                return StoredBody.TryRead(body, out StoredBody stored) ? _store.Apply(frame.Partition, stored, frame.Generation) : Unreadable(frame.Kind);
-            case RecordKind.FlushMark or RecordKind.Closed:
-                return null;
-            default:
-                return "a checkpoint goes on where none is open";
-        }
     }
 
     private string? AddCheckpoint(ReadOnlySpan<byte> body, bool isFirst)
@@ -150,7 +113,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         CheckpointState state = _checkpoint.Add(body);
         if (state != CheckpointState.Complete)
         {
-            return state == CheckpointState.Malformed ? Unreadable(RecordKind.CheckpointPart) : null;
+            return state == CheckpointState.Malformed ? RecoveredStore.Unreadable(RecordKind.CheckpointPart) : null;
         }
 
         _begun = _checkpoint.Items.OfType<CheckpointItem.Clock>().FirstOrDefault()?.At;
@@ -181,8 +144,6 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         _entries += header.Count;
         return null;
     }
-
-    private static string Unreadable(RecordKind kind) => $"a record of kind {kind} can not be read";
 
     /// <summary>The walk stopped in file <paramref name="link"/>: decides whether that is the end, a torn end, or damage.</summary>
     private ReplayResult Conclude(int link, in Failure failure)

@@ -67,6 +67,30 @@ internal sealed class RecoveredStore
         return null;
     }
 
+    /// <summary>Applies a record that is no batch. A part of a checkpoint is refused: a whole checkpoint goes to <see cref="Restore"/>.</summary>
+    /// <returns>Null, or why the record does not fit what came before.</returns>
+    public string? Apply(in FrameHeader frame, ReadOnlySpan<byte> body) => frame.Kind switch
+    {
+        RecordKind.TopicCreated when TopicCreatedBody.TryRead(body, out TopicCreatedBody created) => Apply(created),
+        RecordKind.CursorMoved when CursorMovedBody.TryRead(body, out CursorMovedBody moved) => Apply(frame.Partition, moved),
+        RecordKind.SegmentSealed when SegmentSealedBody.TryRead(body, out SegmentSealedBody seal) => Apply(frame.Partition, seal),
+        RecordKind.PackPublished when PackPublishedBody.TryRead(body, out PackPublishedBody published) => Apply(published),
+        RecordKind.TopicDeleted when TopicDeletedBody.TryRead(body, out TopicDeletedBody deleted) => Apply(deleted),
+        RecordKind.Trimmed when TrimmedBody.TryRead(body, out TrimmedBody trimmed) => Apply(frame.Partition, trimmed),
+        RecordKind.TopicConfigured when TopicConfiguredBody.TryRead(body, out TopicConfiguredBody configured) => Apply(configured),
+        RecordKind.PacksReplaced when PacksReplacedBody.TryRead(body, out PacksReplacedBody replaced) => Apply(replaced),
+        RecordKind.Cut when CutBody.TryRead(body, out CutBody cut) => Apply(frame.Partition, cut),
+        RecordKind.CursorDeleted when CursorDeletedBody.TryRead(body, out CursorDeletedBody gone) => Apply(frame.Partition, gone),
+        RecordKind.ValueSet when ValueSetBody.TryRead(body, out ValueSetBody set) => Apply(set),
+        RecordKind.Stored when StoredBody.TryRead(body, out StoredBody stored) => Apply(frame.Partition, stored, frame.Generation),
+        RecordKind.FlushMark or RecordKind.Closed => null,
+        RecordKind.CheckpointPart => "a checkpoint goes on where none is open",
+        _ => Unreadable(frame.Kind),
+    };
+
+    /// <summary>The reason to refuse a record whose body does not parse.</summary>
+    public static string Unreadable(RecordKind kind) => $"a record of kind {kind} can not be read";
+
     public string? Apply(in TopicCreatedBody created)
     {
         if (!_topics.TryAdd(created.Name, created))
@@ -149,7 +173,7 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    public string? Apply(PartitionId owner, in TrimmedBody trimmed)
+    private string? Apply(PartitionId owner, in TrimmedBody trimmed)
     {
         if (Find(owner) is not { } partition)
         {
@@ -165,7 +189,7 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    public string? Apply(PartitionId owner, in CursorDeletedBody deleted)
+    private string? Apply(PartitionId owner, in CursorDeletedBody deleted)
     {
         if (Find(owner) is not { } partition)
         {
@@ -176,7 +200,7 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    public string? Apply(PartitionId owner, in CutBody cut)
+    private string? Apply(PartitionId owner, in CutBody cut)
     {
         if (Find(owner) is not { } partition)
         {
@@ -193,7 +217,7 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    public string? Apply(in TopicConfiguredBody configured)
+    private string? Apply(in TopicConfiguredBody configured)
     {
         PartitionId first = configured.FirstPartition;
         if (Find(first) is not { } partition || _topics[partition.Topic].FirstPartition != first)
@@ -205,7 +229,7 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    public string? Apply(in ValueSetBody set)
+    private string? Apply(in ValueSetBody set)
     {
         if (set.Value.IsEmpty)
         {
@@ -219,7 +243,7 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    public string? Apply(in PacksReplacedBody replaced)
+    private string? Apply(in PacksReplacedBody replaced)
     {
         foreach (PackId id in replaced.Replaced)
         {
@@ -252,7 +276,7 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    public string? Apply(PartitionId owner, in StoredBody stored, Generation generation)
+    private string? Apply(PartitionId owner, in StoredBody stored, Generation generation)
     {
         if (Find(owner) is not { } partition)
         {
