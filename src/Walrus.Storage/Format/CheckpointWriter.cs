@@ -9,6 +9,23 @@ internal static class CheckpointWriter
     /// <summary>Bytes of a part before its items.</summary>
     public const int PartHeaderBytes = sizeof(uint) + sizeof(byte);
 
+    /// <summary>The framed and padded records of a checkpoint, made for their places: one behind the other, directly behind the header of a journal file.</summary>
+    public static IReadOnlyList<byte[]> Records(IReadOnlyList<CheckpointItem> items, Generation generation, JournalPosition flushedTo, FrameSalt salt)
+    {
+        List<byte[]> records = [];
+        int position = JournalFileHeader.Bytes;
+        foreach (byte[] part in Split(items))
+        {
+            byte[] record = new byte[RecordFrame.PaddedBytes(RecordFrame.Bytes + part.Length)];
+            part.CopyTo(record, RecordFrame.Bytes);
+            RecordFrame.Write(record.AsSpan(0, RecordFrame.Bytes + part.Length), RecordKind.CheckpointPart, default, generation, flushedTo, salt.At(position));
+            records.Add(record);
+            position += record.Length;
+        }
+
+        return records;
+    }
+
     /// <summary>
     /// The parts' bodies in the order in which they have to be written; the items keep theirs. Always at least one part: a checkpoint
     /// without items is one too.

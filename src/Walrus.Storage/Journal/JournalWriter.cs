@@ -298,13 +298,9 @@ internal sealed class JournalWriter
         Volatile.Write(ref _walk, new Walk(generation, oldestLive, _walk.Oldest));
 
         var next = new JournalFile(file, generation, JournalFileHeader.Bytes, _stage, Writes) { WritesBehind = WritesBehind && file.CanWriteBehind ? _behind : null };
-        foreach (byte[] part in CheckpointWriter.Split([.. _checkpoint().Where(item => item.Since <= Level)]))
+        foreach (byte[] record in CheckpointWriter.Records([.. _checkpoint().Where(item => item.Since <= Level)], generation, FlushedTo, _identity.Salt))
         {
-            byte[] padded = new byte[RecordFrame.PaddedBytes(RecordFrame.Bytes + part.Length)];
-            Span<byte> record = padded.AsSpan(0, RecordFrame.Bytes + part.Length);
-            part.CopyTo(record[RecordFrame.Bytes..]);
-            RecordFrame.Write(record, RecordKind.CheckpointPart, default, generation, FlushedTo, _identity.Salt.At(next.End));
-            next.Append(padded);
+            next.Append(record);
         }
 
         lock (_dirtyGate)

@@ -20,7 +20,8 @@ internal sealed class RepairPlanner
     private readonly Func<Take, Offset, Take> _tighten;
     private readonly Dictionary<PartitionId, PartitionPieces> _pieces;
     private readonly SalvageNames _names;
-    private readonly List<NewTopic> _salvaged = [];
+    private readonly List<CheckpointTopic> _salvaged = [];
+    private readonly Dictionary<PartitionId, IReadOnlyList<Take>> _takes = [];
     private PartitionId _next;
 
     /// <summary>A planner for what <paramref name="state"/> found; <paramref name="tighten"/> shortens a take to whole batches, given the partition's start.</summary>
@@ -36,11 +37,11 @@ internal sealed class RepairPlanner
 
     public RepairPlan Plan()
     {
-        List<NewTopic> topics = [];
+        List<CheckpointTopic> topics = [];
         List<RepairedTopic> report = [];
         foreach (TopicCreatedBody created in _state.Store.Topics.OrderBy(topic => topic.FirstPartition.Value))
         {
-            var partitions = new NewPartition[created.Partitions];
+            var partitions = new CheckpointPartition[created.Partitions];
             var repaired = new RepairedPartition[created.Partitions];
             for (int number = 0; number < partitions.Length; number++)
             {
@@ -48,7 +49,7 @@ internal sealed class RepairPlanner
                 (partitions[number], repaired[number]) = PlanPartition(old, created, number);
             }
 
-            topics.Add(new NewTopic(created.Name, _state.Store.RetentionOf(created), partitions));
+            topics.Add(new CheckpointTopic(created.Name, _state.Store.RetentionOf(created), partitions));
             report.Add(new RepairedTopic(created.Name, IsNameLost: false, repaired));
         }
 
@@ -57,10 +58,10 @@ internal sealed class RepairPlanner
             report.Add(PlanOrphan(orphan));
         }
 
-        return new RepairPlan([.. topics, .. _salvaged], report, _next) { Values = _state.Store.Values };
+        return new RepairPlan([.. topics, .. _salvaged], _takes, _state.Store.Values, report, _next);
     }
 
-    private (NewPartition New, RepairedPartition Report) PlanPartition(RecoveredPartition old, TopicCreatedBody topic, int number)
+    private (CheckpointPartition New, RepairedPartition Report) PlanPartition(RecoveredPartition old, TopicCreatedBody topic, int number)
     {
         PartitionSequence sequence = Sequence(_pieces.GetValueOrDefault(old.Id), old.Start, old.End);
         int chosen = _keep == RepairKeep.Oldest ? 0 : sequence.Stretches.Count - 1;
@@ -93,7 +94,8 @@ internal sealed class RepairPlanner
             }
         }
 
-        NewPartition planned = Segmented(new NewPartition(old.Id, offsets, kept?.Takes ?? []) { Cursors = cursors }, old);
+        _takes[old.Id] = kept?.Takes ?? [];
+        CheckpointPartition planned = Segmented(new CheckpointPartition(old.Id, offsets) { Cursors = cursors }, old);
         return (planned, new RepairedPartition
         {
             Number = number,
@@ -131,7 +133,8 @@ internal sealed class RepairPlanner
 
     private SavedRange Salvage(TopicName name, Stretch stretch)
     {
-        _salvaged.Add(new NewTopic(name, RetentionPolicy.Keep, [new NewPartition(_next, stretch.Offsets, stretch.Takes)]));
+        _salvaged.Add(new CheckpointTopic(name, RetentionPolicy.Keep, [new CheckpointPartition(_next, stretch.Offsets)]));
+        _takes[_next] = stretch.Takes;
         _next = new PartitionId(_next.Value + 1);
         return new SavedRange(name, stretch.Offsets);
     }
@@ -140,7 +143,7 @@ internal sealed class RepairPlanner
         PartitionSequence.Of(pieces, start, end, take => _tighten(take, start));
 
     /// <summary>The old segments as far as they lie in what was kept.</summary>
-    private static NewPartition Segmented(NewPartition planned, RecoveredPartition old)
+    private static CheckpointPartition Segmented(CheckpointPartition planned, RecoveredPartition old)
     {
         SegmentNumber first = old.FirstSegment;
         Offset firstBase = Offset.Min(old.FirstBase, planned.Offsets.From);

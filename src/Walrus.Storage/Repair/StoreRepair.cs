@@ -67,10 +67,10 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
 
     private static void Copy(RepairPlan plan, PieceReader reader, StoreWriter writer)
     {
-        foreach (NewPartition partition in plan.Partitions)
+        foreach (CheckpointPartition partition in plan.Partitions)
         {
             writer.Begin(partition.Offsets.From);
-            foreach (Take take in partition.Takes)
+            foreach (Take take in plan.Takes[partition.Id])
             {
                 foreach (FoundBatch batch in reader.Read(take))
                 {
@@ -125,7 +125,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         }
 
         var partitions = found.Topics.SelectMany(topic => topic.Partitions).ToDictionary(partition => partition.Id);
-        foreach (NewPartition planned in plan.Partitions)
+        foreach (CheckpointPartition planned in plan.Partitions)
         {
             if (!partitions.TryGetValue(planned.Id.Value, out PartitionInspection? written)
                 || new OffsetRange(written.Start, written.End) != planned.Offsets

@@ -24,6 +24,9 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
     /// <summary>Bytes of batches written.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The number of the pack that is being written, or is begun next.</summary>
+    private PackId NextPack => new((ulong)_packs.Count + 1);
+
     /// <summary>The batches of the next partition follow, which is to start at <paramref name="start"/>.</summary>
     public void Begin(Offset start)
     {
@@ -124,11 +127,10 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
 
     private PackWriter BeginPack()
     {
-        var id = new PackId((ulong)_packs.Count + 1);
-        string path = Path.Combine(folders.Packs, PackFile.Name(id));
+        string path = Path.Combine(folders.Packs, PackFile.Name(NextPack));
         _made.Add(path);
         _file = files.Open(path, FileOpening.NewOutput);
-        return PackWriter.Begin(_file, identity, id, GenerationOf(id));
+        return PackWriter.Begin(_file, identity, NextPack, GenerationOf(NextPack));
     }
 
     private void EndPack()
@@ -139,8 +141,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         }
 
         PackSummary summary = _pack.Finish();
-        var id = new PackId((ulong)_packs.Count + 1);
-        _packs.Add(new PackPublishedBody(id, GenerationOf(id), summary.FileBytes, summary.FooterCrc));
+        _packs.Add(new PackPublishedBody(NextPack, GenerationOf(NextPack), summary.FileBytes, summary.FooterCrc));
         Dispose();
         _packBytes = 0;
     }
@@ -150,8 +151,10 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
 
     private void WriteJournal(RepairPlan plan, long fileBytes, EntryTimestamp now)
     {
-        IReadOnlyList<byte[]> parts = CheckpointWriter.Split([.. Items(plan)]);
-        long checkpointBytes = parts.Sum(part => (long)RecordFrame.PaddedBytes(RecordFrame.Bytes + part.Length));
+        Generation generation = GenerationOf(NextPack);
+        var checkpoint = new Checkpoint(plan.NextPartition, NextPack, plan.Values, _packs, plan.Topics);
+        IReadOnlyList<byte[]> records = CheckpointWriter.Records([.. checkpoint.Items()], generation, flushedTo: default, identity.Salt);
+        long checkpointBytes = records.Sum(record => (long)record.Length);
         while (checkpointBytes > fileBytes / Limits.CheckpointShareOfFile && fileBytes < Limits.JournalFileBytesMax)
         {
             fileBytes = Math.Min(fileBytes * 2, Limits.JournalFileBytesMax);
@@ -165,82 +168,27 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         string path = Path.Combine(folders.Journal, JournalFileName.Of(0));
         string unfinished = path + JournalFileName.UnfinishedSuffix;
         _made.Add(unfinished);
-        Generation generation = GenerationOf(new PackId((ulong)_packs.Count + 1));
         using (IFile file = files.Open(unfinished, FileOpening.New))
         {
             file.Allocate(fileBytes);
             byte[] block = new byte[JournalFileHeader.Bytes];
             new JournalFileHeader(identity, generation, fileBytes, OldestLive: generation, Previous: default, now) { Level = level }.Write(block);
             file.Write(0, block);
-            long at = JournalFileHeader.Bytes;
-            foreach (byte[] part in parts)
+            int at = JournalFileHeader.Bytes;
+            foreach (byte[] record in records)
             {
-                at = Write(file, at, RecordKind.CheckpointPart, part, generation);
+                file.Write(at, record);
+                at += record.Length;
             }
 
-            _ = Write(file, at, RecordKind.Closed, [], generation);
+            byte[] closed = new byte[RecordFrame.Bytes];
+            RecordFrame.Write(closed, RecordKind.Closed, default, generation, flushedTo: default, identity.Salt.At(at));
+            file.Write(at, closed);
             file.Flush();
         }
 
         _made.Add(path);
         files.Rename(unfinished, path);
         files.FlushDirectory(folders.Journal);
-    }
-
-    private long Write(IFile file, long at, RecordKind kind, byte[] body, Generation generation)
-    {
-        byte[] padded = new byte[RecordFrame.PaddedBytes(RecordFrame.Bytes + body.Length)];
-        Span<byte> record = padded.AsSpan(0, RecordFrame.Bytes + body.Length);
-        body.CopyTo(record[RecordFrame.Bytes..]);
-        RecordFrame.Write(record, kind, default, generation, flushedTo: default, identity.Salt.At((int)at));
-        file.Write(at, padded);
-        return at + padded.Length;
-    }
-
-    private IEnumerable<CheckpointItem> Items(RepairPlan plan)
-    {
-        yield return new CheckpointItem.Counters(plan.NextPartition, new PackId((ulong)_packs.Count + 1));
-        foreach ((ValueName name, ReadOnlyMemory<byte> value) in plan.Values)
-        {
-            yield return new CheckpointItem.Value(new ValueSetBody(name, value));
-        }
-
-        foreach (PackPublishedBody pack in _packs)
-        {
-            yield return new CheckpointItem.Pack(pack);
-        }
-
-        foreach (NewTopic topic in plan.Topics)
-        {
-            PartitionId first = topic.Partitions[0].Id;
-            yield return new CheckpointItem.Topic(new TopicCreatedBody(topic.Name, first, topic.Partitions.Count));
-            if (!topic.Retention.KeepsAll)
-            {
-                yield return new CheckpointItem.TopicConfigured(new TopicConfiguredBody(first, topic.Retention));
-            }
-
-            foreach (CheckpointItem item in topic.Partitions.SelectMany(ItemsOf))
-            {
-                yield return item;
-            }
-        }
-    }
-
-    private static IEnumerable<CheckpointItem> ItemsOf(NewPartition partition)
-    {
-        yield return new CheckpointItem.Partition(
-            partition.Id, partition.Offsets.From, partition.Offsets.To, partition.FirstSegment, partition.FirstBase);
-        SegmentNumber number = partition.FirstSegment;
-        foreach (Offset end in partition.SealedEnds)
-        {
-            yield return new CheckpointItem.Segment(partition.Id, new SegmentSealedBody(number, end));
-            number = number.Next;
-        }
-
-        foreach (CursorMovedBody cursor in partition.Cursors)
-        {
-            // Also one that stands at the start: retention asks for all cursors, and what one has not read yet must not go.
-            yield return new CheckpointItem.Cursor(partition.Id, cursor);
-        }
     }
 }

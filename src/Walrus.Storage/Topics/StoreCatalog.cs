@@ -176,37 +176,10 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     public IEnumerable<CheckpointItem> Checkpoint()
     {
         (PackPublishedBody[] packs, PackId nextPack) = SnapshotPacks();
-        yield return new CheckpointItem.Counters(NextPartition, nextPack);
-        if (Clock is { } clock)
-        {
-            yield return new CheckpointItem.Clock(clock.Instant);
-        }
-
         int spansMax = SpansMax();
-        foreach ((ValueName name, ReadOnlyMemory<byte> value) in Values.All)
-        {
-            yield return new CheckpointItem.Value(new ValueSetBody(name, value));
-        }
-
-        foreach (PackPublishedBody pack in packs)
-        {
-            yield return new CheckpointItem.Pack(pack);
-        }
-
-        foreach (Topic topic in _topics.Values)
-        {
-            PartitionLog first = topic.Partitions[0];
-            yield return new CheckpointItem.Topic(new TopicCreatedBody(topic.Name, first.Id, topic.Partitions.Count));
-            if (!topic.Retention.KeepsAll)
-            {
-                yield return new CheckpointItem.TopicConfigured(new TopicConfiguredBody(first.Id, topic.Retention));
-            }
-
-            foreach (CheckpointItem item in topic.Partitions.SelectMany(log => OfPartition(log).Concat(TimesOf(log, spansMax))))
-            {
-                yield return item;
-            }
-        }
+        IEnumerable<CheckpointTopic> topics = _topics.Values.Select(
+            topic => new CheckpointTopic(topic.Name, topic.Retention, [.. topic.Partitions.Select(log => OfPartition(log, spansMax))]));
+        return new Checkpoint(NextPartition, nextPack, Values.All, packs, topics) { Clock = Clock?.Instant }.Items();
     }
 
     /// <summary>
@@ -231,27 +204,18 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         return (int)Math.Max(0, room / CheckpointItem.Stored.TotalBytes / Math.Max(1, _partitions.Count));
     }
 
-    private static IEnumerable<CheckpointItem> TimesOf(PartitionLog log, int spansMax) => spansMax == 0 || log.Index.RecordedStart == log.Index.Next
-        ? []
-        : log.Index.Times.Within(spansMax).Spans.TakeWhile(span => span.From < log.Index.Next).Select(span => new CheckpointItem.Stored(log.Id, span));
-
-    private static IEnumerable<CheckpointItem> OfPartition(PartitionLog log)
+    private static CheckpointPartition OfPartition(PartitionLog log, int spansMax)
     {
         IReadOnlyList<SegmentSpan> segments = log.Segments;
         Offset start = log.Index.RecordedStart;
-        yield return new CheckpointItem.Partition(log.Id, start, log.Index.Next, segments[0].Number, segments[0].Base);
-        foreach (SegmentSpan segment in segments)
+        Offset end = log.Index.Next;
+        return new CheckpointPartition(log.Id, new OffsetRange(start, end))
         {
-            if (segment.SealedEnd is { } end)
-            {
-                yield return new CheckpointItem.Segment(log.Id, new SegmentSealedBody(segment.Number, end));
-            }
-        }
-
-        foreach (Cursor cursor in log.Cursors)
-        {
-            // Also one that stands at the start: retention asks for all cursors, and what one has not read yet must not go.
-            yield return new CheckpointItem.Cursor(log.Id, new CursorMovedBody(cursor.Name, Offset.Max(cursor.Recorded, start)));
-        }
+            FirstSegment = segments[0].Number,
+            FirstBase = segments[0].Base,
+            SealedEnds = segments.Take(segments.Count - 1).Select(segment => segment.SealedEnd!.Value),
+            Cursors = log.Cursors.Select(cursor => new CursorMovedBody(cursor.Name, Offset.Max(cursor.Recorded, start))),
+            Times = spansMax == 0 || start == end ? [] : log.Index.Times.Within(spansMax).Spans.TakeWhile(span => span.From < end),
+        };
     }
 }

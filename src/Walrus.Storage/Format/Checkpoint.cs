@@ -1,0 +1,93 @@
+namespace Walrus.Storage.Format;
+
+/// <summary>All that a store knows besides its entries, as the engine and a repair write it at the head of a journal file.</summary>
+internal sealed record Checkpoint(
+    PartitionId NextPartition,
+    PackId NextPack,
+    IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> Values,
+    IReadOnlyList<PackPublishedBody> Packs,
+    IEnumerable<CheckpointTopic> Topics)
+{
+    /// <summary>What the clocks say now; null leaves them out.</summary>
+    public StoreInstant? Clock { get; init; }
+
+    /// <summary>The items in the order in which recovery needs them: a topic before its partitions, a partition's bounds before its segments and cursors.</summary>
+    public IEnumerable<CheckpointItem> Items()
+    {
+        yield return new CheckpointItem.Counters(NextPartition, NextPack);
+        if (Clock is { } clock)
+        {
+            yield return new CheckpointItem.Clock(clock);
+        }
+
+        foreach ((ValueName name, ReadOnlyMemory<byte> value) in Values)
+        {
+            yield return new CheckpointItem.Value(new ValueSetBody(name, value));
+        }
+
+        foreach (PackPublishedBody pack in Packs)
+        {
+            yield return new CheckpointItem.Pack(pack);
+        }
+
+        foreach (CheckpointTopic topic in Topics)
+        {
+            PartitionId first = topic.Partitions[0].Id;
+            yield return new CheckpointItem.Topic(new TopicCreatedBody(topic.Name, first, topic.Partitions.Count));
+            if (!topic.Retention.KeepsAll)
+            {
+                yield return new CheckpointItem.TopicConfigured(new TopicConfiguredBody(first, topic.Retention));
+            }
+
+            foreach (CheckpointItem item in topic.Partitions.SelectMany(ItemsOf))
+            {
+                yield return item;
+            }
+        }
+    }
+
+    private static IEnumerable<CheckpointItem> ItemsOf(CheckpointPartition partition)
+    {
+        yield return new CheckpointItem.Partition(partition.Id, partition.Offsets.From, partition.Offsets.To, partition.FirstSegment, partition.FirstBase);
+        SegmentNumber number = partition.FirstSegment;
+        foreach (Offset end in partition.SealedEnds)
+        {
+            yield return new CheckpointItem.Segment(partition.Id, new SegmentSealedBody(number, end));
+            number = number.Next;
+        }
+
+        foreach (CursorMovedBody cursor in partition.Cursors)
+        {
+            // Also one that stands at the start: retention asks for all cursors, and what one has not read yet must not go.
+            yield return new CheckpointItem.Cursor(partition.Id, cursor);
+        }
+
+        foreach (StoredSpan span in partition.Times)
+        {
+            yield return new CheckpointItem.Stored(partition.Id, span);
+        }
+    }
+}
+
+/// <summary>A topic in a checkpoint; its partitions' numbers follow one another.</summary>
+internal sealed record CheckpointTopic(TopicName Name, RetentionPolicy Retention, IReadOnlyList<CheckpointPartition> Partitions);
+
+/// <summary>A partition in a checkpoint.</summary>
+/// <param name="Id">Its number in the store.</param>
+/// <param name="Offsets">Its start and end.</param>
+internal sealed record CheckpointPartition(PartitionId Id, OffsetRange Offsets)
+{
+    /// <summary>The number of the oldest segment that is left.</summary>
+    public SegmentNumber FirstSegment { get; init; } = SegmentNumber.First;
+
+    /// <summary>That segment's base.</summary>
+    public Offset FirstBase { get; init; } = Offsets.From;
+
+    /// <summary>Ends of the sealed segments, the oldest first.</summary>
+    public IEnumerable<Offset> SealedEnds { get; init; } = [];
+
+    public IEnumerable<CursorMovedBody> Cursors { get; init; } = [];
+
+    /// <summary>When its entries were stored, in the order of offsets.</summary>
+    public IEnumerable<StoredSpan> Times { get; init; } = [];
+}
