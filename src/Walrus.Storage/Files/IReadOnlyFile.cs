@@ -17,3 +17,21 @@ internal interface IReadOnlyFile : IDisposable
     {
     }
 }
+
+/// <summary>Reading a file whose content is known to be there.</summary>
+internal static class ExactReads
+{
+    /// <summary>Fills <paramref name="into"/>.</summary>
+    /// <exception cref="StoreCorruptException">The file ends before.</exception>
+    public static void ReadExactly(this IReadOnlyFile file, long position, Span<byte> into)
+    {
+        int read = file.Read(position, into);
+        if (read != into.Length)
+        {
+            throw file.Corrupt(position + read, "the file ends too early");
+        }
+    }
+
+    /// <summary>The exception for damage at a byte of the file.</summary>
+    public static StoreCorruptException Corrupt(this IReadOnlyFile file, long position, string reason) => new(file.Path, position, reason);
+}

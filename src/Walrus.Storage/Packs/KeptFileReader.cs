@@ -1,0 +1,168 @@
+using Walrus.Storage.Files;
+using Walrus.Storage.Format;
+
+namespace Walrus.Storage.Packs;
+
+/// <summary>
+/// Reads the runs of a pack whose batches lie in a kept journal file. They lie there as they were appended, those of all partitions among one another, and the pack's
+/// indexes name the stretches of each run. A run comes with its row in the pack's footer. Thread-safe; the files stay the caller's.
+/// </summary>
+/// <param name="pack">The pack, which has the indexes.</param>
+/// <param name="kept">The journal file, which has the batches.</param>
+/// <param name="rows">How many runs the pack has.</param>
+internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int rows)
+{
+    private readonly WeakReference<PackIndexItem[]>?[] _stretches = new WeakReference<PackIndexItem[]>?[rows];
+
+    /// <summary>The journal file.</summary>
+    public IReadOnlyFile File => kept;
+
+    /// <summary>The journal file must be in the use that the pack stands for.</summary>
+    public static void CheckHeader(IReadOnlyFile kept, in PackHeader pack)
+    {
+        Span<byte> block = stackalloc byte[JournalFileHeader.Bytes];
+        kept.ReadExactly(0, block);
+        HeaderCheck check = JournalFileHeader.TryRead(block, out JournalFileHeader header);
+        if (check != HeaderCheck.Good || header.Store != pack.Store || header.Generation != pack.Source || header.FileBytes > kept.Length)
+        {
+            throw kept.Corrupt(0, check == HeaderCheck.Good
+                ? $"the journal file was kept as generation {pack.Source}, and says that it is generation {header.Generation} with {header.FileBytes} bytes"
+                : $"the kept journal file's header is not intact ({check})");
+        }
+    }
+
+    /// <summary>As <see cref="PackReader.BytesBefore"/>.</summary>
+    public long BytesBefore(in PackRun run, int row, Offset offset)
+    {
+        long before = 0;
+        long passed = 0;
+        foreach (PackIndexItem item in StretchesOf(run, row))
+        {
+            before = item.Base <= offset ? passed : before;
+            passed += item.Bytes;
+        }
+
+        return offset >= run.Next ? passed : before;
+    }
+
+    /// <summary>As <see cref="PackReader.BytesBehind"/>.</summary>
+    public long BytesBehind(in PackRun run, int row, Offset offset) => StretchesOf(run, row).Sum(item => item.Base >= offset ? item.Bytes : 0L);
+
+    /// <summary>As <see cref="PackReader.RangesOf"/>: stretches that touch are one range.</summary>
+    public IEnumerable<(long Position, long Bytes)> RangesOf(PackRun run, int row)
+    {
+        PackIndexItem[] items = StretchesOf(run, row);
+        for (int at = 0; at < items.Length;)
+        {
+            int first = at++;
+            while (at < items.Length && items[at].Position == items[at - 1].End)
+            {
+                at++;
+            }
+
+            yield return (items[first].Position, items[at - 1].End - items[first].Position);
+        }
+    }
+
+    /// <summary>As <see cref="PackReader.ReadBatches"/>, from one stretch to the next.</summary>
+    public PackBatches ReadBatches(in PackRun run, int row, PackRunWalk walk, long position, Span<byte> into)
+    {
+        PackIndexItem[] stretches = StretchesOf(run, row);
+        int at = FindStretch(stretches, position);
+        int used = 0;
+        int batches = 0;
+        bool isFull = false;
+        try
+        {
+            while (!isFull && at < stretches.Length)
+            {
+                int last = at;
+                while (last + 1 < stretches.Length && stretches[last + 1].Position == stretches[last].End && stretches[last].End - position < into.Length - used)
+                {
+                    last++;
+                }
+
+                long end = stretches[last].End;
+                Span<byte> read = into.Slice(used, (int)Math.Min(into.Length - used, end - position));
+                kept.ReadExactly(position, read);
+                int stepped = 0;
+                while (stepped < read.Length && walk.TryStep(read[stepped..], out int recordBytes))
+                {
+                    stepped += recordBytes;
+                    used += recordBytes;
+                    position += recordBytes;
+                    batches++;
+                }
+
+                isFull = position < end;
+                if (isFull && stepped < read.Length && position + (read.Length - stepped) == end)
+                {
+                    throw kept.Corrupt(position, $"a batch of partition {run.Partition} goes on where the index says that other records lie");
+                }
+
+                if (!isFull)
+                {
+                    at = last + 1;
+                    position = at < stretches.Length ? stretches[at].Position : run.End;
+                    walk.GoOnAt(position);
+                }
+            }
+        }
+        catch (StoreCorruptException) when (batches > 0)
+        {
+            // Return the intact part before the damage; the next read fails at it.
+        }
+
+        int needed = batches == 0 ? walk.PeekPaddedBytes(into) : 0;
+        return new PackBatches(into[..used], batches, position, needed);
+    }
+
+    private int FindStretch(PackIndexItem[] stretches, long position)
+    {
+        int low = 0;
+        int high = stretches.Length;
+        while (low < high)
+        {
+            int middle = (low + high) >>> 1;
+            if (stretches[middle].End <= position)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
+        }
+
+        return low < stretches.Length && stretches[low].Position <= position
+            ? low
+            : throw pack.Corrupt(0, $"the pack's indexes know no batch at byte {position} of the kept journal file");
+    }
+
+    /// <summary>The run's index, kept in memory for as long as nothing else needs that.</summary>
+    private PackIndexItem[] StretchesOf(in PackRun run, int row)
+    {
+        if (Volatile.Read(ref _stretches[row]) is { } known && known.TryGetTarget(out PackIndexItem[]? stretches))
+        {
+            return stretches;
+        }
+
+        using PackRunIndex index = PackRunIndex.Read(pack, run, isKept: true);
+        stretches = new PackIndexItem[run.IndexItems];
+        int count = 0;
+        long end = run.Position;
+        foreach (PackIndexItem item in index)
+        {
+            if (item.Position < end || item.Bytes == 0 || item.End > run.End || (count == 0 && item.Position != run.Position))
+            {
+                throw pack.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index points outside of its run");
+            }
+
+            stretches[count++] = item;
+            end = item.End;
+        }
+
+        Volatile.Write(ref _stretches[row], new WeakReference<PackIndexItem[]>(stretches));
+        return stretches;
+    }
+}
