@@ -2,28 +2,14 @@ namespace Walrus.Storage.Format;
 
 /// <summary>A partition's newest entries were taken back: i64 end. The partition is in the record's frame.</summary>
 /// <param name="End">Exclusive end of what stays, and the offset of the next entry.</param>
-internal readonly record struct CutBody(Offset End) : IRecordBody
+internal readonly record struct CutBody(Offset End) : IRecordBody<CutBody>
 {
-    /// <summary>Bytes of every such body.</summary>
-    public const int FixedBytes = sizeof(long);
-
     /// <summary>Bytes of the body.</summary>
-#pragma warning disable CA1822 // All bodies have this property; this one happens to have a fixed size.
-    public int Bytes => FixedBytes;
-#pragma warning restore CA1822
+    public int Bytes => sizeof(long);
 
-    /// <summary>Reads a body that must be all of <paramref name="from"/>. Total.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> from, out CutBody body)
-    {
-        SpanReader reader = new(from);
-        body = new CutBody(reader.Offset());
-        return reader.IsComplete;
-    }
+    /// <inheritdoc/>
+    public static CutBody Read(ref SpanReader reader) => new(reader.Offset());
 
-    /// <summary>Writes <see cref="Bytes"/> bytes.</summary>
-    public void Write(Span<byte> into)
-    {
-        SpanWriter writer = new(into);
-        writer.Int64(End.Value);
-    }
+    /// <inheritdoc/>
+    public void Write(ref SpanWriter writer) => writer.Int64(End.Value);
 }

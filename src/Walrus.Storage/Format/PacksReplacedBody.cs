@@ -4,7 +4,7 @@ namespace Walrus.Storage.Format;
 /// Packs gave way to one that holds what was alive in them, or to none: i32 count, u64 ids, u8 1 when a pack follows, then the fields of
 /// <see cref="PackPublishedBody"/>.
 /// </summary>
-internal readonly struct PacksReplacedBody : IRecordBody
+internal readonly struct PacksReplacedBody : IRecordBody<PacksReplacedBody>
 {
     private readonly PackId[] _replaced;
 
@@ -26,15 +26,14 @@ internal readonly struct PacksReplacedBody : IRecordBody
     /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(int) + (Replaced.Count * sizeof(ulong)) + sizeof(byte) + (By is null ? 0 : PackPublishedBody.FixedBytes);
 
-    /// <summary>Reads a body that must be all of <paramref name="from"/>. Total.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> from, out PacksReplacedBody body)
+    /// <inheritdoc/>
+    public static PacksReplacedBody Read(ref SpanReader reader)
     {
-        body = default;
-        SpanReader reader = new(from);
         int count = reader.Int32();
-        if (reader.IsFailed || count is < 1 or > Limits.PacksMergedMax)
+        if (count is < 1 or > Limits.PacksMergedMax)
         {
-            return false;
+            reader.Fail();
+            return default;
         }
 
         var replaced = new PackId[count];
@@ -45,19 +44,12 @@ internal readonly struct PacksReplacedBody : IRecordBody
 
         byte follows = reader.Byte();
         PackPublishedBody? by = follows == 1 ? PackPublishedBody.Read(ref reader) : null;
-        if (follows > 1 || !reader.IsComplete)
-        {
-            return false;
-        }
-
-        body = new PacksReplacedBody(replaced, by);
-        return true;
+        return reader.Checked(new PacksReplacedBody(replaced, by), follows <= 1);
     }
 
-    /// <summary>Writes <see cref="Bytes"/> bytes.</summary>
-    public void Write(Span<byte> into)
+    /// <inheritdoc/>
+    public void Write(ref SpanWriter writer)
     {
-        SpanWriter writer = new(into);
         writer.Int32(Replaced.Count);
         foreach (PackId id in Replaced)
         {

@@ -7,28 +7,20 @@ namespace Walrus.Storage.Format;
 /// <param name="From">The first entry of which it speaks.</param>
 /// <param name="Time">When it was stored, by the store's own clock; of a copy, when the original was.</param>
 /// <param name="At">What the two clocks said when this was written.</param>
-internal readonly record struct StoredBody(Offset From, long Time, StoreInstant At) : IRecordBody
+internal readonly record struct StoredBody(Offset From, long Time, StoreInstant At) : IRecordBody<StoredBody>
 {
     /// <summary>Bytes of every such body.</summary>
     public const int FixedBytes = 4 * sizeof(long);
 
     /// <summary>Bytes of the body.</summary>
-#pragma warning disable CA1822 // All bodies have this property; this one happens to have a fixed size.
     public int Bytes => FixedBytes;
-#pragma warning restore CA1822
 
-    /// <summary>Reads a body that must be all of <paramref name="from"/>. Total.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> from, out StoredBody body)
-    {
-        SpanReader reader = new(from);
-        body = new StoredBody(reader.Offset(), reader.Int64(), StoreInstant.Read(ref reader));
-        return reader.IsComplete;
-    }
+    /// <inheritdoc/>
+    public static StoredBody Read(ref SpanReader reader) => new(reader.Offset(), reader.Int64(), StoreInstant.Read(ref reader));
 
-    /// <summary>Writes <see cref="Bytes"/> bytes.</summary>
-    public void Write(Span<byte> into)
+    /// <inheritdoc/>
+    public void Write(ref SpanWriter writer)
     {
-        SpanWriter writer = new(into);
         writer.Int64(From.Value);
         writer.Int64(Time);
         At.Write(ref writer);

@@ -6,33 +6,16 @@ namespace Walrus.Storage.Format;
 /// </summary>
 /// <param name="FirstPartition">The id of the topic's partition 0.</param>
 /// <param name="Retention">What it keeps from now on.</param>
-internal readonly record struct TopicConfiguredBody(PartitionId FirstPartition, RetentionPolicy Retention) : IRecordBody
+internal readonly record struct TopicConfiguredBody(PartitionId FirstPartition, RetentionPolicy Retention) : IRecordBody<TopicConfiguredBody>
 {
     /// <summary>Bytes of every such body.</summary>
     public const int FixedBytes = sizeof(uint) + sizeof(long) + sizeof(long) + sizeof(byte);
 
     /// <summary>Bytes of the body.</summary>
-#pragma warning disable CA1822 // All bodies have this property; this one happens to have a fixed size.
     public int Bytes => FixedBytes;
-#pragma warning restore CA1822
 
-    /// <summary>Reads a body that must be all of <paramref name="from"/>. Total.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> from, out TopicConfiguredBody body)
-    {
-        SpanReader reader = new(from);
-        body = Read(ref reader);
-        return reader.IsComplete;
-    }
-
-    /// <summary>Writes <see cref="Bytes"/> bytes.</summary>
-    public void Write(Span<byte> into)
-    {
-        SpanWriter writer = new(into);
-        Write(ref writer);
-    }
-
-    /// <summary>The same inside of something larger; fails the reader on impossible values.</summary>
-    internal static TopicConfiguredBody Read(ref SpanReader reader)
+    /// <inheritdoc/>
+    public static TopicConfiguredBody Read(ref SpanReader reader)
     {
         PartitionId first = new(reader.UInt32());
         long ageMilliseconds = reader.Int64();
@@ -53,8 +36,8 @@ internal readonly record struct TopicConfiguredBody(PartitionId FirstPartition, 
         });
     }
 
-    /// <summary>The same inside of something larger.</summary>
-    internal void Write(ref SpanWriter writer)
+    /// <inheritdoc/>
+    public void Write(ref SpanWriter writer)
     {
         writer.UInt32(FirstPartition.Value);
         writer.Int64((long)(Retention.AgeMax?.TotalMilliseconds ?? 0));

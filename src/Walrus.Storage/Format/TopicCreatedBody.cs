@@ -5,28 +5,13 @@ namespace Walrus.Storage.Format;
 /// <param name="FirstPartition">The id of partition 0; never none.</param>
 /// <param name="Partitions">1 to <see cref="Limits.TopicPartitionsMax"/>.</param>
 /// <param name="Start">The offset of the first entry of each partition, at most <see cref="Limits.StartOffsetMax"/>. 0 in a checkpoint, whose partitions say it themselves.</param>
-internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId FirstPartition, int Partitions, Offset Start = default) : IRecordBody
+internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId FirstPartition, int Partitions, Offset Start = default) : IRecordBody<TopicCreatedBody>
 {
     /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(byte) + Name.Value.Length + sizeof(uint) + sizeof(int) + sizeof(long);
 
-    /// <summary>Reads a body that must be all of <paramref name="from"/>. Total.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> from, out TopicCreatedBody body)
-    {
-        SpanReader reader = new(from);
-        body = Read(ref reader);
-        return reader.IsComplete;
-    }
-
-    /// <summary>Writes <see cref="Bytes"/> bytes.</summary>
-    public void Write(Span<byte> into)
-    {
-        SpanWriter writer = new(into);
-        Write(ref writer);
-    }
-
-    /// <summary>The same inside of something larger; fails the reader on impossible values.</summary>
-    internal static TopicCreatedBody Read(ref SpanReader reader)
+    /// <inheritdoc/>
+    public static TopicCreatedBody Read(ref SpanReader reader)
     {
         TopicCreatedBody body = new(reader.TopicName(), new PartitionId(reader.UInt32()), reader.Int32(), reader.Offset());
         if (body.FirstPartition == PartitionId.None
@@ -40,8 +25,8 @@ internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId Fir
         return body;
     }
 
-    /// <summary>The same inside of something larger.</summary>
-    internal void Write(ref SpanWriter writer)
+    /// <inheritdoc/>
+    public void Write(ref SpanWriter writer)
     {
         writer.Name(Name.Value);
         writer.UInt32(FirstPartition.Value);

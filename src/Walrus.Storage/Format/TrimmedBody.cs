@@ -2,28 +2,14 @@ namespace Walrus.Storage.Format;
 
 /// <summary>A partition's older entries were given up: i64 start. The partition is in the record's frame.</summary>
 /// <param name="Start">The first offset that can still be read.</param>
-internal readonly record struct TrimmedBody(Offset Start) : IRecordBody
+internal readonly record struct TrimmedBody(Offset Start) : IRecordBody<TrimmedBody>
 {
-    /// <summary>Bytes of every such body.</summary>
-    public const int FixedBytes = sizeof(long);
-
     /// <summary>Bytes of the body.</summary>
-#pragma warning disable CA1822 // All bodies have this property; this one happens to have a fixed size.
-    public int Bytes => FixedBytes;
-#pragma warning restore CA1822
+    public int Bytes => sizeof(long);
 
-    /// <summary>Reads a body that must be all of <paramref name="from"/>. Total.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> from, out TrimmedBody body)
-    {
-        SpanReader reader = new(from);
-        body = new TrimmedBody(reader.Offset());
-        return reader.IsComplete;
-    }
+    /// <inheritdoc/>
+    public static TrimmedBody Read(ref SpanReader reader) => new(reader.Offset());
 
-    /// <summary>Writes <see cref="Bytes"/> bytes.</summary>
-    public void Write(Span<byte> into)
-    {
-        SpanWriter writer = new(into);
-        writer.Int64(Start.Value);
-    }
+    /// <inheritdoc/>
+    public void Write(ref SpanWriter writer) => writer.Int64(Start.Value);
 }

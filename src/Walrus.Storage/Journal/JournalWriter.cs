@@ -261,7 +261,7 @@ internal sealed class JournalWriter
 
     /// <summary>Builds and writes a control record: frame and body. It must have been reserved.</summary>
     public void AppendControl<TBody>(RecordKind kind, PartitionId partition, in TBody body)
-        where TBody : struct, IRecordBody
+        where TBody : struct, IRecordBody<TBody>
     {
         int bytes = RecordFrame.Bytes + body.Bytes;
         byte[] buffer = ArrayPool<byte>.Shared.Rent(bytes);

@@ -93,28 +93,31 @@ public sealed class GoldenTests
         new JournalFileHeader(
             Samples.Store, Samples.Generation, Limits.JournalFileBytesDefault, new Generation(5), Previous, new EntryTimestamp(Samples.Time)).Write(written);
         int at = JournalFileHeader.Bytes;
-        Put(RecordKind.TopicCreated, PartitionId.None, new JournalPosition(new Generation(6), 0x1234560), Created.Bytes, Created.Write);
+        PutBody(RecordKind.TopicCreated, PartitionId.None, new JournalPosition(new Generation(6), 0x1234560), Created);
         Samples.GoldenRecord(at).CopyTo(written, at);
         at += RecordFrame.PaddedBytes(Samples.GoldenRecord().Length);
         JournalPosition header = new(Samples.Generation, 4096);
-        Put(RecordKind.CursorMoved, Samples.One, header, Cursor.Bytes, Cursor.Write);
-        Put(RecordKind.SegmentSealed, Samples.One, header, Segment.Bytes, Segment.Write);
-        Put(RecordKind.PackPublished, PartitionId.None, header, Pack.Bytes, Pack.Write);
+        PutBody(RecordKind.CursorMoved, Samples.One, header, Cursor);
+        PutBody(RecordKind.SegmentSealed, Samples.One, header, Segment);
+        PutBody(RecordKind.PackPublished, PartitionId.None, header, Pack);
         byte[] part = CheckpointWriter.Split(Items).Single();
         Put(RecordKind.CheckpointPart, PartitionId.None, header, part.Length, part.CopyTo);
         Put(RecordKind.FlushMark, PartitionId.None, header with { Offset = 4608 }, 0, _ => { });
-        Put(RecordKind.TopicDeleted, PartitionId.None, header with { Offset = 4608 }, Deleted.Bytes, Deleted.Write);
-        Put(RecordKind.Trimmed, Samples.One, header with { Offset = 4608 }, Trimmed.Bytes, Trimmed.Write);
-        Put(RecordKind.TopicConfigured, PartitionId.None, header with { Offset = 4608 }, Configured.Bytes, Configured.Write);
-        Put(RecordKind.PacksReplaced, PartitionId.None, header with { Offset = 4608 }, Merged.Bytes, Merged.Write);
-        Put(RecordKind.PacksReplaced, PartitionId.None, header with { Offset = 4608 }, Dropped.Bytes, Dropped.Write);
-        Put(RecordKind.ValueSet, PartitionId.None, header with { Offset = 4608 }, Set.Bytes, Set.Write);
-        Put(RecordKind.ValueSet, PartitionId.None, header with { Offset = 4608 }, Removed.Bytes, Removed.Write);
-        Put(RecordKind.Cut, Samples.One, header with { Offset = 4608 }, Cut.Bytes, Cut.Write);
-        Put(RecordKind.CursorDeleted, Samples.One, header with { Offset = 4608 }, CursorGone.Bytes, CursorGone.Write);
+        PutBody(RecordKind.TopicDeleted, PartitionId.None, header with { Offset = 4608 }, Deleted);
+        PutBody(RecordKind.Trimmed, Samples.One, header with { Offset = 4608 }, Trimmed);
+        PutBody(RecordKind.TopicConfigured, PartitionId.None, header with { Offset = 4608 }, Configured);
+        PutBody(RecordKind.PacksReplaced, PartitionId.None, header with { Offset = 4608 }, Merged);
+        PutBody(RecordKind.PacksReplaced, PartitionId.None, header with { Offset = 4608 }, Dropped);
+        PutBody(RecordKind.ValueSet, PartitionId.None, header with { Offset = 4608 }, Set);
+        PutBody(RecordKind.ValueSet, PartitionId.None, header with { Offset = 4608 }, Removed);
+        PutBody(RecordKind.Cut, Samples.One, header with { Offset = 4608 }, Cut);
+        PutBody(RecordKind.CursorDeleted, Samples.One, header with { Offset = 4608 }, CursorGone);
         Put(RecordKind.Closed, PartitionId.None, header with { Offset = 4704 }, 0, _ => { });
         at.ShouldBe(golden.Length);
         written.ShouldBe(golden);
+
+        void PutBody<TBody>(RecordKind kind, PartitionId partition, JournalPosition flushedTo, TBody body)
+            where TBody : struct, IRecordBody<TBody> => Put(kind, partition, flushedTo, body.Bytes, into => body.Write(into));
 
         void Put(RecordKind kind, PartitionId partition, JournalPosition flushedTo, int bodyBytes, WriteBody write)
         {
