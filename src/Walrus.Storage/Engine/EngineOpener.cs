@@ -149,11 +149,11 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         var committer = new Committer(writer, flusher, health, budget, _workers);
         var direct = new DirectAppend(committer, writer, flusher, new StageDrainer(writer, health), meter, new BatchBuilder(ArrayPool<byte>.Shared));
         var codecs = new Codecs();
-        var packs = new PackTarget(_folders.Packs, outcome.Identity, Encode(codecs, log, ring, writer));
+        PackEncoding encoding = Encode(codecs, log, ring, writer);
         var shelf = new PackSet(files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number)));
         var reserve = new DiskReserve(files, _folders.Root, DiskReserve.BytesFor(options.JournalFileBytes, options.JournalFilesMax), () => ring.BytesToCome);
-        var history = new HistoryWriter(new Packer(files, packs, catalog, shelf, meter), new FileKeeper(files, packs, catalog, shelf, flusher), catalog, TermsFor(writer, ring, reserve));
-        var merger = new PackMerger(files, packs, catalog, shelf, committer);
+        var history = new HistoryWriter(new Packer(encoding, catalog, shelf, meter), new FileKeeper(files, catalog, shelf, flusher), catalog, TermsFor(writer, ring, reserve));
+        var merger = new PackMerger(encoding, catalog, shelf, committer);
         var tender = new StoreMaintenance(catalog, shelf, merger, files, Tending(new TenderServices(health, time, log, meter, events)
         {
             Clock = times.Clock,

@@ -73,6 +73,23 @@ internal enum FileOpening
     ExistingReadOnly,
 }
 
+/// <summary>Cleaning up after a failure.</summary>
+internal static class Leftovers
+{
+    /// <summary>Deletes a file that a failed step has left. A file that cannot be deleted stays, so nothing may rely on its being gone.</summary>
+    public static void DeleteLeftover(this IFileSystem files, string path)
+    {
+        try
+        {
+            files.Delete(path);
+        }
+        catch (StorageException)
+        {
+            // The failure that led here is the one to report.
+        }
+    }
+}
+
 /// <summary>A directory that is held open, so that its removal can be noticed; <see cref="IFileSystem.Lock"/> returns one where that can happen.</summary>
 internal interface IHeldPlace
 {

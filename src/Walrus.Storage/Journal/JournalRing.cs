@@ -297,7 +297,7 @@ internal sealed class JournalRing : IDisposable
         }
         catch (StorageException)
         {
-            DeleteLeftover(made);
+            _files.DeleteLeftover(made);
             throw;
         }
     }
@@ -347,20 +347,8 @@ internal sealed class JournalRing : IDisposable
         catch (StorageException)
         {
             // Or each retry would leave one more file behind.
-            DeleteLeftover(unfinished);
+            _files.DeleteLeftover(unfinished);
             throw;
-        }
-    }
-
-    private void DeleteLeftover(string path)
-    {
-        try
-        {
-            _files.Delete(path);
-        }
-        catch (StorageException)
-        {
-            // The failure that led here is the one to report; the next open deletes or takes in what is left.
         }
     }
 }

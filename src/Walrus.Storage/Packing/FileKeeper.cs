@@ -10,7 +10,7 @@ namespace Walrus.Storage.Packing;
 /// Makes history of a full journal file without writing its entries again: the file is made durable, and a pack that has only the indexes of its runs is written beside it. Publishing that pack is the one step that
 /// turns the file from journal into history; before it, a crash leaves a journal file like any other and an index that no record names.
 /// </summary>
-internal sealed class FileKeeper(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackSet shelf, Flusher flusher)
+internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSet shelf, Flusher flusher)
 {
     private readonly Queue<string> _cached = new();
 
@@ -23,26 +23,16 @@ internal sealed class FileKeeper(IFileSystem files, PackTarget packs, StoreCatal
         flusher.FlushFull(file);
         KeepCached(file);
         catalog.TakePackRoom();
-        string? path = null;
         try
         {
             _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);
-            var header = new PackHeader(packs.Identity, catalog.TakePack(), file.Generation) { KeptFile = number };
-            path = Path.Combine(packs.Directory, PackFile.Name(header.Id));
-            PackSummary summary;
-            using (IFile target = files.Open(path, FileOpening.NewOutput))
-            {
-                summary = WriteIndexes(target, header, runs);
-            }
-
-            files.FlushDirectory(packs.Directory);
-            var body = new PackPublishedBody(header.Id, file.Generation, summary.FileBytes, summary.FooterCrc);
-            return new WrittenPack(body, file, runs, shelf.Open(body), shelf) { IsKept = true };
+            var header = new PackHeader(shelf.Identity, catalog.TakePack(), file.Generation) { KeptFile = number };
+            (PackPublishedBody body, PackReader reader) = shelf.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs));
+            return new WrittenPack(body, file, runs, reader, shelf);
         }
         catch (StorageException)
         {
             catalog.ReturnCheckpointRoom(CheckpointSize.OfPack);
-            DeleteLeftover(path);
             throw;
         }
     }
@@ -64,21 +54,6 @@ internal sealed class FileKeeper(IFileSystem files, PackTarget packs, StoreCatal
         catch (StorageException)
         {
             // Retention or a merge has deleted the file, and its pages went with it.
-        }
-    }
-
-    private void DeleteLeftover(string? path)
-    {
-        try
-        {
-            if (path is not null)
-            {
-                files.Delete(path);
-            }
-        }
-        catch (StorageException)
-        {
-            // The failure that led here is the one to report; the next open deletes a pack that no record names.
         }
     }
 

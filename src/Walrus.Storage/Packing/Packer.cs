@@ -11,7 +11,7 @@ namespace Walrus.Storage.Packing;
 /// Writes the entries of one full journal file into a pack, sorted by partition, and moves the partitions' layouts over to it. Checks every
 /// batch on the way: damage found here is reported, not copied.
 /// </summary>
-internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackSet shelf, StorageMeter meter)
+internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSet shelf, StorageMeter meter)
 {
     /// <summary>
     /// Writes the pack of <paramref name="file"/>, durable with its directory entry but not yet published, and opens it, so that nothing can go
@@ -25,12 +25,18 @@ internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog c
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
     {
         catalog.TakePackRoom();
+        using Activity? activity = meter.Activities.Pack();
         try
         {
-            return WritePack(file, runs, rest);
+            PackId id = catalog.TakePack();
+            (PackPublishedBody body, PackReader reader) = shelf.Write(id, file.Generation, target => WriteFile(target, id, file, runs, rest));
+            _ = activity?.SetTag("walrus.pack.bytes", body.FileBytes);
+            meter.Packed(body.FileBytes, reader.Runs.Sum(run => run.PlainBytes));
+            return new WrittenPack(body, file, runs, reader, shelf);
         }
-        catch (StorageException)
+        catch (StorageException fault)
         {
+            _ = activity?.SetStatus(ActivityStatusCode.Error, fault.Message);
             catalog.ReturnCheckpointRoom(CheckpointSize.OfPack);
             throw;
         }
@@ -44,50 +50,10 @@ internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog c
         orderby log.Id.Value
         select (log, run);
 
-    private WrittenPack WritePack(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
-    {
-        PackId id = catalog.TakePack();
-        string path = Path.Combine(packs.Directory, PackFile.Name(id));
-        using Activity? activity = meter.Activities.Pack();
-        IFile target = files.Open(path, FileOpening.NewOutput);
-        try
-        {
-            PackSummary summary;
-            using (target)
-            {
-                summary = WriteFile(target, id, file, runs, rest);
-            }
-
-            files.FlushDirectory(packs.Directory);
-            _ = activity?.SetTag("walrus.pack.bytes", summary.FileBytes);
-            var body = new PackPublishedBody(id, file.Generation, summary.FileBytes, summary.FooterCrc);
-            meter.Packed(summary.FileBytes, summary.Runs.Sum(run => run.PlainBytes));
-            return new WrittenPack(body, file, runs, shelf.Open(body), shelf);
-        }
-        catch (StorageException fault)
-        {
-            _ = activity?.SetStatus(ActivityStatusCode.Error, fault.Message);
-            DeleteLeftover(path);
-            throw;
-        }
-    }
-
-    private void DeleteLeftover(string path)
-    {
-        try
-        {
-            files.Delete(path);
-        }
-        catch (StorageException)
-        {
-            // The failure that led here is the one to report; the next open deletes a pack that no record names.
-        }
-    }
-
     private PackSummary WriteFile(IFile target, PackId id, JournalFile source, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
     {
-        using PackWriter writer = PackWriter.Begin(target, packs.Identity, id, source.Generation);
-        using PackBatchWriter feed = new(writer, packs.Encoding);
+        using PackWriter writer = PackWriter.Begin(target, shelf.Identity, id, source.Generation);
+        using PackBatchWriter feed = new(writer, encoding);
         byte[] buffer = [];
         long restAt = Limits.PackWriteBytes;
         foreach ((PartitionLog log, JournalRun run) in runs)
@@ -107,7 +73,7 @@ internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog c
                 if (slot.IsCut && BatchCheck.VerifyHeader(batch, out BatchHeader header) == BatchFault.None)
                 {
                     // Packs hold no entry that was cut before they were written: the next batch holds those offsets anew.
-                    batch = packs.Encoding.Before(batch, header, slot.Next, new PackedPlace(source.File.Path, slot.Position, log.Topic));
+                    batch = encoding.Before(batch, header, slot.Next, new PackedPlace(source.File.Path, slot.Position, log.Topic));
                 }
 
                 feed.Add(log.Id, batch);
@@ -125,7 +91,7 @@ internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog c
 
     private void CheckFrame(ReadOnlySpan<byte> record, JournalFile source, in BatchSlot slot, PartitionLog log)
     {
-        if (RecordFrame.TryRead(record, source.Generation, packs.Identity.Salt.At(slot.Position), record.Length, out FrameHeader frame) != FrameCheck.Good
+        if (RecordFrame.TryRead(record, source.Generation, shelf.Identity.Salt.At(slot.Position), record.Length, out FrameHeader frame) != FrameCheck.Good
             || frame.Partition != log.Id)
         {
             throw new StoreCorruptException(source.File.Path, slot.Position, "a record does not match its checksum", log.Topic, slot.Base);
@@ -137,7 +103,7 @@ internal sealed class Packer(IFileSystem files, PackTarget packs, StoreCatalog c
 internal sealed record WrittenPack(PackPublishedBody Body, JournalFile File, (PartitionLog Log, JournalRun Run)[] Runs, PackReader Reader, PackSet Shelf)
 {
     /// <summary>The journal file stays as it is, and the pack has only its indexes.</summary>
-    public bool IsKept { get; init; }
+    public bool IsKept => Reader.IsKept;
 
     /// <summary>Says that the pack is published.</summary>
     public EngineEvent Published() => new EngineEvent.PackPublished((long)Body.Pack.Value, (long)Body.Generation.Value, Body.FileBytes);

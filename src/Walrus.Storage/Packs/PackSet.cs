@@ -26,15 +26,33 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
         }
     }
 
-    /// <summary>How many there are.</summary>
-    public int Count
+    /// <summary>The store's.</summary>
+    public StoreIdentity Identity => identity;
+
+    /// <summary>
+    /// Makes the file of a pack with <paramref name="write"/>, durable with its directory entry but not yet published, and opens it. After a failure the file is deleted;
+    /// if that fails too, the next open deletes it, because no record names it.
+    /// </summary>
+    public (PackPublishedBody Body, PackReader Reader) Write(PackId id, Generation source, Func<IFile, PackSummary> write)
     {
-        get
+        string path = Path.Combine(directory, PackFile.Name(id));
+        IFile target = files.Open(path, FileOpening.NewOutput);
+        try
         {
-            lock (_gate)
+            PackSummary summary;
+            using (target)
             {
-                return _packs.Count;
+                summary = write(target);
             }
+
+            files.FlushDirectory(directory);
+            var body = new PackPublishedBody(id, source, summary.FileBytes, summary.FooterCrc);
+            return (body, Open(body));
+        }
+        catch
+        {
+            files.DeleteLeftover(path);
+            throw;
         }
     }
 

@@ -195,6 +195,3 @@ internal sealed class PackWriter : IDisposable
 /// <param name="FooterCrc">Identifies the content.</param>
 /// <param name="Runs">Sorted by partition; empty when no batch was added.</param>
 internal sealed record PackSummary(long FileBytes, uint FooterCrc, IReadOnlyList<PackRun> Runs);
-
-/// <summary>Where packs are written, whose they are, and how.</summary>
-internal sealed record PackTarget(string Directory, StoreIdentity Identity, PackEncoding Encoding);

@@ -103,17 +103,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
     public void Undo()
     {
         Dispose();
-        foreach (string path in _made)
-        {
-            try
-            {
-                files.Delete(path);
-            }
-            catch (StorageException)
-            {
-                // The failure that led here is the one to report.
-            }
-        }
+        _made.ForEach(files.DeleteLeftover);
     }
 
     /// <inheritdoc/>

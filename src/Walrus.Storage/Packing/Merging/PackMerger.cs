@@ -10,7 +10,7 @@ namespace Walrus.Storage.Packing.Merging;
 /// Replaces packs by one that holds what is alive in them. Every batch is checked on the way, so damage is reported where it is and never
 /// copied. The old files go once the replacement is durable; a crash before leaves a pack that no record names, which the next open deletes.
 /// </summary>
-internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatalog catalog, PackSet shelf, Committer committer)
+internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, PackSet shelf, Committer committer)
 {
     /// <summary>Replaces <paramref name="old"/>: neighbours, older generations first. Blocks until it is done.</summary>
     /// <param name="old">What to replace.</param>
@@ -55,36 +55,24 @@ internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatal
 
         // No room is taken in the checkpoint: the new pack has that of one of those it replaces.
         PackId id = catalog.TakePack();
-        string path = Path.Combine(packs.Directory, PackFile.Name(id));
-        try
+        (published, PackReader merged) = shelf.Write(id, old[^1].Source, target => WriteFile(target, id, old, alive, breathe));
+        return merged;
+    }
+
+    private PackSummary WriteFile(IFile target, PackId id, IReadOnlyList<PackReader> old, PartitionLog[] alive, Action<long> breathe)
+    {
+        using PackWriter writer = PackWriter.Begin(target, shelf.Identity, id, old[^1].Source);
+        using PackBatchWriter feed = new(writer, encoding);
+
+        // One for all: there may be tens of thousands of partitions, with a few hundred bytes each.
+        byte[] buffer = new byte[Limits.ReadBytesDefault];
+        foreach (PartitionLog log in alive)
         {
-            Generation source = old[^1].Source;
-            PackSummary summary;
-            using (IFile target = files.Open(path, FileOpening.NewOutput))
-            using (PackWriter writer = PackWriter.Begin(target, packs.Identity, id, source))
-            {
-                using PackBatchWriter feed = new(writer, packs.Encoding);
-
-                // One for all: there may be tens of thousands of partitions, with a few hundred bytes each.
-                byte[] buffer = new byte[Limits.ReadBytesDefault];
-                foreach (PartitionLog log in alive)
-                {
-                    Copy(log, old, feed, breathe, ref buffer);
-                }
-
-                feed.Flush();
-                summary = writer.Finish();
-            }
-
-            files.FlushDirectory(packs.Directory);
-            published = new PackPublishedBody(id, source, summary.FileBytes, summary.FooterCrc);
-            return shelf.Open(published.Value);
+            Copy(log, old, feed, breathe, ref buffer);
         }
-        catch
-        {
-            DeleteLeftover(path);
-            throw;
-        }
+
+        feed.Flush();
+        return writer.Finish();
     }
 
     /// <summary>The partitions of which something is alive, in the order of packs.</summary>
@@ -144,7 +132,7 @@ internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatal
             if (header.BaseOffset < alive.To && next > alive.To)
             {
                 // A cut went through it, and its other entries are of another history than what follows.
-                feed.Add(log.Id, packs.Encoding.Before(batch, header, alive.To, at));
+                feed.Add(log.Id, encoding.Before(batch, header, alive.To, at));
             }
             else if (header.BaseOffset < alive.To && next > alive.From)
             {
@@ -166,18 +154,6 @@ internal sealed class PackMerger(IFileSystem files, PackTarget packs, StoreCatal
             {
                 log.Index.Repack(replaced, merged?.FindRow(partition) is { } row ? new PackedRun(merged, row) : null);
             }
-        }
-    }
-
-    private void DeleteLeftover(string path)
-    {
-        try
-        {
-            files.Delete(path);
-        }
-        catch (StorageException)
-        {
-            // The failure that led here is the one to report; the next open deletes a pack that no record names.
         }
     }
 }
