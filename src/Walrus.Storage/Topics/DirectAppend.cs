@@ -47,12 +47,12 @@ internal sealed class DirectAppend(
         }
     }
 
-    /// <summary>Appends a batch. False when it has to queue: nothing was done.</summary>
+    /// <summary>Appends a batch, or one entry with a key. False when it has to queue: nothing was done.</summary>
     /// <exception cref="StorageException">The write failed, and with it the engine.</exception>
-    public bool TryAppend(PartitionIndex index, EntryTimestamp now, ReadOnlySpan<NewEntry> entries, int bytesMax, out AppendResult result)
+    public bool TryAppend(PartitionIndex index, EntryTimestamp now, in AppendedEntries entries, int bytesMax, out AppendResult result)
     {
         result = default;
-        if (HasHeaders(entries) || !committer.TryTakeRole())
+        if (HasHeaders(entries.Batch) || !committer.TryTakeRole())
         {
             return false;
         }
@@ -66,40 +66,7 @@ internal sealed class DirectAppend(
 
             // The caller's memory may throw (a memory manager of its own): that is no failure of the engine.
             builder.Reset();
-            foreach (ref readonly NewEntry entry in entries)
-            {
-                builder.Add(now, entry);
-            }
-
-            result = Write(index);
-            return true;
-        }
-        finally
-        {
-            committer.ReturnRole();
-        }
-    }
-
-    /// <summary>Appends one entry with a key. False when it has to queue: nothing was done.</summary>
-    /// <exception cref="StorageException">The write failed, and with it the engine.</exception>
-    public bool TryAppend(
-        PartitionIndex index, EntryTimestamp now, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, int bytesMax, out AppendResult result)
-    {
-        result = default;
-        if (!committer.TryTakeRole())
-        {
-            return false;
-        }
-
-        try
-        {
-            if (!MayWrite(index, now, RecordFrame.Bytes + BatchHeader.Bytes + bytesMax))
-            {
-                return false;
-            }
-
-            builder.Reset();
-            builder.Add(now, key, value);
+            entries.AddTo(builder, now);
             result = Write(index);
             return true;
         }

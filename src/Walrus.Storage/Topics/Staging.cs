@@ -24,38 +24,7 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
             return services.Done(result, started);
         }
 
-        services.Budget.Take(bytes);
-        bool isNew = false;
-        try
-        {
-            lock (_gate)
-            {
-                StagedBatch batch = OpenFor(bytes, 1, producer: null, out isNew);
-                try
-                {
-                    batch.Builder.Add(Now(), value);
-                    return batch.Join(1, bytes).Task;
-                }
-                catch
-                {
-                    services.Budget.Return(bytes);
-                    services.Budget.SignalRoom();
-                    throw;
-                }
-                finally
-                {
-                    // Within the gate: a later batch of this partition must not overtake this one on the way to the committer.
-                    if (isNew)
-                    {
-                        committer.Add(batch);
-                    }
-                }
-            }
-        }
-        finally
-        {
-            KickIf(isNew, mayRunHere);
-        }
+        return Queue(new AppendedEntries(value), bytes, producer: null, mayRunHere);
     }
 
     /// <summary>Encodes one entry with a key.</summary>
@@ -64,43 +33,7 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
     {
         int bytes = BatchBuilder.EntryBytesMax((long)key.Length + value.Length);
         CheckSize(bytes, "The entry");
-        long started = services.StartMeasuring();
-        if (services.Direct is { } direct && direct.TryAppend(index, Now(), key, value, bytes, out AppendResult result))
-        {
-            return services.Done(result, started);
-        }
-
-        services.Budget.Take(bytes);
-        bool isNew = false;
-        try
-        {
-            lock (_gate)
-            {
-                StagedBatch batch = OpenFor(bytes, 1, producer: null, out isNew);
-                try
-                {
-                    batch.Builder.Add(Now(), key, value);
-                    return batch.Join(1, bytes).Task;
-                }
-                catch
-                {
-                    services.Budget.Return(bytes);
-                    services.Budget.SignalRoom();
-                    throw;
-                }
-                finally
-                {
-                    if (isNew)
-                    {
-                        committer.Add(batch);
-                    }
-                }
-            }
-        }
-        finally
-        {
-            KickIf(isNew, mayRunHere);
-        }
+        return Append(new AppendedEntries(key, value), bytes, producer: null, mayRunHere);
     }
 
     /// <summary>
@@ -123,52 +56,7 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
         }
 
         CheckSize(total, "The batch");
-        int bytes = (int)total;
-        long started = services.StartMeasuring();
-        if (producer is null && services.Direct is { } direct && direct.TryAppend(index, Now(), entries, bytes, out AppendResult result))
-        {
-            return services.Done(result, started);
-        }
-
-        services.Budget.Take(bytes);
-        bool isNew = false;
-        try
-        {
-            lock (_gate)
-            {
-                StagedBatch batch = OpenFor(bytes, entries.Length, producer, out isNew);
-                BatchBuilder.Mark before = batch.Builder.TakeMark();
-                try
-                {
-                    EntryTimestamp now = Now();
-                    foreach (ref readonly NewEntry entry in entries)
-                    {
-                        batch.Builder.Add(now, entry);
-                    }
-
-                    return batch.Join(entries.Length, bytes).Task;
-                }
-                catch
-                {
-                    // All or nothing: what was encoded before the entry that was refused must not land.
-                    batch.Builder.RollBack(before);
-                    services.Budget.Return(bytes);
-                    services.Budget.SignalRoom();
-                    throw;
-                }
-                finally
-                {
-                    if (isNew)
-                    {
-                        committer.Add(batch);
-                    }
-                }
-            }
-        }
-        finally
-        {
-            KickIf(isNew, mayRunHere);
-        }
+        return Append(new AppendedEntries(entries), (int)total, producer, mayRunHere);
     }
 
     /// <summary>The committer takes <paramref name="batch"/>: no more appends join it.</summary>
@@ -183,12 +71,56 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
         }
     }
 
-    /// <summary>The caller that opened a batch kicks the committer, also for appends that join it, and also when its own entry was refused.</summary>
-    private void KickIf(bool isNew, bool mayRunHere)
+    /// <summary>Writes the entries at once where that is possible, else queues them.</summary>
+    private ValueTask<AppendResult> Append(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool mayRunHere)
     {
-        if (isNew)
+        long started = services.StartMeasuring();
+        return producer is null && services.Direct is { } direct && direct.TryAppend(index, Now(), entries, bytes, out AppendResult result)
+            ? services.Done(result, started)
+            : Queue(entries, bytes, producer, mayRunHere);
+    }
+
+    /// <summary>Encodes the entries, of at most <paramref name="bytes"/>, into a batch that waits for the committer.</summary>
+    private ValueTask<AppendResult> Queue(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool mayRunHere)
+    {
+        services.Budget.Take(bytes);
+        bool isNew = false;
+        try
         {
-            committer.Kick(mayRunHere);
+            lock (_gate)
+            {
+                StagedBatch batch = OpenFor(bytes, entries.Count, producer, out isNew);
+                BatchBuilder.Mark before = batch.Builder.TakeMark();
+                try
+                {
+                    entries.AddTo(batch.Builder, Now());
+                    return batch.Join(entries.Count, bytes).Task;
+                }
+                catch
+                {
+                    // All or nothing: what was encoded before the entry that was refused must not land.
+                    batch.Builder.RollBack(before);
+                    services.Budget.Return(bytes);
+                    services.Budget.SignalRoom();
+                    throw;
+                }
+                finally
+                {
+                    // Within the gate: a later batch of this partition must not overtake this one on the way to the committer.
+                    if (isNew)
+                    {
+                        committer.Add(batch);
+                    }
+                }
+            }
+        }
+        finally
+        {
+            // The caller that opened a batch kicks the committer, also for appends that join it, and also when its own entry was refused.
+            if (isNew)
+            {
+                committer.Kick(mayRunHere);
+            }
         }
     }
 
