@@ -122,8 +122,7 @@ internal sealed class EngineParts
 
         Tender.Stop();
         JournalCommand barrier = JournalCommand.Flush();
-        Services.Committer.Add(barrier);
-        Services.Committer.Kick(mayRunHere: false);
+        Services.Committer.Submit(barrier, mayRunHere: false);
         await barrier.Done.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         Keeper.Stop();
         Services.Committer.RoomChanged(new EngineClosedException());

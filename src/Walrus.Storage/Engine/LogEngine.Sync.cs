@@ -106,8 +106,6 @@ public sealed partial class LogEngine
     private T Run<T>(JournalCommand<T> work)
     {
         _parts.Health.ThrowIfNotWritable();
-        _parts.Services.Committer.Add(work);
-        _parts.Services.Committer.Kick(mayRunHere: true);
-        return SyncWait.For(work);
+        return _parts.Services.Committer.Run(work);
     }
 }

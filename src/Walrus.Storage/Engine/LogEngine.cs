@@ -167,8 +167,6 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     {
         cancellationToken.ThrowIfCancellationRequested();
         _parts.Health.ThrowIfNotWritable();
-        _parts.Services.Committer.Add(work);
-        _parts.Services.Committer.Kick(mayRunHere: false);
-        return await work.Done.WaitAsync(cancellationToken);
+        return await _parts.Services.Committer.RunAsync(work, cancellationToken);
     }
 }

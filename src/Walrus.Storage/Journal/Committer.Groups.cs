@@ -66,11 +66,7 @@ internal sealed partial class Committer
     /// <summary>Writes urgent work, then as much of the rest as there is room for, up to the group's bound. True when a flush is due.</summary>
     private bool WriteGroup()
     {
-        if (_health.Failure is { } cause)
-        {
-            throw new EngineFailedException(cause);
-        }
-
+        _health.ThrowIfFailed();
         bool needsFlush = false;
         foreach (StagedWork work in _urgentTaken)
         {

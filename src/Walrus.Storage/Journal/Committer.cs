@@ -115,6 +115,27 @@ internal sealed partial class Committer : IDisposable
         _worker.Wake(isAwaited: mayRunHere);
     }
 
+    /// <summary><see cref="Add"/>, then <see cref="Kick"/>.</summary>
+    public void Submit(StagedWork work, bool mayRunHere)
+    {
+        Add(work);
+        Kick(mayRunHere);
+    }
+
+    /// <summary>Submits a command and blocks until it is done; the group may run on this thread.</summary>
+    public T Run<T>(JournalCommand<T> work)
+    {
+        Submit(work, mayRunHere: true);
+        return SyncWait.For(work);
+    }
+
+    /// <summary>Submits a command to the committer's thread. Cancelling stops only the wait.</summary>
+    public Task<T> RunAsync<T>(JournalCommand<T> work, CancellationToken cancellationToken)
+    {
+        Submit(work, mayRunHere: false);
+        return work.Done.WaitAsync(cancellationToken);
+    }
+
     /// <summary>Queues work that makes room in the ring: it goes before all other and may use the reserve of the current file.</summary>
     public void EnqueueUrgent(StagedWork work)
     {

@@ -51,11 +51,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     {
         lock (_flushGate)
         {
-            if (health.Failure is { } cause)
-            {
-                throw new EngineFailedException(cause);
-            }
-
+            health.ThrowIfFailed();
             CaptureEnds();
 
             // Read after the ends: whatever they cover lies before this place.
@@ -74,11 +70,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     /// <exception cref="EngineFailedException">An earlier one did.</exception>
     public void FlushFull(JournalFile full)
     {
-        if (health.Failure is { } cause)
-        {
-            throw new EngineFailedException(cause);
-        }
-
+        health.ThrowIfFailed();
         Guard(() => writer.FlushFull(full), full.File.Path, activity: null);
     }
 
@@ -96,11 +88,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
 
         lock (_flushGate)
         {
-            if (health.Failure is { } cause)
-            {
-                throw new EngineFailedException(cause);
-            }
-
+            health.ThrowIfFailed();
             long started = time.GetTimestamp();
             long bytes = UnflushedBytes;
             using Activity? activity = meter.Activities.Flush(bytes);

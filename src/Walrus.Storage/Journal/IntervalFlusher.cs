@@ -61,8 +61,7 @@ internal sealed class IntervalFlusher : IDisposable
                 _flusher.Flush();
                 if (coversEntries)
                 {
-                    _committer.Add(JournalCommand.FlushMark());
-                    _committer.Kick(mayRunHere: false);
+                    _committer.Submit(JournalCommand.FlushMark(), mayRunHere: false);
                 }
             }
             catch (StorageException)

@@ -221,8 +221,7 @@ internal sealed class JournalArchiver : IDisposable
         if (!publication.NeedsFlush)
         {
             _services.Flusher.Flush();
-            _committer.Add(JournalCommand.FlushMark());
-            _committer.Kick(mayRunHere: false);
+            _committer.Submit(JournalCommand.FlushMark(), mayRunHere: false);
         }
     }
 

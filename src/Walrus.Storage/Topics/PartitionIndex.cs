@@ -107,7 +107,7 @@ internal sealed class PartitionIndex : FlushedLog
             run = new JournalRun(file, Next, _batchesInFile);
             _batchesInFile = 0;
             run.Add(slot, holes);
-            ReplaceLayout(static (present, added) => present.WithRun(added), run);
+            Replace(ref _layout, static (present, added) => present.WithRun(added), run);
         }
         else
         {
@@ -123,10 +123,10 @@ internal sealed class PartitionIndex : FlushedLog
         TimedAt is not { } at || (ulong)(now.UnixMilliseconds - at.UnixMilliseconds) >= _timeStep;
 
     /// <summary>It was written down that entries from <paramref name="from"/> on are stored from <paramref name="time"/> on. Under the committer's role.</summary>
-    public void Stored(Offset from, long time) => ReplaceTimes(static (present, mark) => present.With(mark.From, mark.Time), (From: from, Time: time));
+    public void Stored(Offset from, long time) => Replace(ref _times, static (present, mark) => present.With(mark.From, mark.Time), (From: from, Time: time));
 
     /// <summary>The store's clock was set back to <paramref name="now"/>.</summary>
-    public void SetBack(long now) => ReplaceTimes(static (present, latest) => present.NotAfter(latest), now);
+    public void SetBack(long now) => Replace(ref _times, static (present, latest) => present.NotAfter(latest), now);
 
     /// <summary>
     /// The kernel has all batches that were added. Under the committer's role. A full fence stands behind the store of the end
@@ -140,18 +140,18 @@ internal sealed class PartitionIndex : FlushedLog
 
     /// <summary>A generation's entries have moved to a pack. Called by the keeper, beside appends.</summary>
     public void Repack(Generation generation, PackedRun packed) =>
-        ReplaceLayout((present, added) => present.WithPacked(generation, added).From(Start), packed);
+        Replace(ref _layout, (present, added) => present.WithPacked(generation, added).From(Start), packed);
 
     /// <summary>Packs gave way to another, in which the partition's run is <paramref name="merged"/>, or null when none of it was alive.</summary>
     public void Repack(IReadOnlySet<PackReader> replaced, PackedRun? merged) =>
-        ReplaceLayout((present, added) => present.WithMerged(replaced, added).From(Start), merged);
+        Replace(ref _layout, (present, added) => present.WithMerged(replaced, added).From(Start), merged);
 
     /// <summary>What lies below <paramref name="start"/> is gone for good.</summary>
     public void TrimTo(Offset start)
     {
         Volatile.Write(ref _start, start.Value);
-        ReplaceLayout(static (present, first) => present.From(first), start);
-        ReplaceTimes(static (present, first) => present.From(first), start);
+        Replace(ref _layout, static (present, first) => present.From(first), start);
+        Replace(ref _times, static (present, first) => present.From(first), start);
     }
 
     /// <summary>
@@ -169,8 +169,8 @@ internal sealed class PartitionIndex : FlushedLog
             _capturedEnd = Math.Min(_capturedEnd, end.Value);
         }
 
-        ReplaceLayout((present, cut) => present.CutTo(cut).From(Start), end);
-        ReplaceTimes(static (present, cut) => present.CutTo(cut), end);
+        Replace(ref _layout, (present, cut) => present.CutTo(cut).From(Start), end);
+        Replace(ref _times, static (present, cut) => present.CutTo(cut), end);
         TimedAt = null;
 
         // Readers that wait at a removed offset have to check again.
@@ -214,27 +214,17 @@ internal sealed class PartitionIndex : FlushedLog
         Flushed.Raise();
     }
 
-    private void ReplaceTimes<T>(Func<StoredTimes, T, StoredTimes> change, T argument)
+    /// <summary>Replaces an immutable state without a lock; <paramref name="change"/> is repeated when another thread was faster.</summary>
+    private static void Replace<TState, T>(ref TState state, Func<TState, T, TState> change, T argument)
+        where TState : class
     {
-        StoredTimes seen;
-        StoredTimes changed;
+        TState seen;
+        TState changed;
         do
         {
-            seen = Times;
+            seen = Volatile.Read(ref state);
             changed = change(seen, argument);
         }
-        while (!ReferenceEquals(Interlocked.CompareExchange(ref _times, changed, seen), seen));
-    }
-
-    private void ReplaceLayout<T>(Func<PartitionLayout, T, PartitionLayout> change, T argument)
-    {
-        PartitionLayout seen;
-        PartitionLayout changed;
-        do
-        {
-            seen = Volatile.Read(ref _layout);
-            changed = change(seen, argument);
-        }
-        while (!ReferenceEquals(Interlocked.CompareExchange(ref _layout, changed, seen), seen));
+        while (!ReferenceEquals(Interlocked.CompareExchange(ref state, changed, seen), seen));
     }
 }

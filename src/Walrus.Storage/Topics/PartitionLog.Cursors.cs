@@ -55,10 +55,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        var work = new DeleteCursorCommand(this, name, _services);
-        _services.Committer.Add(work);
-        _services.Committer.Kick(mayRunHere: false);
-        return await work.Done.WaitAsync(cancellationToken);
+        return await _services.Committer.RunAsync(new DeleteCursorCommand(this, name, _services), cancellationToken);
     }
 
     /// <summary>As <see cref="DeleteCursorAsync"/>, blocking.</summary>
@@ -66,7 +63,7 @@ public sealed partial class PartitionLog
     public bool DeleteCursor(CursorName name)
     {
         ThrowIfNotWritable();
-        return Run(new DeleteCursorCommand(this, name, _services));
+        return _services.Committer.Run(new DeleteCursorCommand(this, name, _services));
     }
 
     internal Cursor? FindCursor(CursorName name) => _cursors.GetValueOrDefault(name);

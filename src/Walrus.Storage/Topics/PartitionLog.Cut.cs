@@ -22,10 +22,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        var work = new CutCommand(this, end, _services);
-        _services.Committer.Add(work);
-        _services.Committer.Kick(mayRunHere: false);
-        return await work.Done.WaitAsync(cancellationToken);
+        return await _services.Committer.RunAsync(new CutCommand(this, end, _services), cancellationToken);
     }
 
     /// <summary>As <see cref="CutAsync"/>, blocking.</summary>
@@ -36,6 +33,6 @@ public sealed partial class PartitionLog
     public CutResult Cut(Offset end)
     {
         ThrowIfNotWritable();
-        return Run(new CutCommand(this, end, _services));
+        return _services.Committer.Run(new CutCommand(this, end, _services));
     }
 }

@@ -103,7 +103,7 @@ public sealed partial class PartitionLog
         ReadyAppendWork work = _services.Batches.Ready.Take() ?? new ReadyAppendWork(_services.Batches);
         work.Take(this, batch, recordBytes);
         ValueTask<AppendResult> task = work.Task; // Before it is added, as below.
-        HandOver(work, mayRunHere: !_services.Batches.FlushesEach);
+        _services.Committer.Submit(work, mayRunHere: !_services.Batches.FlushesEach);
         return task;
     }
 
@@ -122,7 +122,7 @@ public sealed partial class PartitionLog
 
         // Before it is added: once it is, it may be done and used again at any moment.
         ValueTask<ReplicaAppendResult> task = work.Task;
-        HandOver(work, mayRunHere);
+        _services.Committer.Submit(work, mayRunHere);
         return task;
     }
 
@@ -135,11 +135,5 @@ public sealed partial class PartitionLog
 
         _services.Batches.Budget.Take(recordBytes);
         return recordBytes;
-    }
-
-    private void HandOver(Journal.StagedWork work, bool mayRunHere)
-    {
-        _services.Committer.Add(work);
-        _services.Committer.Kick(mayRunHere);
     }
 }

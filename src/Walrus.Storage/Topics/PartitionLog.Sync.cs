@@ -11,7 +11,7 @@ public sealed partial class PartitionLog
     public SegmentSpan SealSegment(SegmentNumber expected)
     {
         ThrowIfNotWritable();
-        return Run(new SealSegmentCommand(Topic, Number, Index, Chain, expected, _services));
+        return _services.Committer.Run(new SealSegmentCommand(Topic, Number, Index, Chain, expected, _services));
     }
 
     /// <summary>As <see cref="TrimAsync"/>, blocking.</summary>
@@ -20,14 +20,14 @@ public sealed partial class PartitionLog
     public Offset Trim(Offset start)
     {
         ThrowIfNotWritable();
-        return Run(NewTrim(start));
+        return _services.Committer.Run(NewTrim(start));
     }
 
     /// <summary>Gives up what lies below <paramref name="start"/>, blocking, unless the partition was cut since it had <paramref name="cuts"/>.</summary>
     internal void Trim(Offset start, CutHistory cuts)
     {
         ThrowIfNotWritable();
-        _ = Run(new TrimCommand(Topic, Number, Index, Chain, start, _services, cuts));
+        _ = _services.Committer.Run(new TrimCommand(Topic, Number, Index, Chain, start, _services, cuts));
     }
 
     private TrimCommand NewTrim(Offset start)
@@ -36,12 +36,5 @@ public sealed partial class PartitionLog
         return start <= end
             ? new TrimCommand(Topic, Number, Index, Chain, start, _services)
             : throw new ArgumentOutOfRangeException(nameof(start), start, $"The partition ends at {end}.");
-    }
-
-    private T Run<T>(JournalCommand<T> work)
-    {
-        _services.Committer.Add(work);
-        _services.Committer.Kick(mayRunHere: true);
-        return SyncWait.For(work);
     }
 }

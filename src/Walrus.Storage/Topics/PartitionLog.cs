@@ -255,10 +255,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        var work = new SealSegmentCommand(Topic, Number, Index, Chain, expected, _services);
-        _services.Committer.Add(work);
-        _services.Committer.Kick(mayRunHere: false);
-        return await work.Done.WaitAsync(cancellationToken);
+        return await _services.Committer.RunAsync(new SealSegmentCommand(Topic, Number, Index, Chain, expected, _services), cancellationToken);
     }
 
     /// <summary>
@@ -271,10 +268,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        TrimCommand work = NewTrim(start);
-        _services.Committer.Add(work);
-        _services.Committer.Kick(mayRunHere: false);
-        return await work.Done.WaitAsync(cancellationToken);
+        return await _services.Committer.RunAsync(NewTrim(start), cancellationToken);
     }
 
     internal Offset VisibleEnd(Visibility visibility) => Index.VisibleEnd(visibility);

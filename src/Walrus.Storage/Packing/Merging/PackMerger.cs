@@ -21,8 +21,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         PackReader? merged = Write(old, breathe, out PackPublishedBody? published);
         var body = new PacksReplacedBody([.. old.Select(pack => pack.Id)], published);
         var work = new ReplacePacksCommand(body, catalog);
-        committer.Add(work);
-        committer.Kick(mayRunHere: false);
+        committer.Submit(work, mayRunHere: false);
         try
         {
             _ = SyncWait.For(work);
