@@ -1,4 +1,3 @@
-using System.Buffers;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
@@ -33,14 +32,14 @@ internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
     {
         batch = default;
         ReadOnlySpan<byte> entries = plain[BatchHeader.Bytes..];
-        EnsureRoom(ref _compressed, BatchHeader.Bytes + CodecRoom.For(entries.Length));
+        PooledBytes.Grow(ref _compressed, BatchHeader.Bytes + CodecRoom.For(entries.Length));
         int bytes = codec.Compress(entries, _compressed.AsSpan(BatchHeader.Bytes), level);
         if (bytes == 0 || !CompressionPolicy.IsWorthIt(plain.Length, BatchHeader.Bytes + bytes))
         {
             return CompressStatus.NotWorthIt;
         }
 
-        EnsureRoom(ref _inflated, entries.Length);
+        PooledBytes.Grow(ref _inflated, entries.Length);
         Span<byte> inflated = _inflated.AsSpan(0, entries.Length);
         if (codec.Decompress(_compressed.AsSpan(BatchHeader.Bytes, bytes), inflated, out int written) != DecompressStatus.Done
             || !entries.SequenceEqual(inflated[..written]))
@@ -50,12 +49,7 @@ internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
 
         Span<byte> made = _compressed.AsSpan(0, BatchHeader.Bytes + bytes);
         _ = BatchHeader.TryRead(plain, out BatchHeader header);
-        (header with
-        {
-            Attributes = (short)((ushort)header.PlainAttributes | (int)codec.Code),
-            BatchLength = made.Length - BatchHeader.UncountedBytes,
-        }).Write(made);
-        BatchHeader.WriteCrc(made, Crc32C.Compute(made[BatchHeader.PrefixBytes..]));
+        (header with { Attributes = (short)((ushort)header.PlainAttributes | (int)codec.Code) }).Seal(made);
         batch = made;
         return CompressStatus.Done;
     }
@@ -63,25 +57,7 @@ internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        Release(ref _compressed);
-        Release(ref _inflated);
-    }
-
-    private static void EnsureRoom(ref byte[] buffer, int bytes)
-    {
-        if (buffer.Length < bytes)
-        {
-            Release(ref buffer);
-            buffer = ArrayPool<byte>.Shared.Rent(bytes);
-        }
-    }
-
-    private static void Release(ref byte[] buffer)
-    {
-        if (buffer.Length > 0)
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-            buffer = [];
-        }
+        PooledBytes.Return(ref _compressed);
+        PooledBytes.Return(ref _inflated);
     }
 }

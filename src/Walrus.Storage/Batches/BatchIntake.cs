@@ -148,8 +148,7 @@ public sealed class BatchIntake : IDisposable
     private static byte[] WithTime(ReadOnlyMemory<byte> batch, in BatchHeader header)
     {
         byte[] changed = batch.ToArray();
-        header.Write(changed);
-        BatchHeader.WriteCrc(changed, Crc32C.Compute(changed.AsSpan(BatchHeader.PrefixBytes)));
+        header.Seal(changed);
         return changed;
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
@@ -52,8 +51,7 @@ internal sealed class BatchJoiner : IDisposable
         Span<byte> batch = _buffer.AsSpan(0, _bytes);
         if (_isJoined)
         {
-            (_header with { BatchLength = _bytes - BatchHeader.UncountedBytes, LastOffsetDelta = _header.LastOffsetDelta }).Write(batch);
-            BatchHeader.WriteCrc(batch, Crc32C.Compute(batch[BatchHeader.PrefixBytes..]));
+            _header.Seal(batch);
         }
 
         return batch;
@@ -66,11 +64,7 @@ internal sealed class BatchJoiner : IDisposable
     public void Dispose()
     {
         Clear();
-        if (_buffer.Length > 0)
-        {
-            ArrayPool<byte>.Shared.Return(_buffer);
-            _buffer = [];
-        }
+        PooledBytes.Return(ref _buffer);
     }
 
     private static bool IsPlain(in BatchHeader header) =>
@@ -154,18 +148,5 @@ internal sealed class BatchJoiner : IDisposable
         return true;
     }
 
-    private void EnsureRoom(int bytes)
-    {
-        if (bytes > _buffer.Length)
-        {
-            byte[] larger = ArrayPool<byte>.Shared.Rent(bytes);
-            _buffer.AsSpan(0, _bytes).CopyTo(larger);
-            if (_buffer.Length > 0)
-            {
-                ArrayPool<byte>.Shared.Return(_buffer);
-            }
-
-            _buffer = larger;
-        }
-    }
+    private void EnsureRoom(int bytes) => PooledBytes.Grow(ref _buffer, bytes, keptBytes: _bytes);
 }

@@ -60,12 +60,8 @@ internal static class BatchSlicer
 
     private static byte[] Seal(byte[] sealedSlice, in BatchHeader header, long skipped)
     {
-        (header with
-        {
-            BatchLength = sealedSlice.Length - BatchHeader.UncountedBytes,
-            BaseSequence = header.BaseSequence < 0 ? header.BaseSequence : (new SequenceNumber(header.BaseSequence) + (int)skipped).Value,
-        }).Write(sealedSlice);
-        BatchHeader.WriteCrc(sealedSlice, Crc32C.Compute(sealedSlice.AsSpan(BatchHeader.PrefixBytes)));
+        int sequence = header.BaseSequence < 0 ? header.BaseSequence : (new SequenceNumber(header.BaseSequence) + (int)skipped).Value;
+        (header with { BaseSequence = sequence }).Seal(sealedSlice);
         return sealedSlice;
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
@@ -17,18 +16,13 @@ internal sealed class RecordBuffer : IDisposable
     /// <summary>The records.</summary>
     public ReadOnlySpan<byte> Records => _buffer.AsSpan(0, Bytes);
 
+    /// <summary>The batch of the first record, which must exist.</summary>
+    public ReadOnlySpan<byte> FirstBatch => Records[RecordFrame.Bytes..RecordFrame.LengthOf(Records)];
+
     /// <summary>Room for a batch of up to <paramref name="batchBytesMax"/> behind the records; valid until the next call.</summary>
     public Span<byte> Reserve(int batchBytesMax)
     {
-        int needed = Bytes + RecordFrame.PaddedBytes(RecordFrame.Bytes + batchBytesMax);
-        if (needed > _buffer.Length)
-        {
-            byte[] larger = ArrayPool<byte>.Shared.Rent(needed);
-            _buffer.AsSpan(0, Bytes).CopyTo(larger);
-            Release();
-            _buffer = larger;
-        }
-
+        PooledBytes.Grow(ref _buffer, Bytes + RecordFrame.PaddedBytes(RecordFrame.Bytes + batchBytesMax), keptBytes: Bytes);
         return _buffer.AsSpan(Bytes + RecordFrame.Bytes, batchBytesMax);
     }
 
@@ -59,16 +53,7 @@ internal sealed class RecordBuffer : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        Release();
-        _buffer = [];
+        PooledBytes.Return(ref _buffer);
         Bytes = 0;
-    }
-
-    private void Release()
-    {
-        if (_buffer.Length > 0)
-        {
-            ArrayPool<byte>.Shared.Return(_buffer);
-        }
     }
 }

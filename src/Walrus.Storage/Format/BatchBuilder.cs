@@ -135,7 +135,6 @@ internal sealed class BatchBuilder : IDisposable
         new BatchHeader
         {
             BaseOffset = baseOffset,
-            BatchLength = batch.Length - BatchHeader.UncountedBytes,
             LastOffsetDelta = Count - 1,
             BaseTimestamp = _baseTimestamp,
             MaxTimestamp = MaxTimestamp,
@@ -143,8 +142,7 @@ internal sealed class BatchBuilder : IDisposable
             ProducerEpoch = Producer?.Epoch.Value ?? BatchHeader.NoProducer,
             BaseSequence = Producer?.First.Value ?? BatchHeader.NoProducer,
             Count = Count,
-        }.Write(batch);
-        BatchHeader.WriteCrc(batch, Crc32C.Compute(batch[BatchHeader.PrefixBytes..]));
+        }.Seal(batch);
         RecordFrame.Write(record, RecordKind.Batch, partition, generation, flushedTo, salt);
         return record;
     }

@@ -155,6 +155,14 @@ internal readonly record struct BatchHeader
         BinaryPrimitives.WriteInt32BigEndian(into[57..], Count);
     }
 
+    /// <summary>Writes the header in front of finished entries, with the length and Kafka's checksum of <paramref name="batch"/>, which is all of the batch.</summary>
+    public void Seal(Span<byte> batch)
+    {
+        Write(batch);
+        BinaryPrimitives.WriteInt32BigEndian(batch[8..], batch.Length - UncountedBytes);
+        WriteCrc(batch, Crc32C.Compute(batch[PrefixBytes..]));
+    }
+
     /// <summary>Gives a finished batch its place. Kafka's checksum leaves it out.</summary>
     public static void WriteBaseOffset(Span<byte> batch, Offset first) => BinaryPrimitives.WriteInt64BigEndian(batch, first.Value);
 

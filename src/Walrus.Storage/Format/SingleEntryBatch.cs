@@ -37,15 +37,13 @@ internal static class SingleEntryBatch
         new BatchHeader
         {
             BaseOffset = offset,
-            BatchLength = batch.Length - BatchHeader.UncountedBytes,
             BaseTimestamp = timestamp,
             MaxTimestamp = timestamp,
             ProducerId = BatchHeader.NoProducer,
             ProducerEpoch = BatchHeader.NoProducer,
             BaseSequence = BatchHeader.NoProducer,
             Count = 1,
-        }.Write(batch);
-        BatchHeader.WriteCrc(batch, Crc32C.Compute(batch[BatchHeader.PrefixBytes..]));
+        }.Seal(batch);
         RecordFrame.Write(record, RecordKind.Batch, place.Partition, place.Generation, place.FlushedTo, place.Salt);
     }
 

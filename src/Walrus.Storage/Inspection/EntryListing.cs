@@ -53,7 +53,7 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
         using RecordBuffer plain = new();
         DecompressFault fault = decompressor.TryDecompress(batch.Bytes.Span, batch.Header, plain);
         return fault == DecompressFault.None
-            ? RecordBatches.ReadChecked(plain.Records[RecordFrame.Bytes..RecordFrame.LengthOf(plain.Records)], take.From, batch.Next)
+            ? RecordBatches.ReadChecked(plain.FirstBatch, take.From, batch.Next)
             : throw PackDecompression.Fault(fault, new PackedPlace(take.Piece.Path, batch.Position, topic), batch.Header);
     }
 }

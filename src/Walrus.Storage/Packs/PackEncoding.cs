@@ -34,7 +34,7 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
                 throw PackDecompression.Fault(fault, at, header);
             }
 
-            batch = records.Records[RecordFrame.Bytes..RecordFrame.LengthOf(records.Records)];
+            batch = records.FirstBatch;
         }
 
         return BatchSlicer.TrySlice(batch, header.BaseOffset, end)

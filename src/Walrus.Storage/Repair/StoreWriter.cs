@@ -56,7 +56,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         using RecordBuffer records = new();
         if (header.IsCompressed && decompressor.TryDecompress(batch, header, records) == DecompressFault.None)
         {
-            batch = records.Records[RecordFrame.Bytes..RecordFrame.LengthOf(records.Records)];
+            batch = records.FirstBatch;
         }
 
         // What does not parse is missing when the new store is read back, and the repair fails.

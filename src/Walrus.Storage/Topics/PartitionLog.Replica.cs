@@ -94,7 +94,7 @@ public sealed partial class PartitionLog
     {
         using RecordBuffer plain = new();
         Invariant.Holds(_services.Decompressor.TryDecompress(batch.Bytes.Span, header, plain) == DecompressFault.None, "a ready batch inflates");
-        return plain.Records[RecordFrame.Bytes..RecordFrame.LengthOf(plain.Records)].ToArray();
+        return plain.FirstBatch.ToArray();
     }
 
     private ValueTask<AppendResult> HandOver(in ReadyBatch batch)

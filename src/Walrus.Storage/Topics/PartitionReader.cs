@@ -239,10 +239,7 @@ internal sealed partial class PartitionReader(PartitionIndex index, TopicName to
                 PackBatches read = packed.Pack.ReadBatches(packed.Run, position, buffer.AsSpan());
                 if (read.BytesNeeded > 0)
                 {
-                    byte[] small = buffer;
-                    buffer = [];
-                    ArrayPool<byte>.Shared.Return(small);
-                    buffer = ArrayPool<byte>.Shared.Rent(read.BytesNeeded);
+                    PooledBytes.Grow(ref buffer, read.BytesNeeded);
                     continue;
                 }
 
@@ -278,10 +275,7 @@ internal sealed partial class PartitionReader(PartitionIndex index, TopicName to
         }
         finally
         {
-            if (buffer.Length > 0)
-            {
-                ArrayPool<byte>.Shared.Return(buffer);
-            }
+            PooledBytes.Return(ref buffer);
         }
     }
 

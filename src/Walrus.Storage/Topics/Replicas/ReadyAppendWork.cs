@@ -95,12 +95,7 @@ internal sealed class ReadyAppendWork(StagedBatch.Services services) : PooledApp
     protected override void Release()
     {
         _batch.Memory?.LetGo();
-        if (_copy.Length > 0)
-        {
-            ArrayPool<byte>.Shared.Return(_copy);
-            _copy = [];
-        }
-
+        PooledBytes.Return(ref _copy);
         Services.Budget.Return(_recordBytes);
         _batch = default;
         _log = null;
