@@ -10,6 +10,9 @@ internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId Fir
     /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(byte) + Name.Value.Length + sizeof(uint) + sizeof(int) + sizeof(long);
 
+    /// <summary>The id of the topic's partition <paramref name="number"/>, from 0.</summary>
+    public PartitionId IdOf(int number) => new(FirstPartition.Value + (uint)number);
+
     /// <inheritdoc/>
     public static TopicCreatedBody Read(ref SpanReader reader)
     {

@@ -7,8 +7,6 @@ namespace Walrus.Storage.Inspection;
 /// <summary>Lists the whole batches of a store, file by file, in the memory of one batch.</summary>
 internal sealed class BatchListing(IFileSystem files, StoreFolders folders, TopicName? only)
 {
-    private const int CompressionMask = 0b111;
-
     /// <summary>Walks packs by number and then the journal.</summary>
     public IEnumerable<BatchInspection> Run(CancellationToken cancellation)
     {
@@ -18,11 +16,11 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
             yield break;
         }
 
-        var names = new PartitionNames(survey.State);
+        RecoveredStore store = survey.State.Store;
         ReadOnlyFiles readOnly = survey.Files;
         foreach (SurveyedPack pack in survey.Packs.Where(pack => pack.Length is not null && !pack.IsForeign).OrderBy(pack => pack.Id.Value))
         {
-            foreach (BatchInspection batch in Walk(readOnly, pack.Path, pack.Check == HeaderCheck.Good ? pack.Header.Source : null, long.MaxValue, RecordSalt.OfPack(identity.Salt), names, cancellation))
+            foreach (BatchInspection batch in Walk(readOnly, pack.Path, pack.Check == HeaderCheck.Good ? pack.Header.Source : null, long.MaxValue, RecordSalt.OfPack(identity.Salt), store, cancellation))
             {
                 yield return batch;
             }
@@ -30,7 +28,7 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
 
         foreach (SurveyedJournal file in survey.Journals.Where(file => file.Walk is not null).OrderBy(file => file.Generation!.Value.Value))
         {
-            foreach (BatchInspection batch in Walk(readOnly, file.Path, file.Generation, file.RecordsEnd, RecordSalt.OfJournal(identity.Salt), names, cancellation))
+            foreach (BatchInspection batch in Walk(readOnly, file.Path, file.Generation, file.RecordsEnd, RecordSalt.OfJournal(identity.Salt), store, cancellation))
             {
                 yield return batch;
             }
@@ -38,7 +36,7 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
     }
 
     private IEnumerable<BatchInspection> Walk(
-        ReadOnlyFiles from, string path, Generation? generation, long end, RecordSalt salt, PartitionNames names, CancellationToken cancellation)
+        ReadOnlyFiles from, string path, Generation? generation, long end, RecordSalt salt, RecoveredStore store, CancellationToken cancellation)
     {
         using IFile? file = TryOpen(from, path);
         if (file is null)
@@ -55,7 +53,7 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
         var scan = new RecordScan(window, HeaderBlock.Bytes, known, salt);
         for (ScanStep step = scan.Step(); step != ScanStep.End; step = scan.Step())
         {
-            if (step == ScanStep.Record && scan.Frame.Kind == RecordKind.Batch && Describe(path, scan, names) is { } batch && (only is null || batch.Topic == only))
+            if (step == ScanStep.Record && scan.Frame.Kind == RecordKind.Batch && Describe(path, scan, store) is { } batch && (only is null || batch.Topic == only))
             {
                 yield return batch;
             }
@@ -75,10 +73,10 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
         }
     }
 
-    private static BatchInspection Describe(string path, RecordScan scan, PartitionNames names)
+    private static BatchInspection Describe(string path, RecordScan scan, RecoveredStore store)
     {
         _ = BatchHeader.TryRead(scan.Body, out BatchHeader header);
-        (TopicName Topic, int Number)? owner = names.Find(scan.Frame.Partition);
+        RecoveredPartition? owner = store.Find(scan.Frame.Partition);
         return new BatchInspection
         {
             Topic = owner?.Topic,
@@ -91,7 +89,7 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
             Count = header.Count,
             BaseTimestamp = header.BaseTimestamp,
             MaxTimestamp = header.MaxTimestamp,
-            Compression = header.Attributes & CompressionMask,
+            Compression = (int)header.Compression,
         };
     }
 }

@@ -21,23 +21,16 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
         using Codecs codecs = new();
         var decompressor = new BatchDecompressor(codecs);
         using var reader = new PieceReader(survey.Files, identity.Salt, decompressor, cancellation);
-        var pieces = survey.State.Pieces.ToDictionary(found => found.Id);
         IEnumerable<TopicCreatedBody> topics = only is null
             ? survey.State.Store.Topics.OrderBy(topic => topic.Name.Value, StringComparer.Ordinal)
             : only.Join(survey.State.Store.Topics, name => name, topic => topic.Name, (_, topic) => topic);
-        foreach (TopicCreatedBody topic in topics)
+        foreach (RecoveredPartition partition in topics.SelectMany(survey.State.Store.PartitionsOf))
         {
-            for (int number = 0; number < topic.Partitions; number++)
+            foreach (Take take in survey.State.SequenceOf(partition, reader.Tighten).Stretches.SelectMany(static stretch => stretch.Takes))
             {
-                RecoveredPartition partition = survey.State.Store[new PartitionId(topic.FirstPartition.Value + (uint)number)];
-                PartitionSequence sequence = PartitionSequence.Of(
-                    pieces.GetValueOrDefault(partition.Id), partition.Start, partition.End, take => reader.Tighten(take, partition.Start));
-                foreach (Take take in sequence.Stretches.SelectMany(static stretch => stretch.Takes))
+                foreach (FoundBatch batch in reader.Read(take))
                 {
-                    foreach (FoundBatch batch in reader.Read(take))
-                    {
-                        yield return new FoundEntries(topic.Name, number, Entries(batch, take, topic.Name, decompressor));
-                    }
+                    yield return new FoundEntries(partition.Topic, partition.Number, Entries(batch, take, partition.Topic, decompressor));
                 }
             }
         }

@@ -38,7 +38,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
         bool isWhole = true;
         foreach (SurveyedJournal file in walked)
         {
-            bool isTorn = file.Walk!.Verdict == TailVerdict.Torn;
+            bool isTorn = file.Walk!.Verdict == JournalVerdict.Torn;
             isWhole = Fold(file, isTorn && !keepsTorn ? file.Walk.StopsAt : file.RecordsEnd, isWhole);
             if (isTorn && !keepsTorn)
             {
@@ -116,14 +116,14 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
         var stop = new JournalPosition(file.Generation!.Value, (int)Math.Min(walk.StopsAt, int.MaxValue));
         JournalPosition flushed = flushedLater > walk.FlushedBehind ? flushedLater : walk.FlushedBehind;
         bool isWhole = walk.Suspicions.Count == 0;
-        walk.Verdict = isWhole ? TailVerdict.Clean : TailPolicy.Judge(stop, flushed, walk.HasTrace || !isLast);
+        walk.Verdict = isWhole ? JournalVerdict.Clean : TailPolicy.Judge(stop, flushed, walk.HasTrace || !isLast);
         walk.Evidence = walk.Verdict switch
         {
-            TailVerdict.Corrupt => $"a later record says that the journal was on the disk as far as {flushed}",
-            TailVerdict.Torn => "no later record says that this had reached the disk: it is the torn end of a write that was never confirmed",
+            JournalVerdict.Corrupt => $"a later record says that the journal was on the disk as far as {flushed}",
+            JournalVerdict.Torn => "no later record says that this had reached the disk: it is the torn end of a write that was never confirmed",
             _ => null,
         };
-        if (walk.Verdict == TailVerdict.Corrupt)
+        if (walk.Verdict == JournalVerdict.Corrupt)
         {
             // Data that no record shows to have been flushed is where the journal ends, whole or torn, however much is damaged before it.
             _damages.AddRange(walk.Suspicions.Where(found => new JournalPosition(stop.Generation, (int)Math.Min(found.Position, int.MaxValue)) < flushed));

@@ -1,5 +1,4 @@
 using Walrus.Storage.Format;
-using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
@@ -29,7 +28,7 @@ internal sealed class JournalWalk
     /// <summary>Past the last valid record.</summary>
     public long TraceEnd { get; set; } = HeaderBlock.Bytes;
 
-    public TailVerdict Verdict { get; set; }
+    public JournalVerdict Verdict { get; set; }
 
     /// <summary>What makes the verdict: null for a clean end.</summary>
     public string? Evidence { get; set; }

@@ -28,7 +28,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
         {
             if (file is not null && reader is not { IsKept: true })
             {
-                Scan(file, pack, rank, reader);
+                Scan(file, pack.Path, pack, rank, reader, pack.Check == HeaderCheck.Good ? pack.Header.Source : null);
             }
 
             if (pack.KeptPath is { } kept && (reader is null || reader.IsKept))
@@ -107,55 +107,20 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
             : 0;
     }
 
-    /// <summary>Without a footer, every place where a record may stand; with it, each run as far as it is still readable.</summary>
-    private void Scan(IFile file, SurveyedPack pack, PieceRank rank, PackReader? reader)
+    /// <summary>
+    /// Reads the batches in the pack itself or in its kept journal file. Without a footer, every place where a record may stand; with it, each run as far as it is still
+    /// readable. Where <paramref name="generation"/> is unknown, the records tell it.
+    /// </summary>
+    private void Scan(IFile file, string path, SurveyedPack pack, PieceRank rank, PackReader? reader, Generation? generation)
     {
+        RecordSalt salts = path == pack.Path ? RecordSalt.OfPack(identity.Salt) : RecordSalt.OfJournal(identity.Salt);
         using var window = new TolerantWindow(file, long.MaxValue, cancellation);
-        Generation? generation = pack.Check == HeaderCheck.Good ? pack.Header.Source : LostHeader.FindGeneration(window, RecordSalt.OfPack(identity.Salt));
-        if (generation is not { } source)
-        {
-            return;
-        }
-
-        long unreadable = 0;
-        pack.IsScanned = true;
-        if (reader is null)
-        {
-            _ = ScanRange(pack, rank, pack.Path, new RecordScan(window, PackHeader.Bytes, source, RecordSalt.OfPack(identity.Salt), entries), end: null, first: null);
-        }
-
-        foreach (PackRun run in reader?.Runs ?? [])
-        {
-            if (FirstNeeded(run) is not { } first)
-            {
-                continue; // Trimmed or deleted: perhaps given back to the disk already.
-            }
-
-            long from = CheckIndex(pack, reader!, run, first);
-            using var part = new TolerantWindow(file, run.End, cancellation);
-            _ = ScanRange(pack, rank, pack.Path, new RecordScan(part, from, source, RecordSalt.OfPack(identity.Salt), entries), run.End, first);
-            unreadable += part.UnreadableBytes;
-        }
-
-        unreadable += window.UnreadableBytes;
-        if (unreadable > 0)
-        {
-            _damages.Add(new FoundDamage(pack.Path, 0, $"the disk can not read {unreadable} bytes of this file"));
-        }
-    }
-
-    /// <summary>As <see cref="Scan"/>, where the batches lie in a kept journal file. Nothing in it was ever cut, so all batches of a partition count in their order.</summary>
-    private void ScanKept(string path, SurveyedPack pack, PieceRank rank, PackReader? reader)
-    {
-        using IFile? file = TryOpen(path);
-        if (file is null || (reader?.Source ?? pack.Published?.Generation) is not { } source)
+        if ((generation ?? LostHeader.FindGeneration(window, salts)) is not { } source)
         {
             return;
         }
 
         pack.IsScanned = true;
-        RecordSalt salts = RecordSalt.OfJournal(identity.Salt);
-        using var window = new TolerantWindow(file, long.MaxValue, cancellation);
         if (reader is null)
         {
             _ = ScanRange(pack, rank, path, new RecordScan(window, HeaderBlock.Bytes, source, salts, entries), end: null, first: null);
@@ -182,6 +147,16 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
         if (unreadable > 0)
         {
             _damages.Add(new FoundDamage(path, 0, $"the disk can not read {unreadable} bytes of this file"));
+        }
+    }
+
+    /// <summary>Scans the journal file that the pack keeps. Nothing in it was ever cut, so all batches of a partition count in their order.</summary>
+    private void ScanKept(string path, SurveyedPack pack, PieceRank rank, PackReader? reader)
+    {
+        using IFile? file = TryOpen(path);
+        if (file is not null && (reader?.Source ?? pack.Published?.Generation) is { } source)
+        {
+            Scan(file, path, pack, rank, reader, source);
         }
     }
 

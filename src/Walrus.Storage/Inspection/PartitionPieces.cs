@@ -9,8 +9,6 @@ internal sealed class PartitionPieces(PartitionId id)
 
     public PartitionId Id { get; } = id;
 
-    public IReadOnlyList<Piece> All => _pieces;
-
     /// <summary>
     /// Adds a batch behind the ones of the same file, or as the beginning of a new piece, as far as it lies below <paramref name="limit"/>; false when it is
     /// out of order there. Nothing is missing from <paramref name="from"/> on, where that is known.

@@ -4,40 +4,23 @@ namespace Walrus.Storage.Inspection;
 /// One partition put together from all its pieces: takes in order of offset, gathered into stretches without a hole, and what is missing between
 /// start and end. Pure.
 /// </summary>
-internal sealed class PartitionSequence
+/// <param name="Stretches">What is there, in order; between two of them entries are missing.</param>
+/// <param name="Missing">What is not there, in order.</param>
+/// <param name="End">Where the partition ended, as far as anything tells.</param>
+internal sealed record PartitionSequence(IReadOnlyList<Stretch> Stretches, IReadOnlyList<OffsetRange> Missing, Offset End)
 {
-    private PartitionSequence(IReadOnlyList<Stretch> stretches, IReadOnlyList<OffsetRange> missing, Offset start, Offset end)
-    {
-        Stretches = stretches;
-        Missing = missing;
-        Start = start;
-        End = end;
-    }
-
-    /// <summary>Where the partition starts.</summary>
-    public Offset Start { get; }
-
-    /// <summary>Where it ended, as far as anything tells.</summary>
-    public Offset End { get; }
-
-    /// <summary>What is there, in order; between two of them entries are missing.</summary>
-    public IReadOnlyList<Stretch> Stretches { get; }
-
-    /// <summary>What is not there, in order.</summary>
-    public IReadOnlyList<OffsetRange> Missing { get; }
-
     /// <summary>
     /// Puts together what lies from <paramref name="start"/> on; it should go to <paramref name="end"/>. Where a take begins or ends inside of its
-    /// piece, <paramref name="tighten"/> may shorten it to whole batches.
+    /// piece, <paramref name="tighten"/> may shorten it to whole batches, given the partition's start.
     /// </summary>
-    public static PartitionSequence Of(PartitionPieces? pieces, Offset start, Offset end, Func<Take, Take>? tighten = null)
+    public static PartitionSequence Of(PartitionPieces? pieces, Offset start, Offset end, Func<Take, Offset, Take>? tighten = null)
     {
         List<Stretch> stretches = [];
         List<OffsetRange> missing = [];
         Offset at = start;
         foreach (Take chosen in pieces?.Choose(start) ?? [])
         {
-            Take take = tighten?.Invoke(chosen) ?? chosen;
+            Take take = tighten?.Invoke(chosen, start) ?? chosen;
             if (take.From >= take.To)
             {
                 continue;
@@ -62,7 +45,7 @@ internal sealed class PartitionSequence
             missing.Add(new OffsetRange(at, end));
         }
 
-        return new PartitionSequence(stretches, missing, start, Offset.Max(at, end));
+        return new PartitionSequence(stretches, missing, Offset.Max(at, end));
     }
 }
 

@@ -36,9 +36,8 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
     {
         StoreSurvey survey = StoreSurvey.Run(files, _folders, options.Verify, keepsTorn: false, cancellation);
         OpeningInspection opening = TryOpen(survey, out StoreDamage? refusal);
-        var names = new PartitionNames(survey.State);
-        var view = new SurveyView(survey, names, options.Topic);
-        List<StoreDamage> damages = [.. survey.Damages.Select(names.Name), .. view.MissingEntries(_folders.Root)];
+        var view = new SurveyView(survey, options.Topic);
+        List<StoreDamage> damages = [.. survey.Damages, .. view.MissingEntries(_folders.Root)];
         if (refusal is not null && !damages.Exists(damage => damage.Path == refusal.Path && (damage.Position == refusal.Position || damage.Topic is null)))
         {
             damages.Insert(0, refusal);

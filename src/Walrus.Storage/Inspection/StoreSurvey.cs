@@ -40,7 +40,11 @@ internal sealed class StoreSurvey
 
     public TolerantReplay State { get; } = new();
 
-    public IReadOnlyList<FoundDamage> Damages => _damages;
+    /// <summary>What is damaged, with the name of its owner where a readable record creates that.</summary>
+    public IEnumerable<StoreDamage> Damages =>
+        from damage in _damages
+        let owner = State.Store.Find(damage.Owner ?? PartitionId.None)
+        select new StoreDamage(damage.Path, damage.Position, damage.Reason) { Topic = owner?.Topic, Partition = owner?.Number, Offset = damage.Offset };
 
     /// <summary>Files that are not the engine's.</summary>
     public IReadOnlyList<string> Foreign => _foreign;

@@ -5,55 +5,41 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>Puts what a survey found into the form that is shown. Pure.</summary>
-internal sealed class SurveyView
+internal sealed class SurveyView(StoreSurvey survey, TopicName? only)
 {
-    private readonly StoreSurvey _survey;
-    private readonly PartitionNames _names;
-    private readonly TopicName? _only;
-    private readonly Dictionary<PartitionId, PartitionPieces> _pieces;
-
-    public SurveyView(StoreSurvey survey, PartitionNames names, TopicName? only)
-    {
-        _survey = survey;
-        _names = names;
-        _only = only;
-        _pieces = survey.State.Pieces.ToDictionary(pieces => pieces.Id);
-    }
-
     public IReadOnlyList<JournalFileInspection> Journal() =>
-        [.. _survey.Journals.OrderBy(file => file.ChainPlace ?? int.MaxValue).ThenBy(file => file.Path, StringComparer.Ordinal).Select(OfJournal)];
+        [.. survey.Journals.OrderBy(file => file.ChainPlace ?? int.MaxValue).ThenBy(file => file.Path, StringComparer.Ordinal).Select(OfJournal)];
 
-    public IReadOnlyList<PackInspection> Packs() => [.. _survey.Packs.OrderBy(pack => pack.Id.Value).Select(OfPack)];
+    public IReadOnlyList<PackInspection> Packs() => [.. survey.Packs.OrderBy(pack => pack.Id.Value).Select(OfPack)];
 
     public IReadOnlyList<TopicInspection> Topics() =>
-        [.. _survey.State.Store.Topics
-            .Where(created => _only is null || created.Name == _only)
+        [.. survey.State.Store.Topics
+            .Where(created => only is null || created.Name == only)
             .OrderBy(created => created.Name.Value, StringComparer.Ordinal)
             .Select(OfTopic)];
 
     public IReadOnlyList<ValueInspection> Values() =>
-        [.. _survey.State.Store.Values
+        [.. survey.State.Store.Values
             .OrderBy(pair => pair.Key.Value, StringComparer.Ordinal)
             .Select(pair => new ValueInspection(pair.Key, pair.Value))];
 
     /// <summary>Entries that should be there and are nowhere, and entries whose topic is unknown; of all topics, whatever is shown.</summary>
     public IEnumerable<StoreDamage> MissingEntries(string root)
     {
-        foreach (RecoveredPartition partition in _survey.State.Store.Partitions)
+        foreach (RecoveredPartition partition in survey.State.Store.Partitions)
         {
-            (TopicName Topic, int Number)? name = _names.Find(partition.Id);
-            foreach (OffsetRange range in SequenceOf(partition).Missing)
+            foreach (OffsetRange range in survey.State.SequenceOf(partition).Missing)
             {
                 yield return new StoreDamage(root, 0, $"entries from {range} are in no pack and no journal file")
                 {
-                    Topic = name?.Topic,
-                    Partition = name?.Number,
+                    Topic = partition.Topic,
+                    Partition = partition.Number,
                     Offset = range.From,
                 };
             }
         }
 
-        foreach (PartitionPieces pieces in _survey.State.Pieces.Where(pieces => _survey.State.IsOrphan(pieces.Id)).OrderBy(pieces => pieces.Id.Value))
+        foreach (PartitionPieces pieces in survey.State.Orphans)
         {
             foreach (Stretch stretch in PartitionSequence.Of(pieces, Offset.Zero, Offset.Zero).Stretches)
             {
@@ -85,13 +71,7 @@ internal sealed class SurveyView
             Entries = walk?.Entries ?? 0,
             StopsAt = walk?.StopsAt,
             StopReason = walk?.StopReason,
-            Verdict = walk?.Verdict switch
-            {
-                TailVerdict.Clean => JournalVerdict.Clean,
-                TailVerdict.Torn => JournalVerdict.Torn,
-                TailVerdict.Corrupt => JournalVerdict.Corrupt,
-                _ => null,
-            },
+            Verdict = walk?.Verdict,
             Evidence = walk?.Evidence,
             BytesBehind = walk is null ? 0 : Math.Max(0, walk.TraceEnd - walk.StopsAt),
         };
@@ -117,17 +97,17 @@ internal sealed class SurveyView
             ValidBatches = pack.ValidBatches,
             ValidEntries = pack.ValidEntries,
             Entries = pack.Runs?.Sum(run => run.Entries) ?? 0,
-            Runs = [.. (pack.Runs ?? []).Select(OfRun).Where(run => _only is null || run.Topic == _only)],
+            Runs = [.. (pack.Runs ?? []).Select(OfRun).Where(run => only is null || run.Topic == only)],
         };
     }
 
     private PackRunInspection OfRun(PackRun run)
     {
-        (TopicName Topic, int Number)? name = _names.Find(run.Partition);
+        RecoveredPartition? owner = survey.State.Store.Find(run.Partition);
         return new PackRunInspection
         {
-            Topic = name?.Topic,
-            Partition = name?.Number,
+            Topic = owner?.Topic,
+            Partition = owner?.Number,
             PartitionId = run.Partition.Value,
             Offsets = new OffsetRange(run.First, run.Next),
             Position = run.Position,
@@ -140,24 +120,15 @@ internal sealed class SurveyView
         };
     }
 
-    private TopicInspection OfTopic(TopicCreatedBody created)
-    {
-        var partitions = new PartitionInspection[created.Partitions];
-        for (int number = 0; number < partitions.Length; number++)
-        {
-            partitions[number] = OfPartition(_survey.State.Store[new PartitionId(created.FirstPartition.Value + (uint)number)], number);
-        }
+    private TopicInspection OfTopic(TopicCreatedBody created) => new(created.Name, [.. survey.State.Store.PartitionsOf(created).Select(OfPartition)]);
 
-        return new TopicInspection(created.Name, partitions);
-    }
-
-    private PartitionInspection OfPartition(RecoveredPartition partition, int number)
+    private PartitionInspection OfPartition(RecoveredPartition partition)
     {
-        PartitionSequence sequence = SequenceOf(partition);
+        PartitionSequence sequence = survey.State.SequenceOf(partition);
         Take[] takes = [.. sequence.Stretches.SelectMany(stretch => stretch.Takes)];
         return new PartitionInspection
         {
-            Number = number,
+            Number = partition.Number,
             Id = partition.Id.Value,
             Start = partition.Start,
             End = sequence.End,
@@ -169,9 +140,6 @@ internal sealed class SurveyView
             Cursors = [.. partition.Cursors.OrderBy(pair => pair.Key.Value, StringComparer.Ordinal).Select(pair => new CursorInspection(pair.Key, pair.Value))],
         };
     }
-
-    private PartitionSequence SequenceOf(RecoveredPartition partition) =>
-        PartitionSequence.Of(_pieces.GetValueOrDefault(partition.Id), partition.Start, partition.End);
 
     private static List<SegmentSpan> SegmentsOf(RecoveredPartition partition)
     {

@@ -20,7 +20,12 @@ internal sealed class TolerantReplay
 
     public RecoveredStore Store { get; private set; } = new();
 
-    public IEnumerable<PartitionPieces> Pieces => _pieces.Values;
+    /// <summary>The partitions whose entries count and whose name is lost (<see cref="IsOrphan"/>), by number.</summary>
+    public IEnumerable<PartitionPieces> Orphans => _pieces.Values.Where(pieces => IsOrphan(pieces.Id)).OrderBy(pieces => pieces.Id.Value);
+
+    /// <summary>Puts a partition together from all places where its entries were found.</summary>
+    public PartitionSequence SequenceOf(RecoveredPartition partition, Func<Take, Offset, Take>? tighten = null) =>
+        PartitionSequence.Of(_pieces.GetValueOrDefault(partition.Id), partition.Start, partition.End, tighten);
 
     public PartitionPieces PiecesOf(PartitionId id)
     {
@@ -130,9 +135,9 @@ internal sealed class TolerantReplay
         }
 
         string? refusal = Store.Apply(created);
-        for (uint i = 0; refusal is null && i < (uint)created.Partitions; i++)
+        for (int i = 0; refusal is null && i < created.Partitions; i++)
         {
-            _ = _known.Add(new PartitionId(created.FirstPartition.Value + i));
+            _ = _known.Add(created.IdOf(i));
         }
 
         return refusal;

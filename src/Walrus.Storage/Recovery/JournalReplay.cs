@@ -164,10 +164,10 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         bool hasTrace = failure.WasBegun || cut > 0 || link < chain.Count - 1;
         switch (TailPolicy.Judge(position, flushedTo, hasTrace))
         {
-            case TailVerdict.Corrupt:
+            case JournalVerdict.Corrupt:
                 RecoveredPartition? owner = OwnerOf(scanned, failure.Position);
                 throw new StoreCorruptException(scanned.File.Path, failure.Position, failure.Reason, owner?.Topic, owner?.End);
-            case TailVerdict.Clean:
+            case JournalVerdict.Clean:
                 return Result(position, bytesCut: 0, cutAt: null);
             default:
                 return Result(position, Math.Max(cut, 1), (scanned.File.Path, failure.Position)) with { CutReason = failure.Reason };

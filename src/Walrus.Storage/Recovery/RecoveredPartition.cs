@@ -6,11 +6,14 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>A partition as the journal tells of it.</summary>
-internal sealed class RecoveredPartition(PartitionId id, TopicName topic)
+internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int number)
 {
     public PartitionId Id { get; } = id;
 
     public TopicName Topic { get; } = topic;
+
+    /// <summary>Its place in the topic, from 0.</summary>
+    public int Number { get; } = number;
 
     public Offset Start { get; set; }
 

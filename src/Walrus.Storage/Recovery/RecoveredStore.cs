@@ -35,6 +35,9 @@ internal sealed class RecoveredStore
 
     public RecoveredPartition this[PartitionId id] => _partitions[id];
 
+    /// <summary>The topic's partitions in order.</summary>
+    public IEnumerable<RecoveredPartition> PartitionsOf(TopicCreatedBody topic) => Enumerable.Range(0, topic.Partitions).Select(number => this[topic.IdOf(number)]);
+
     /// <summary>What the topic keeps.</summary>
     public RetentionPolicy RetentionOf(in TopicCreatedBody topic) => _retention.GetValueOrDefault(topic.FirstPartition, RetentionPolicy.Keep);
 
@@ -98,10 +101,10 @@ internal sealed class RecoveredStore
             return $"topic {created.Name} is created twice";
         }
 
-        for (uint i = 0; i < (uint)created.Partitions; i++)
+        for (int i = 0; i < created.Partitions; i++)
         {
-            var id = new PartitionId(created.FirstPartition.Value + i);
-            if (!_partitions.TryAdd(id, new RecoveredPartition(id, created.Name) { Start = created.Start, End = created.Start, FirstBase = created.Start }))
+            PartitionId id = created.IdOf(i);
+            if (!_partitions.TryAdd(id, new RecoveredPartition(id, created.Name, i) { Start = created.Start, End = created.Start, FirstBase = created.Start }))
             {
                 return $"partition {id.Value} is created twice";
             }
@@ -165,9 +168,9 @@ internal sealed class RecoveredStore
 
         _ = _topics.Remove(deleted.Name);
         _ = _retention.Remove(created.FirstPartition);
-        for (uint i = 0; i < (uint)created.Partitions; i++)
+        for (int i = 0; i < created.Partitions; i++)
         {
-            _ = _partitions.Remove(new PartitionId(created.FirstPartition.Value + i));
+            _ = _partitions.Remove(created.IdOf(i));
         }
 
         return null;

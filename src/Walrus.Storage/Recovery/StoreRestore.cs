@@ -61,7 +61,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, P
         var partitions = new PartitionLog[created.Partitions];
         for (int number = 0; number < partitions.Length; number++)
         {
-            var id = new PartitionId(created.FirstPartition.Value + (uint)number);
+            PartitionId id = created.IdOf(number);
             RecoveredPartition recovered = store[id];
             var index = new PartitionIndex(id, recovered.Start, recovered.End, Layout(recovered))
             {

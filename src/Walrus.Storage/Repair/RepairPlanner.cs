@@ -13,58 +13,46 @@ namespace Walrus.Storage.Repair;
 ///   newest   logs     [83 ..... 200)       logs.salvaged-0  [0 ...... 80)
 /// </code>
 /// </summary>
-internal sealed class RepairPlanner
+/// <param name="state">What the survey found.</param>
+/// <param name="keep">Which part keeps the topic's name.</param>
+/// <param name="tighten">Shortens a take to whole batches, given the partition's start.</param>
+internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<Take, Offset, Take> tighten)
 {
-    private readonly TolerantReplay _state;
-    private readonly RepairKeep _keep;
-    private readonly Func<Take, Offset, Take> _tighten;
-    private readonly Dictionary<PartitionId, PartitionPieces> _pieces;
-    private readonly SalvageNames _names;
+    private readonly SalvageNames _names = new(state.Store.Topics.Select(topic => topic.Name));
     private readonly List<CheckpointTopic> _salvaged = [];
     private readonly Dictionary<PartitionId, IReadOnlyList<Take>> _takes = [];
-    private PartitionId _next;
-
-    /// <summary>A planner for what <paramref name="state"/> found; <paramref name="tighten"/> shortens a take to whole batches, given the partition's start.</summary>
-    public RepairPlanner(TolerantReplay state, RepairKeep keep, Func<Take, Offset, Take> tighten)
-    {
-        _state = state;
-        _keep = keep;
-        _tighten = tighten;
-        _pieces = state.Pieces.ToDictionary(pieces => pieces.Id);
-        _names = new SalvageNames(state.Store.Topics.Select(topic => topic.Name));
-        _next = state.Store.NextPartition;
-    }
+    private PartitionId _next = state.Store.NextPartition;
 
     public RepairPlan Plan()
     {
         List<CheckpointTopic> topics = [];
         List<RepairedTopic> report = [];
-        foreach (TopicCreatedBody created in _state.Store.Topics.OrderBy(topic => topic.FirstPartition.Value))
+        foreach (TopicCreatedBody created in state.Store.Topics.OrderBy(topic => topic.FirstPartition.Value))
         {
             var partitions = new CheckpointPartition[created.Partitions];
             var repaired = new RepairedPartition[created.Partitions];
             for (int number = 0; number < partitions.Length; number++)
             {
-                RecoveredPartition old = _state.Store[new PartitionId(created.FirstPartition.Value + (uint)number)];
+                RecoveredPartition old = state.Store[created.IdOf(number)];
                 (partitions[number], repaired[number]) = PlanPartition(old, created, number);
             }
 
-            topics.Add(new CheckpointTopic(created.Name, _state.Store.RetentionOf(created), partitions));
+            topics.Add(new CheckpointTopic(created.Name, state.Store.RetentionOf(created), partitions));
             report.Add(new RepairedTopic(created.Name, IsNameLost: false, repaired));
         }
 
-        foreach (PartitionPieces orphan in _state.Pieces.Where(pieces => _state.IsOrphan(pieces.Id)).OrderBy(pieces => pieces.Id.Value))
+        foreach (PartitionPieces orphan in state.Orphans)
         {
             report.Add(PlanOrphan(orphan));
         }
 
-        return new RepairPlan([.. topics, .. _salvaged], _takes, _state.Store.Values, report, _next);
+        return new RepairPlan([.. topics, .. _salvaged], _takes, state.Store.Values, report, _next);
     }
 
     private (CheckpointPartition New, RepairedPartition Report) PlanPartition(RecoveredPartition old, TopicCreatedBody topic, int number)
     {
-        PartitionSequence sequence = Sequence(_pieces.GetValueOrDefault(old.Id), old.Start, old.End);
-        int chosen = _keep == RepairKeep.Oldest ? 0 : sequence.Stretches.Count - 1;
+        PartitionSequence sequence = state.SequenceOf(old, tighten);
+        int chosen = keep == RepairKeep.Oldest ? 0 : sequence.Stretches.Count - 1;
         Stretch? kept = sequence.Stretches.Count > 0 ? sequence.Stretches[chosen] : null;
 
         // With nothing left the partition goes on behind what it had: no offset is given twice.
@@ -109,7 +97,7 @@ internal sealed class RepairPlanner
 
     private RepairedTopic PlanOrphan(PartitionPieces pieces)
     {
-        PartitionSequence sequence = Sequence(pieces, Offset.Zero, Offset.Zero);
+        PartitionSequence sequence = PartitionSequence.Of(pieces, Offset.Zero, Offset.Zero, tighten);
         TopicName name = _names.ForOrphan(pieces.Id.Value);
         Offset first = sequence.Stretches.Count > 0 ? sequence.Stretches[0].Offsets.From : Offset.Zero;
         List<SavedRange> saved = [];
@@ -138,9 +126,6 @@ internal sealed class RepairPlanner
         _next = new PartitionId(_next.Value + 1);
         return new SavedRange(name, stretch.Offsets);
     }
-
-    private PartitionSequence Sequence(PartitionPieces? pieces, Offset start, Offset end) =>
-        PartitionSequence.Of(pieces, start, end, take => _tighten(take, start));
 
     /// <summary>The old segments as far as they lie in what was kept.</summary>
     private static CheckpointPartition Segmented(CheckpointPartition planned, RecoveredPartition old)

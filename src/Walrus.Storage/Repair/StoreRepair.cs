@@ -45,14 +45,13 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
             throw;
         }
 
-        var names = new PartitionNames(survey.State);
         return new RepairReport
         {
             Directory = _from.Root,
             To = _to.Root,
             Keep = options.Keep,
             Topics = plan.Report,
-            Damages = [.. survey.Damages.Select(names.Name).Distinct()],
+            Damages = [.. survey.Damages.Distinct()],
             Entries = entries,
             Bytes = writer.Bytes,
         };

@@ -10,7 +10,7 @@ internal static class TopicFactory
         var partitions = new PartitionLog[created.Partitions];
         for (int number = 0; number < partitions.Length; number++)
         {
-            var id = new PartitionId(created.FirstPartition.Value + (uint)number);
+            PartitionId id = created.IdOf(number);
             var index = new PartitionIndex(id, created.Start, created.Start, PartitionLayout.Empty) { Times = services.Times.Began, TimedAt = services.Times.BeganAt };
             partitions[number] = new PartitionLog(created.Name, number, index, new SegmentChain(SegmentNumber.First, created.Start), services);
         }

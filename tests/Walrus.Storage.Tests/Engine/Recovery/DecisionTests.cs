@@ -13,13 +13,13 @@ public sealed class DecisionTests
     private static readonly TopicName Topic = new("t");
 
     [Theory]
-    [InlineData(5, 100, 0, 0, false, nameof(TailVerdict.Clean))]
-    [InlineData(5, 100, 5, 100, false, nameof(TailVerdict.Clean))]
-    [InlineData(5, 100, 5, 100, true, nameof(TailVerdict.Torn))]
-    [InlineData(5, 100, 4, 90000, true, nameof(TailVerdict.Torn))]
-    [InlineData(5, 100, 5, 101, true, nameof(TailVerdict.Corrupt))]
-    [InlineData(5, 100, 5, 101, false, nameof(TailVerdict.Corrupt))]
-    [InlineData(5, 100, 6, 0, true, nameof(TailVerdict.Corrupt))]
+    [InlineData(5, 100, 0, 0, false, nameof(JournalVerdict.Clean))]
+    [InlineData(5, 100, 5, 100, false, nameof(JournalVerdict.Clean))]
+    [InlineData(5, 100, 5, 100, true, nameof(JournalVerdict.Torn))]
+    [InlineData(5, 100, 4, 90000, true, nameof(JournalVerdict.Torn))]
+    [InlineData(5, 100, 5, 101, true, nameof(JournalVerdict.Corrupt))]
+    [InlineData(5, 100, 5, 101, false, nameof(JournalVerdict.Corrupt))]
+    [InlineData(5, 100, 6, 0, true, nameof(JournalVerdict.Corrupt))]
     public void Judge_Failure_ByWhatLaterRecordsKnow(int generation, int at, int flushedGeneration, int flushedAt, bool hasTrace, string expected) =>
         TailPolicy.Judge(Position(generation, at), Position(flushedGeneration, flushedAt), hasTrace).ToString().ShouldBe(expected);
 
