@@ -11,7 +11,6 @@ internal sealed class TestNode : IAsyncDisposable
 
     private readonly ManualTime? _time;
     private PeerListener? _listener;
-    private SocketConnectionFactory? _sockets;
 
     private TestNode(PeerNetwork network, PeerServices services, Recorder recorder, TimeProvider time)
     {
@@ -45,13 +44,11 @@ internal sealed class TestNode : IAsyncDisposable
     }
 
     /// <summary>A node on a free port of this machine; it listens, and is not started.</summary>
-    public static async Task<TestNode> OnSocketsAsync(PeerOptions options, TimeProvider? time = null)
+    public static TestNode OnSockets(PeerOptions options, TimeProvider? time = null)
     {
-        SocketConnectionFactory sockets = new(NullLoggerFactory.Instance);
-        TestNode node = Create(sockets, options, time ?? TimeProvider.System, 1);
-        node._sockets = sockets;
-        node._listener = await PeerListener.BindAsync(
-            node.Network, new IPEndPoint(IPAddress.Loopback, 0), time ?? TimeProvider.System, NullLoggerFactory.Instance, CancellationToken.None);
+        TestNode node = Create(new SocketConnectionFactory(), options, time ?? TimeProvider.System, 1);
+        node._listener = new PeerListener(new IPEndPoint(IPAddress.Loopback, 0), time ?? TimeProvider.System, NullLoggerFactory.Instance);
+        node._listener.Serve(node.Network);
         return node;
     }
 
@@ -80,7 +77,6 @@ internal sealed class TestNode : IAsyncDisposable
             await _listener.DisposeAsync();
         }
 
-        _sockets?.Dispose();
     }
 
     /// <summary>By the machine's clock nothing times out that the test did not choose: a busy machine may take longer than any time that is right for nodes.</summary>

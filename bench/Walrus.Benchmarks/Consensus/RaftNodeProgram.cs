@@ -25,7 +25,7 @@ internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
         PeerTransport transport = new();
         PeerServices services = new();
         transport.RegisterWith(services);
-        using SocketConnectionFactory connections = new(NullLoggerFactory.Instance);
+        SocketConnectionFactory connections = new();
         PeerIdentity identity = new(RaftNodeLine.Cluster, line.Node, line.Incarnation, line.AddressOf(line.Node));
         await using PeerNetwork network = new(
             new PeerOptions { Identity = identity }, services, connections, new Random(), TimeProvider.System, NullLoggerFactory.Instance);
@@ -45,8 +45,8 @@ internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
         }
 
         network.Start();
-        await using PeerListener listener = await PeerListener.BindAsync(
-            network, new IPEndPoint(IPAddress.Loopback, line.AddressOf(line.Node).Port), TimeProvider.System, NullLoggerFactory.Instance, CancellationToken.None);
+        await using PeerListener listener = new(new IPEndPoint(IPAddress.Loopback, line.AddressOf(line.Node).Port), TimeProvider.System, NullLoggerFactory.Instance);
+        listener.Serve(network);
         await Console.Out.WriteLineAsync("ready");
         using RaftNodeProgram program = new(host);
         await program.ObeyAsync();

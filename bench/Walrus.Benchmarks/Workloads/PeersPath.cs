@@ -15,12 +15,12 @@ internal static class PeersPath
     public static async Task MeasureAsync(BenchOptions options, BenchTable table)
     {
         EchoService service = new();
-        using SocketConnectionFactory sockets = new(NullLoggerFactory.Instance);
+        SocketConnectionFactory sockets = new();
         await using PeerNetwork caller = Network(1, new PeerServices(), sockets);
         await using PeerNetwork called = Network(
             2, new PeerServices().OnRequest(Urgent, Kind, service).OnMessage(Urgent, new MessageKind(2), service), sockets);
-        await using PeerListener listener = await PeerListener.BindAsync(
-            called, new IPEndPoint(IPAddress.Loopback, 0), TimeProvider.System, NullLoggerFactory.Instance, CancellationToken.None);
+        await using PeerListener listener = new(new IPEndPoint(IPAddress.Loopback, 0), TimeProvider.System, NullLoggerFactory.Instance);
+        listener.Serve(called);
         caller.Start();
         called.Start();
         PeerLink link = caller.SetPeer(new NodeId(2), new PeerAddress("127.0.0.1", listener.EndPoint.Port));

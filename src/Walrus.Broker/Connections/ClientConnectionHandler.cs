@@ -60,7 +60,7 @@ internal sealed partial class ClientConnectionHandler(
     private async Task ServeAsync(ConnectionContext connection)
     {
         CancellationToken stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
-        ClientSocket? bare = cluster.Entered.IsCompleted ? connection as ClientSocket : null;
+        SocketConnection? bare = cluster.Entered.IsCompleted ? connection as SocketConnection : null;
         if (bare is null)
         {
             _ = connection.Transport; // Its pipes tell when the client gives up waiting.
@@ -75,7 +75,7 @@ internal sealed partial class ClientConnectionHandler(
         probe.Opened();
         try
         {
-            bool isBare = bare is not null && await bare.SpeaksKafkaAsync(stopping);
+            bool isBare = bare is not null && await FirstWords.PeekAsync(bare.Socket, stopping) == SpokenProtocol.Kafka;
             SpokenProtocol spoken = isBare ? SpokenProtocol.Kafka : await ListenAsync(connection.Transport, stopping);
             await using SecuredTransport secured = spoken == SpokenProtocol.Tls && tls.IsOn ? await tls.AcceptAsync(connection.Transport, stopping) : default;
             ClientSession session = ClientSession.Of(connection, secured.Stream is not null);
@@ -124,7 +124,7 @@ internal sealed partial class ClientConnectionHandler(
     /// <summary>Serves a client that speaks Kafka, over its socket or, with TLS, over pipes.</summary>
     private async Task ServeKafkaAsync(ConnectionContext connection, IDuplexPipe? pipes, ClientSession session, CancellationToken stopping)
     {
-        await using Stream? socket = pipes is null ? new NetworkStream(((ClientSocket)connection).Socket, ownsSocket: false) : null;
+        Stream? socket = pipes is null ? ((SocketConnection)connection).Stream : null;
         KafkaConnection speaker = new(
             socket ?? pipes!.Input.AsStream(), socket ?? pipes!.Output.AsStream(), kafka.Value, ClientOrigin.Of(connection), session, connection.ConnectionClosed);
         await WatchAsync(speaker, speaker.RunAsync, speaker.Stop, stopping);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Net.Sockets;
 
 namespace Walrus.Broker.Connections;
 
@@ -10,6 +11,15 @@ internal sealed class FirstWords(PipeReader input, TimeProvider time) : IFrameId
 
     /// <inheritdoc/>
     public long MidFrameSince => Volatile.Read(ref _midFrameSince);
+
+    /// <summary>Looks once, at a socket that no pipes read yet. Unknown when too few bytes have come to tell.</summary>
+    /// <exception cref="SocketException">The client reset the connection.</exception>
+    public static async ValueTask<SpokenProtocol> PeekAsync(Socket socket, CancellationToken cancellationToken)
+    {
+        byte[] first = new byte[FirstBytes.Enough];
+        int bytes = await socket.ReceiveAsync(first, SocketFlags.Peek, cancellationToken);
+        return FirstBytes.Tell(first.AsSpan(0, bytes));
+    }
 
     /// <summary>Ends the wait.</summary>
     public void CloseIdle() => input.CancelPendingRead();

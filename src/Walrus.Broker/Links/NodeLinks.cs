@@ -13,7 +13,6 @@ namespace Walrus.Broker.Links;
 /// <summary>The node's port for other nodes, and what it needs to reach theirs. The port stands first, so that its number can be advertised.</summary>
 internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
 {
-    private readonly SocketConnectionFactory _sockets;
     private readonly IConnectionFactory _connections;
     private readonly PeerListener _listener;
     private readonly NodeCertificates? _certificates;
@@ -23,8 +22,8 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
 
     private NodeLinks(PeerListener listener, NodeCertificates? certificates, NodeOptions options, TimeProvider time, ILoggerFactory logging)
     {
-        _sockets = new SocketConnectionFactory(logging);
-        _connections = options.Faults is { } faults ? faults.Links.For(faults.Node, _sockets) : _sockets;
+        SocketConnectionFactory sockets = new();
+        _connections = options.Faults is { } faults ? faults.Links.For(faults.Node, sockets) : sockets;
         options.Faults?.Links.Listens(options.Faults.Node, listener.EndPoint.Port);
         _listener = listener;
         _certificates = certificates;
@@ -43,9 +42,9 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
         NodeCertificates? certificates = options.PeerTls is { } files ? NodeCertificates.BetweenNodes(files, options.PeerTlsTakesPlain, time, logging.CreateLogger<NodeCertificates>()) : null;
         try
         {
-            return new NodeLinks(await PeerListener.BindAsync(asked, time, logging, cancellationToken), certificates, options, time, logging);
+            return new NodeLinks(new PeerListener(asked, time, logging), certificates, options, time, logging);
         }
-        catch (Exception problem) when (problem is IOException or SocketException or AddressInUseException)
+        catch (SocketException problem)
         {
             certificates?.Dispose();
             throw new NodeStartException($"--raft-port: cannot listen for other nodes at {asked}: {problem.Message}", problem);
@@ -98,7 +97,6 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
         }
 
         await _listener.DisposeAsync();
-        _sockets.Dispose();
         _certificates?.Dispose();
     }
 

@@ -262,9 +262,8 @@ internal sealed class FrameConnection : IDisposable
     {
         for (int sent = 0; sent < chunk.Bytes; sent += Limits.PeerFlushBytes)
         {
-            ReadOnlySpan<byte> rest = chunk.Written[sent..];
-            _transport.Output.Write(rest[..Math.Min(rest.Length, Limits.PeerFlushBytes)]);
-            FlushResult flushed = await _transport.Output.FlushAsync(CancellationToken.None);
+            ReadOnlyMemory<byte> rest = chunk.Written[sent..];
+            FlushResult flushed = await _transport.Output.WriteAsync(rest[..Math.Min(rest.Length, Limits.PeerFlushBytes)], CancellationToken.None);
             if (flushed.IsCompleted || flushed.IsCanceled)
             {
                 return false;

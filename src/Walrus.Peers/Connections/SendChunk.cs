@@ -17,7 +17,7 @@ internal sealed class SendChunk(int bytes)
     public bool IsShared => _buffer.Length == Limits.PeerSendChunkBytes;
 
     /// <summary>What was written.</summary>
-    public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, Bytes);
+    public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, Bytes);
 
     /// <summary>Whether a frame of so many bytes fits behind what is there.</summary>
     public bool HasRoom(int frameBytes) => _buffer.Length - Bytes >= frameBytes;

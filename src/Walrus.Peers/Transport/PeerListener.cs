@@ -2,51 +2,33 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Walrus.Peers;
 
 /// <summary>
-/// The peer port on Kestrel's socket transport, with a life of its own: it stands before there is a network, so that a port that was taken from the free ones can be
+/// The peer port, with a life of its own: it stands before there is a network, so that a port that was taken from the free ones can be
 /// advertised, and it ends after the clients' ports, because requests of theirs that are under way need the other nodes.
 /// </summary>
 public sealed partial class PeerListener : IAsyncDisposable
 {
-    private readonly IConnectionListener _listener;
+    private readonly SocketListener _listener;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly HashSet<Task> _serving = [];
     private Task _accepting = Task.CompletedTask;
     private PeerNetwork? _network;
 
-    private PeerListener(IConnectionListener listener, TimeProvider time, ILogger log)
+    /// <summary>Binds a TCP port; connections wait for <see cref="Serve"/>.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">The address is in use or not of this machine.</exception>
+    public PeerListener(IPEndPoint endPoint, TimeProvider time, ILoggerFactory loggers)
     {
-        _listener = listener;
+        _listener = new SocketListener(SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint), Limits.PeerReadBytesMax);
         _time = time;
-        _log = log;
+        _log = loggers.CreateLogger<PeerListener>();
     }
 
     /// <summary>What was bound: port 0 has become a real one.</summary>
     public IPEndPoint EndPoint => (IPEndPoint)_listener.EndPoint;
-
-    /// <summary>Binds a TCP port and gives what comes to <paramref name="network"/>.</summary>
-    /// <exception cref="IOException">The address is in use or not of this machine.</exception>
-    public static async Task<PeerListener> BindAsync(
-        PeerNetwork network, IPEndPoint endPoint, TimeProvider time, ILoggerFactory loggers, CancellationToken cancellationToken)
-    {
-        PeerListener listener = await BindAsync(endPoint, time, loggers, cancellationToken);
-        listener.Serve(network);
-        return listener;
-    }
-
-    /// <summary>Binds a TCP port; connections wait for <see cref="Serve"/>.</summary>
-    /// <exception cref="IOException">The address is in use or not of this machine.</exception>
-    public static async Task<PeerListener> BindAsync(IPEndPoint endPoint, TimeProvider time, ILoggerFactory loggers, CancellationToken cancellationToken)
-    {
-        SocketTransportFactory sockets = new(
-            Options.Create(new SocketTransportOptions { MaxReadBufferSize = Limits.PeerReadBytesMax, MaxWriteBufferSize = Limits.PeerFlushBytes }), loggers);
-        return new PeerListener(await sockets.BindAsync(endPoint, cancellationToken), time, loggers.CreateLogger<PeerListener>());
-    }
 
     /// <summary>
     /// Gives what comes from now on to <paramref name="network"/>. May be called again with another one, by one caller at a time: a node that waits to be taken into a
@@ -66,7 +48,7 @@ public sealed partial class PeerListener : IAsyncDisposable
     /// <summary>Accepts no more, and waits for what was accepted, but not for handlers that the network has given up. Stop the network first, or connections stay until their peers go.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _listener.UnbindAsync(CancellationToken.None);
+        await _listener.DisposeAsync();
         await _accepting;
         Task[] serving;
         lock (_serving)
@@ -82,8 +64,6 @@ public sealed partial class PeerListener : IAsyncDisposable
         {
             Log.StillServing(_log, EndPoint, serving.Count(task => !task.IsCompleted));
         }
-
-        await _listener.DisposeAsync();
     }
 
     private async Task AcceptAsync()

@@ -53,7 +53,7 @@ public sealed class HandshakeTests
     [Fact]
     public async Task Dialled_ByATwinOfItself_RefusesIt()
     {
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(1));
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(1));
         node.Network.Start();
         using RawPeer twin = await RawPeer.ConnectAsync(node.Address);
         await twin.SendAsync(RawPeer.HelloOf(1, node.Id));
@@ -63,7 +63,7 @@ public sealed class HandshakeTests
     [Fact]
     public async Task Dial_AWelcomeOfTheWrongNode_IsRejectedWithTheReason()
     {
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(1));
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(1));
         node.Network.Start();
         (Socket listener, PeerAddress address) = RawPeer.Listen();
         using Socket listening = listener;
@@ -85,7 +85,7 @@ public sealed class HandshakeTests
     public async Task Accepted_ThenRejectedByTheDialler_EndsWithItsReason()
     {
         using Counters counters = new(new NodeId(83));
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(83));
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(83));
         node.Network.Start();
         using RawPeer peer = await RawPeer.WelcomedAsync(node);
         await peer.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.StaleIncarnation)));
@@ -99,7 +99,7 @@ public sealed class HandshakeTests
     {
         ManualTime time = new();
         using Counters counters = new(new NodeId(84));
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(84), time);
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(84), time);
         node.Network.Start();
         using RawPeer silent = await RawPeer.ConnectAsync(node.Address);
         using RawPeer half = await RawPeer.ConnectAsync(node.Address);
@@ -116,7 +116,7 @@ public sealed class HandshakeTests
     public async Task Dial_SomebodyWhoSaysNothing_TimesOutAndTriesAgain()
     {
         ManualTime time = new();
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(1), time);
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(1), time);
         node.Network.Start();
         (Socket listener, PeerAddress address) = RawPeer.Listen();
         using Socket listening = listener;
@@ -131,7 +131,7 @@ public sealed class HandshakeTests
     [Fact]
     public async Task Dial_SomethingElse_SaysSo()
     {
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(1));
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(1));
         node.Network.Start();
         (Socket listener, PeerAddress address) = RawPeer.Listen();
         using Socket listening = listener;
@@ -144,7 +144,7 @@ public sealed class HandshakeTests
     [Fact]
     public async Task Restart_ANewerIncarnation_TakesOverAndTheOlderIsRefused()
     {
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(1));
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(1));
         node.Services.OnMessage(Normal, Kind, node.Recorder);
         node.Network.Start();
         using RawPeer old = await RawPeer.ServedAsync(node);
@@ -162,7 +162,7 @@ public sealed class HandshakeTests
     [Fact]
     public async Task Reconnect_TheSameLane_ReplacesTheOldConnection()
     {
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(1));
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(1));
         node.Services.OnMessage(Normal, Kind, node.Recorder);
         node.Network.Start();
         using RawPeer first = await RawPeer.ServedAsync(node);
@@ -175,7 +175,7 @@ public sealed class HandshakeTests
     [Fact]
     public async Task Dialled_BeforeTheStart_WaitsForIt()
     {
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(1));
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(1));
         using RawPeer peer = await RawPeer.ConnectAsync(node.Address);
         await peer.SendAsync(RawPeer.HelloOf(9, node.Id));
         Task<Frame> answer = peer.ReceiveAsync();

@@ -12,8 +12,8 @@ public sealed class MessageTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _a = await TestNode.OnSocketsAsync(TestNode.Options(1));
-        _b = await TestNode.OnSocketsAsync(TestNode.Options(2));
+        _a = TestNode.OnSockets(TestNode.Options(1));
+        _b = TestNode.OnSockets(TestNode.Options(2));
         _a.Network.Start();
     }
 

@@ -215,7 +215,7 @@ public sealed class ReconnectTests
     public async Task Quiet_Connection_SaysThatItIsAlive()
     {
         ManualTime time = new();
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(1), time);
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(1), time);
         node.Services.OnMessage(Normal, Kind, node.Recorder);
         node.Network.Start();
         using RawPeer peer = await RawPeer.WelcomedAsync(node, PeerLane.Urgent);
@@ -265,7 +265,7 @@ public sealed class ReconnectTests
     {
         ManualTime time = new();
         using Counters counters = new(new NodeId(86));
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(86), time);
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(86), time);
         node.Services.OnMessage(Normal, Kind, node.Recorder);
         node.Network.Start();
         using RawPeer peer = await RawPeer.ServedAsync(node);
@@ -302,8 +302,8 @@ public sealed class ReconnectTests
     {
         TimeSpan idle = TimeSpan.FromMilliseconds(400);
         PeerOptions quick = TestNode.Options(1) with { KeepAlive = idle / 5, IdleTimeout = idle };
-        await using TestNode a = await TestNode.OnSocketsAsync(quick);
-        await using TestNode b = await TestNode.OnSocketsAsync(quick with { Identity = TestNode.Options(2).Identity });
+        await using TestNode a = TestNode.OnSockets(quick);
+        await using TestNode b = TestNode.OnSockets(quick with { Identity = TestNode.Options(2).Identity });
         await using FaultyProxy proxy = new(new IPEndPoint(IPAddress.Loopback, b.Address.Port));
         b.Services.OnMessage(Urgent, Kind, b.Recorder);
         a.Network.Start();
@@ -320,8 +320,8 @@ public sealed class ReconnectTests
     [Fact]
     public async Task Proxy_BytesVanish_TheConnectionEndsAndTheNextOneWorks()
     {
-        await using TestNode a = await TestNode.OnSocketsAsync(TestNode.Options(1));
-        await using TestNode b = await TestNode.OnSocketsAsync(TestNode.Options(2));
+        await using TestNode a = TestNode.OnSockets(TestNode.Options(1));
+        await using TestNode b = TestNode.OnSockets(TestNode.Options(2));
         await using FaultyProxy proxy = new(new IPEndPoint(IPAddress.Loopback, b.Address.Port));
         b.Services.OnMessage(Urgent, Kind, b.Recorder).OnMessage(Urgent, SecondKind, Message((_, _) => ValueTask.CompletedTask));
         a.Network.Start();

@@ -149,7 +149,7 @@ public sealed class BoundTests : IAsyncLifetime
     public async Task Request_BeyondTheBound_IsRefusedAndItsHandlerKnows()
     {
         ShutHandler handler = new(_gate.Task);
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(3));
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(3));
         node.Services.OnRequest(Normal, Kind, handler);
         node.Network.Start();
         using RawPeer peer = await RawPeer.WelcomedAsync(node);
@@ -170,7 +170,7 @@ public sealed class BoundTests : IAsyncLifetime
         int called = 0;
         int most = 0;
         TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(3) with { SendQueueBytes = 200_000 });
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(3) with { SendQueueBytes = 200_000 });
         node.Services.OnRequest(Normal, Kind, Request((request, _) =>
         {
             most = Math.Max(most, node.Network.Counts.Payloads); // One channel: one call at a time.

@@ -123,7 +123,7 @@ public sealed class ShutdownTests
     [Fact]
     public async Task Stopped_ACaller_IsTurnedAwayWithTheReason()
     {
-        await using TestNode node = await TestNode.OnSocketsAsync(TestNode.Options(1));
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(1));
         node.Network.Start();
         await node.Network.StopAsync(CancellationToken.None);
         using RawPeer peer = await RawPeer.ConnectAsync(node.Address);

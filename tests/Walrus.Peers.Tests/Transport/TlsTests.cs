@@ -23,8 +23,8 @@ public sealed class TlsTests : IDisposable
     {
         using PeerTls first = _ours.For(checksNames ? 1 : 101, checksNames: checksNames);
         using PeerTls second = _ours.For(checksNames ? 2 : 102, checksNames: checksNames);
-        await using TestNode a = await TestNode.OnSocketsAsync(TestNode.Options(1) with { Tls = first });
-        await using TestNode b = await TestNode.OnSocketsAsync(TestNode.Options(2) with { Tls = second });
+        await using TestNode a = TestNode.OnSockets(TestNode.Options(1) with { Tls = first });
+        await using TestNode b = TestNode.OnSockets(TestNode.Options(2) with { Tls = second });
         b.Services.OnRequest(Bulk, Kind, Echo);
         a.Network.Start();
         b.Network.Start();
@@ -44,8 +44,8 @@ public sealed class TlsTests : IDisposable
     {
         using PeerTls first = _ours.For(1, takesPlain: true);
         using PeerTls second = _ours.For(2, takesPlain: true);
-        await using TestNode a = await TestNode.OnSocketsAsync(TestNode.Options(1) with { Tls = firstHasIt ? first : null });
-        await using TestNode b = await TestNode.OnSocketsAsync(TestNode.Options(2) with { Tls = secondHasIt ? second : null });
+        await using TestNode a = TestNode.OnSockets(TestNode.Options(1) with { Tls = firstHasIt ? first : null });
+        await using TestNode b = TestNode.OnSockets(TestNode.Options(2) with { Tls = secondHasIt ? second : null });
         b.Services.OnRequest(Bulk, Kind, Echo);
         a.Network.Start();
         b.Network.Start();
@@ -68,8 +68,8 @@ public sealed class TlsTests : IDisposable
         using Counters counters = new(new NodeId(92));
         using PeerTls first = _others.For(1, trusts: _ours);
         using PeerTls second = _ours.For(92);
-        await using TestNode a = await TestNode.OnSocketsAsync(TestNode.Options(1) with { Tls = first });
-        await using TestNode b = await TestNode.OnSocketsAsync(TestNode.Options(92) with { Tls = second });
+        await using TestNode a = TestNode.OnSockets(TestNode.Options(1) with { Tls = first });
+        await using TestNode b = TestNode.OnSockets(TestNode.Options(92) with { Tls = second });
         a.Network.Start();
         b.Network.Start();
         a.Network.SetPeer(b.Id, b.Address);
@@ -109,8 +109,8 @@ public sealed class TlsTests : IDisposable
 
     private static async Task<HandshakeRefusal> RefusalAsync(PeerTls? first, PeerTls? second)
     {
-        await using TestNode a = await TestNode.OnSocketsAsync(TestNode.Options(1) with { Tls = first });
-        await using TestNode b = await TestNode.OnSocketsAsync(TestNode.Options(2) with { Tls = second });
+        await using TestNode a = TestNode.OnSockets(TestNode.Options(1) with { Tls = first });
+        await using TestNode b = TestNode.OnSockets(TestNode.Options(2) with { Tls = second });
         a.Network.Start();
         b.Network.Start();
         a.Network.SetPeer(b.Id, b.Address);

@@ -2,7 +2,6 @@ using System.IO.Pipelines;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Walrus.Peers.Tests.Transport;
 
@@ -13,8 +12,7 @@ public sealed class TransportBoundTests
     {
         (Socket listener, PeerAddress address) = RawPeer.Listen();
         using Socket listening = listener;
-        using SocketConnectionFactory factory = new(NullLoggerFactory.Instance);
-        await using ConnectionContext connection = await factory.ConnectAsync(address.ToEndPoint());
+        await using ConnectionContext connection = await new SocketConnectionFactory().ConnectAsync(address.ToEndPoint());
         using RawPeer peer = await RawPeer.AcceptAsync(listener);
         Task sending = peer.SendAsync(new byte[32 * Limits.PeerReadBytesMax]);
 

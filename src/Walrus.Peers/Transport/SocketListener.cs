@@ -1,0 +1,61 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
+
+namespace Walrus.Peers;
+
+/// <summary>Accepts <see cref="SocketConnection"/>s at one address.</summary>
+public sealed class SocketListener : IConnectionListener
+{
+    private const int Backlog = 512;
+
+    private readonly Socket _socket;
+    private readonly int _readAheadBytes;
+    private long _accepted;
+
+    /// <summary>Takes over a socket that is bound, and listens at it.</summary>
+    public SocketListener(Socket bound, int readAheadBytes)
+    {
+        ArgumentNullException.ThrowIfNull(bound);
+        _socket = bound;
+        _readAheadBytes = readAheadBytes;
+        EndPoint = bound.LocalEndPoint!;
+        bound.Listen(Backlog);
+    }
+
+    /// <inheritdoc/>
+    public EndPoint EndPoint { get; }
+
+    /// <inheritdoc/>
+    public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
+    {
+        while (true)
+        {
+            Socket? socket = null;
+            try
+            {
+                socket = await _socket.AcceptAsync(cancellationToken);
+                socket.NoDelay = true;
+                return new SocketConnection(socket, _readAheadBytes, ++_accepted);
+            }
+            catch (Exception ended) when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
+            {
+                return null;
+            }
+            catch (SocketException)
+            {
+                socket?.Dispose(); // The caller was gone before its turn came.
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => DisposeAsync();
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync()
+    {
+        _socket.Dispose();
+        return ValueTask.CompletedTask;
+    }
+}
