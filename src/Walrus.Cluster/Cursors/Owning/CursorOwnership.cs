@@ -13,6 +13,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     private readonly CursorTable _table;
     private int _movesInFlight;
     private bool _isBroken;
+    private bool _isHandedOn;
     private bool _isDisposed;
     private volatile bool _isOver;
 
@@ -25,6 +26,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         ReadAhead = new ReadAheadShare(parts.Budget);
         Over = _over.Token;
         Groups = new GroupOwnership(this);
+        Groups.Inherit(table.Groups.Inherited);
     }
 
     /// <summary>The groups of the same partition.</summary>
@@ -225,14 +227,14 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
 
         _over.Cancel();
         _over.Dispose();
-        Groups.Retire();
+        Groups.Retire(_isHandedOn ? _table.Groups.Inherited : null);
         ReadAhead.Dispose();
     }
 
     /// <summary>
     /// What this remembers, for the owner of the next segment, if that is this node and everything in this segment is in it: every entry up to <paramref name="end"/> is ours
     /// and acknowledged. From then on nothing holds here any more, and no turn begins; waiting calls are ended by <see cref="Dispose"/>, which is left to the caller because
-    /// it may hold a lock. Null when the log has to be read.
+    /// it may hold a lock, and which adds what consumers have. Null when the log has to be read.
     /// </summary>
     public CursorTable? TryHandOn(Offset end)
     {
@@ -243,7 +245,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
                 return null;
             }
 
-            _isBroken = _isOver = true;
+            _isHandedOn = _isBroken = _isOver = true;
             return _table;
         }
     }

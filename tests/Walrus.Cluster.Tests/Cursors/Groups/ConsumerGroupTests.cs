@@ -155,15 +155,63 @@ public sealed class ConsumerGroupTests
         again.Deliveries[0].Count.ShouldBe(2);
     });
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void NextOwner_WhoeverItIs_HandsOutOnlyWhatWasNotAcknowledged(int owner) => Run(async cluster =>
+    [Fact]
+    public void Rollover_AtTheSameNode_LeavesConsumersWhatTheyHaveUntilItsTimePasses() => Run(async cluster =>
+    {
+        cluster.Put(Logs, 1, 2, 3, 4, 5);
+        GroupRead first = await Receive(cluster[3], 4);
+        _ = await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[2].Receipt], CancellationToken.None);
+        _ = await cluster[3].Groups.ReleaseAsync(Topic, Billing, [first.Deliveries[1].Receipt], CancellationToken.None);
+        await Pause(cluster, Visibility / 2);
+        for (int rollovers = 0; rollovers < 2; rollovers++)
+        {
+            cluster.Roll(Moves, 1);
+            cluster.TellAll();
+            await Pause(cluster, TimeSpan.FromMilliseconds(1));
+        }
+
+        (await Place(cluster[3])).ShouldBe(new GroupPlace(PartitionNumber.First, Offset.Zero, 1, 2));
+        GroupRead next = await Receive(cluster[2], 9);
+        Values(next).ShouldBe([2, 5]);
+        next.Deliveries.Select(delivery => delivery.Count).ShouldBe([2, 1]);
+        (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[3].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
+
+        await Pause(cluster, Visibility / 2);
+        GroupRead expired = await Receive(cluster[2], 9);
+        Values(expired).ShouldBe([1]);
+        expired.Deliveries[0].Count.ShouldBe(2);
+    });
+
+    [Fact]
+    public void Rollover_WhileCallsWaitForTheLog_HandsOutNothingTwiceAndSkipsNothing() => Run(async cluster =>
+    {
+        cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
+        GroupRead first = await Receive(cluster[1], 1);
+        cluster[1].Appender.Refuse = partition => partition == Moves ? new AppendOutcome(AppendFate.RollingOver) : null;
+        using CancellationTokenSource slow = new();
+        Task acknowledging = cluster[1].Groups.AcknowledgeAsync(Topic, Billing, Receipts(first), slow.Token).AsTask();
+        Task<GroupRead> taking = Take(cluster[2], 2);
+        Task<GroupRead> receiving = Receive(cluster[3], 2);
+        await Pause(cluster, TimeSpan.FromSeconds(1));
+        await slow.CancelAsync();
+        await Should.ThrowAsync<OperationCanceledException>(() => acknowledging);
+
+        cluster[1].Appender.Refuse = _ => null;
+        cluster.Roll(Moves, 1);
+        cluster.TellAll();
+
+        byte[] got = [.. Values(await taking), .. Values(await receiving), .. Values(await Receive(cluster[1], 9))];
+        got.Order().ToArray().ShouldBe([2, 3, 4, 5, 6]);
+        (await Acknowledge(cluster[1], first)).Late.ShouldBeEmpty("its consumer still has it");
+    });
+
+    [Fact]
+    public void NextOwner_OnAnotherNode_HandsOutOnlyWhatWasNotAcknowledged() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
         GroupRead first = await Receive(cluster[3], 4);
         _ = await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[0].Receipt, first.Deliveries[2].Receipt], CancellationToken.None);
-        cluster.Roll(Moves, owner);
+        cluster.Roll(Moves, 2);
         cluster.TellAll();
         (await Place(cluster[3])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(1), 1, 0), "it knows of nothing in flight");
 

@@ -8,6 +8,7 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
 {
     private readonly Lock _gate = new();
     private readonly Queue<Move> _waiting = [];
+    private readonly List<Move> _untold = [];
     private Task _finishing = Task.CompletedTask;
     private bool _isServed;
     private bool _hasUnwritten; // For good: no record is taken once the owner is one no longer.
@@ -29,6 +30,15 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
 
     /// <summary>Answers when everything before holds.</summary>
     public void Answer(GroupTurn turn, GroupAnswer answer) => Add(new Move(null, turn, answer));
+
+    /// <summary>When the owner is one no longer: the calls that it took and will not confirm, with the answers that they were to get.</summary>
+    public (GroupQuestion Question, GroupAnswer Answer)[] Untold()
+    {
+        lock (_gate)
+        {
+            return [.. _untold.Concat(_waiting).Where(static move => move.Turn is not null).Select(static move => (move.Turn!.Question, move.Answer))];
+        }
+    }
 
     private static GroupAnswer Changing() => GroupAnswer.Unmoved("the group's owner is changing");
 
@@ -55,15 +65,17 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
         while (TryNext(out Move move))
         {
             Task<AppendOutcome>? append = move.Record is null ? null : await AppendAsync(move.Record);
-            if (append is not null)
+            _hasUnwritten |= move.Record is not null && append is null;
+            lock (_gate)
             {
-                _finishing = FinishAsync(append, move, _finishing);
+                _ = _waiting.Dequeue();
+                if (_hasUnwritten)
+                {
+                    _untold.Add(move);
+                }
             }
-            else
-            {
-                _hasUnwritten |= move.Record is not null;
-                _finishing = AnswerAsync(move, _finishing);
-            }
+
+            _finishing = append is null ? AnswerAsync(move, _finishing) : FinishAsync(append, move, _finishing);
         }
     }
 
@@ -71,7 +83,7 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     {
         lock (_gate)
         {
-            _isServed = _waiting.TryDequeue(out move);
+            _isServed = _waiting.TryPeek(out move);
             return _isServed;
         }
     }

@@ -6,6 +6,17 @@ internal sealed class GroupOwnership(CursorOwnership owner)
     private readonly Lock _gate = new();
     private readonly Dictionary<GroupKey, LiveGroup> _live = [];
 
+    /// <summary>Goes on with what consumers had at the rollover, and empties <paramref name="inherited"/>. Before the first call.</summary>
+    public void Inherit(Dictionary<GroupKey, GroupDeliveries> inherited)
+    {
+        foreach ((GroupKey key, GroupDeliveries book) in inherited)
+        {
+            _live.Add(key, new LiveGroup(owner, key, book));
+        }
+
+        inherited.Clear();
+    }
+
     /// <summary>Takes a call in.</summary>
     public void Take(GroupTurn turn)
     {
@@ -23,7 +34,7 @@ internal sealed class GroupOwnership(CursorOwnership owner)
             {
                 if (!owner.IsOver && !_live.TryGetValue(key, out group))
                 {
-                    group = new LiveGroup(owner, key, owner.FindGroup(key));
+                    group = new LiveGroup(owner, key, new GroupDeliveries(owner.FindGroup(key)));
                     _live.Add(key, group);
                 }
             }
@@ -50,16 +61,7 @@ internal sealed class GroupOwnership(CursorOwnership owner)
     }
 
     /// <summary>What consumers have at the moment, of each group that is in use.</summary>
-    public Dictionary<GroupKey, Dictionary<PartitionNumber, int>> InFlight()
-    {
-        KeyValuePair<GroupKey, LiveGroup>[] live;
-        lock (_gate)
-        {
-            live = [.. _live];
-        }
-
-        return live.ToDictionary(static group => group.Key, static group => group.Value.InFlight);
-    }
+    public Dictionary<GroupKey, Dictionary<PartitionNumber, int>> InFlight() => All().ToDictionary(static group => group.Key, static group => group.Value.InFlight);
 
     /// <summary>Forgets idle groups.</summary>
     public void Sweep()
@@ -76,29 +78,33 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         }
     }
 
-    /// <summary>The owner is one no longer.</summary>
-    public void Retire()
+    /// <summary>The owner is one no longer. What consumers have goes into <paramref name="inherited"/>, if this node owns the next segment.</summary>
+    public void Retire(Dictionary<GroupKey, GroupDeliveries>? inherited)
     {
-        foreach (LiveGroup group in All())
+        foreach ((GroupKey key, LiveGroup group) in All())
         {
             group.Retire("the group's owner is changing");
+            if (inherited is not null && group.HandOn() is { } book)
+            {
+                inherited.Add(key, book);
+            }
         }
     }
 
     /// <inheritdoc cref="LiveGroup.EndWaits"/>
     public void EndWaits(NodeId node)
     {
-        foreach (LiveGroup group in All())
+        foreach ((_, LiveGroup group) in All())
         {
             group.EndWaits(node);
         }
     }
 
-    private LiveGroup[] All()
+    private KeyValuePair<GroupKey, LiveGroup>[] All()
     {
         lock (_gate)
         {
-            return [.. _live.Values];
+            return [.. _live];
         }
     }
 

@@ -139,7 +139,7 @@ internal sealed partial class LiveGroup
         return (missing, null);
     }
 
-    /// <summary>RELEASE and EXTEND: nothing of it is written, because it is gone with the owner.</summary>
+    /// <summary>RELEASE and EXTEND: nothing of it is written, because it is gone when another node becomes the owner.</summary>
     private void Return(GroupTurn turn)
     {
         lock (_gate)

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Walrus.Cluster;
 
 /// <summary>
@@ -13,24 +15,24 @@ internal sealed partial class LiveGroup
     private readonly GroupDeliveries _book;
     private readonly GroupEntries _entries;
     private readonly GroupMoves _moves;
-    private readonly long _began;
     private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TimeSpan _touchedAt;
     private int _counted;
     private bool _isServed;
     private bool _isClosed;
 
-    public LiveGroup(CursorOwnership owner, GroupKey key, GroupState? state)
+    public LiveGroup(CursorOwnership owner, GroupKey key, GroupDeliveries book)
     {
         _owner = owner;
         _key = key;
-        _book = new GroupDeliveries(state);
+        _book = book;
         _entries = new GroupEntries(owner, key.Topic);
         _moves = new GroupMoves(owner, key);
-        _began = owner.Parts.Time.GetTimestamp();
+        _touchedAt = Now;
+        Account();
     }
 
-    private TimeSpan Now => _owner.Parts.Time.GetElapsedTime(_began);
+    private TimeSpan Now => _owner.Parts.Now;
 
     /// <summary>Entries that consumers have, by partition.</summary>
     public Dictionary<PartitionNumber, int> InFlight
@@ -146,6 +148,39 @@ internal sealed partial class LiveGroup
         {
             turn.Complete(GroupAnswer.Unmoved(reason));
         }
+    }
+
+    /// <summary>
+    /// After <see cref="Retire"/>: what the log says of the group, and what consumers have, for this node's owner of the next segment. Null when consumers have nothing. Calls that were not confirmed are asked
+    /// again there: what they were to get is free, and what they acknowledge stays with their consumers meanwhile.
+    /// </summary>
+    public GroupDeliveries? HandOn()
+    {
+        if (_owner.FindGroup(_key) is not { } state)
+        {
+            return null;
+        }
+
+        GroupDeliveries heir = new(state);
+        lock (_gate)
+        {
+            heir.Inherit(_book);
+        }
+
+        foreach ((GroupQuestion question, GroupAnswer answer) in _moves.Untold())
+        {
+            foreach (DeliveryReceipt receipt in answer.Deliveries.Select(static delivery => delivery.Receipt))
+            {
+                heir.Of(receipt.Partition).Withdraw(receipt.Offset, receipt.Stamp);
+            }
+
+            foreach (DeliveryReceipt receipt in question.Verb == GroupVerb.Acknowledge ? question.Receipts.Where((_, place) => answer.Late.BinarySearch(place) < 0) : [])
+            {
+                heir.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, Now + Limits.RouteWaitMax, count: 1);
+            }
+        }
+
+        return heir.Tracked > 0 ? heir : null;
     }
 
     /// <summary>Serves calls for entries until none is left.</summary>

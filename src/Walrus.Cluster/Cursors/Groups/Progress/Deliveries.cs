@@ -16,14 +16,15 @@ internal enum ReceiptVerdict
 }
 
 /// <summary>
-/// One partition's entries on their way through a group: handed out, given back, acknowledged. Decides only, time comes in as how long the owner has served;
-/// what it remembers beside <see cref="Acked"/> is gone with its owner. Pure, not for concurrent use.
+/// One partition's entries on their way through a group: handed out, given back, acknowledged. Decides only, time comes in as how long the node has run;
+/// what it remembers beside <see cref="Acked"/> is gone when another node becomes the owner. Pure, not for concurrent use.
 /// </summary>
 /// <remarks>
 /// <code>
 ///   done | returned or in flight, done in ranges between | never handed out here, done in ranges between
 ///        Position                                        Next
 /// </code>
+/// Entries that were inherited at a rollover may lie beyond <see cref="Next"/>.
 /// </remarks>
 internal sealed class Deliveries
 {
@@ -33,6 +34,7 @@ internal sealed class Deliveries
     private readonly Dictionary<Offset, int> _returnedCounts = [];
     private readonly SortedSet<Offset> _returned = [];
     private readonly PriorityQueue<(Offset At, HandOutStamp Stamp), TimeSpan> _ends = new();
+    private Offset _inheritedEnd;
 
     /// <summary>Takes over from <paramref name="progress"/>, which it leaves alone: nothing is in flight.</summary>
     public Deliveries(GroupProgress progress)
@@ -53,7 +55,7 @@ internal sealed class Deliveries
     public Offset Next { get; private set; }
 
     /// <summary>Past the last entry that was handed out or is done with.</summary>
-    public Offset Reached => Acked.Above is [.., var last] ? Offset.Max(Next, last.To) : Next;
+    public Offset Reached => Offset.Max(Offset.Max(Next, _inheritedEnd), Acked.Above is [.., var last] ? last.To : Offset.Zero);
 
     /// <summary>The last segment that the partition had when the group came so far, see <see cref="PartitionMetadata.CutBelow"/>; 0 when unknown.</summary>
     public SegmentNumber Newest { get; set; }
@@ -99,13 +101,23 @@ internal sealed class Deliveries
     /// <summary>The first entries that came back, in order, at most so many: to be handed out before others.</summary>
     public IReadOnlyList<Offset> PeekReturned(int max) => [.. _returned.Take(max)];
 
-    /// <summary>The first entry from <paramref name="at"/> on that this owner has not handed out and that is not done with.</summary>
-    public Offset FreshFrom(Offset at) => Acked.SkipFrom(Offset.Max(at, Next));
+    /// <summary>The first entry from <paramref name="at"/> on that is not in flight, returned or done with.</summary>
+    public Offset FreshFrom(Offset at)
+    {
+        at = Acked.SkipFrom(Offset.Max(at, Next));
+        while (at < _inheritedEnd && IsTracked(at))
+        {
+            at = Acked.SkipFrom(at.Next);
+        }
+
+        return at;
+    }
 
     /// <summary>True when the entry may be handed out.</summary>
     public bool IsAvailable(Offset at) => !Acked.Contains(at) && !_flying.ContainsKey(at);
 
-    /// <summary>The first entry from <paramref name="from"/> on is the one at <paramref name="at"/>: offsets before it have none, and are done with. True when it can be handed out.</summary>
+    /// <summary>The first entry from <paramref name="from"/> on is the one at <paramref name="at"/>: offsets before it have none, and are done with. True when it can be handed out;
+    /// an entry that came back is found by its own offset only, so that one search finds it once.</summary>
     public bool Reach(Offset from, Offset at)
     {
         if (from < at)
@@ -115,7 +127,7 @@ internal sealed class Deliveries
             Next = Offset.Max(Next, Acked.Position);
         }
 
-        return IsAvailable(at);
+        return IsAvailable(at) && (from == at || !_returned.Contains(at));
     }
 
     /// <summary>Gives an available entry to a consumer until <paramref name="until"/>, and says how often it was handed out by now. Of those not handed out before, the first goes first.</summary>
@@ -127,11 +139,53 @@ internal sealed class Deliveries
             _returned.Remove(at);
             count = before + 1;
         }
+        else
+        {
+            Next = Offset.Max(Next, at.Next);
+        }
 
-        Next = Offset.Max(Next, at.Next);
-        _flying[at] = new Flight(stamp, until, count);
-        RememberEnd(at, stamp, until);
+        Fly(at, new Flight(stamp, until, count));
         return count;
+    }
+
+    /// <summary>Takes over what consumers have and what came back from this node's owner of the segment before. After a seek that the log does not have, nothing of it holds.</summary>
+    public void Inherit(Deliveries before)
+    {
+        if (before.Era != Era)
+        {
+            return;
+        }
+
+        Newest = before.Newest;
+        foreach ((Offset at, Flight flight) in before._flying)
+        {
+            Resume(at, flight.Stamp, flight.Until, flight.Count);
+        }
+
+        foreach ((Offset at, int count) in before._returnedCounts)
+        {
+            Resume(at, default, TimeSpan.Zero, count);
+            Return(at);
+        }
+    }
+
+    /// <summary>A consumer has the entry from the owner before, unless it is done with or tracked already.</summary>
+    public void Resume(Offset at, HandOutStamp stamp, TimeSpan until, int count)
+    {
+        if (!Acked.Contains(at) && !IsTracked(at))
+        {
+            _inheritedEnd = Offset.Max(_inheritedEnd, at.Next);
+            Fly(at, new Flight(stamp, until, count));
+        }
+    }
+
+    /// <summary>An inherited entry never reached the consumer that it was meant for. Only before anything is handed out here.</summary>
+    public void Withdraw(Offset at, HandOutStamp stamp)
+    {
+        if (IsFlying(at, stamp, out _))
+        {
+            Forget(at);
+        }
     }
 
     /// <summary>What a receipt is worth for acknowledging.</summary>
@@ -182,8 +236,7 @@ internal sealed class Deliveries
             return ReceiptVerdict.Late;
         }
 
-        _flying[at] = flight with { Until = until };
-        RememberEnd(at, stamp, until);
+        Fly(at, flight with { Until = until });
         return ReceiptVerdict.Good;
     }
 
@@ -197,6 +250,7 @@ internal sealed class Deliveries
         Acked = new AckedOffsets(position);
         Era = era;
         Next = position;
+        _inheritedEnd = Offset.Zero;
     }
 
     /// <summary>Entries below <paramref name="start"/> are trimmed and never handed out.</summary>
@@ -210,6 +264,8 @@ internal sealed class Deliveries
         Acked.RaiseTo(start);
         Next = Offset.Max(Next, Acked.Position);
     }
+
+    private bool IsTracked(Offset at) => _flying.ContainsKey(at) || _returnedCounts.ContainsKey(at);
 
     private bool IsFlying(Offset at, HandOutStamp stamp, out Flight flight) => _flying.TryGetValue(at, out flight) && flight.Stamp == stamp;
 
@@ -232,15 +288,16 @@ internal sealed class Deliveries
     }
 
     /// <summary>Ends of what is not in flight any more are left behind; when they are the most, they go.</summary>
-    private void RememberEnd(Offset at, HandOutStamp stamp, TimeSpan until)
+    private void Fly(Offset at, Flight flight)
     {
-        _ends.Enqueue((at, stamp), until);
+        _flying[at] = flight;
+        _ends.Enqueue((at, flight.Stamp), flight.Until);
         if (_ends.Count > (2 * _flying.Count) + EndsSlack)
         {
             _ends.Clear();
-            foreach ((Offset flying, Flight flight) in _flying)
+            foreach ((Offset flying, Flight other) in _flying)
             {
-                _ends.Enqueue((flying, flight.Stamp), flight.Until);
+                _ends.Enqueue((flying, other.Stamp), other.Until);
             }
         }
     }

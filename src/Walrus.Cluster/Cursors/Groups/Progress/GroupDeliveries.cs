@@ -43,6 +43,15 @@ internal sealed class GroupDeliveries
         return part;
     }
 
+    /// <inheritdoc cref="Deliveries.Inherit"/>
+    public void Inherit(GroupDeliveries before)
+    {
+        foreach ((PartitionNumber partition, Deliveries part) in before._parts)
+        {
+            Of(partition).Inherit(part);
+        }
+    }
+
     /// <summary>Entries whose time has passed come back.</summary>
     public void Expire(TimeSpan now)
     {

@@ -8,6 +8,9 @@ internal sealed class GroupTable
     private readonly Dictionary<GroupKey, GroupState> _groups = [];
     private readonly Dictionary<TopicId, int> _perTopic = [];
 
+    /// <summary>What consumers had when the segment rolled over, until this node's next owner takes it. No record says it.</summary>
+    public Dictionary<GroupKey, GroupDeliveries> Inherited { get; } = [];
+
     /// <summary>How many groups there are.</summary>
     public int Count => _groups.Count;
 
