@@ -1,4 +1,3 @@
-using System.Buffers;
 using Walrus.Protocol;
 
 namespace Walrus.Client.Producing;
@@ -6,7 +5,7 @@ namespace Walrus.Client.Producing;
 /// <summary>Entries of one partition that are sent as one, with one number. Never taken apart again: so every attempt says the same.</summary>
 internal sealed class ProducerBatch(List<ProducerItem> items)
 {
-    private ReadOnlyMemory<byte> _frame;
+    private FrameBuffer? _frame;
     private ProducerStamp? _stamp;
 
     /// <summary>Entries in it.</summary>
@@ -24,8 +23,8 @@ internal sealed class ProducerBatch(List<ProducerItem> items)
     /// <summary>Whether it has its number.</summary>
     public bool IsNumbered => _stamp is not null;
 
-    /// <summary>The frame to send.</summary>
-    public ReadOnlyMemory<byte> Frame => _frame;
+    /// <summary>The frame to send, once it has its number and until <see cref="Complete"/>.</summary>
+    public ReadOnlyMemory<byte> Frame => _frame!.WrittenMemory;
 
     /// <summary>What the frame is: text, as long as that says everything.</summary>
     public RequestKind Kind => items.TrueForAll(static item => item.IsText) ? RequestKind.Produce : RequestKind.Append;
@@ -33,7 +32,7 @@ internal sealed class ProducerBatch(List<ProducerItem> items)
     /// <summary>Gives it its number, for all attempts.</summary>
     public void Number(TopicName topic, int partition, ProducerStamp stamp)
     {
-        ArrayBufferWriter<byte> frame = new();
+        FrameBuffer frame = new(FrameWriter.HeaderBytes);
         if (Kind == RequestKind.Produce)
         {
             RequestWriter.WriteProduce(frame, topic, partition, stamp, [.. items.Select(static item => item.Record.Value.GetValueOrDefault())]);
@@ -44,14 +43,14 @@ internal sealed class ProducerBatch(List<ProducerItem> items)
         }
 
         _stamp = stamp;
-        _frame = frame.WrittenMemory;
+        _frame = frame;
     }
 
     /// <summary>Takes the number back: it surely was not stored, and its producer is another one from now on.</summary>
     public void Renumber()
     {
         _stamp = null;
-        _frame = default;
+        _frame = null;
         Attempt = null;
         MayBeStored = false;
     }
@@ -59,6 +58,7 @@ internal sealed class ProducerBatch(List<ProducerItem> items)
     /// <summary>All of it is stored from <paramref name="offset"/> on.</summary>
     public void Complete(int partition, long offset)
     {
+        _frame?.Dispose(); // Only here is it sure that no attempt still reads it; other ends leave it to the collector.
         for (int index = 0; index < items.Count; index++)
         {
             items[index].Complete(new ProducedEntry(partition, offset + index));
