@@ -10,12 +10,12 @@ using Walrus.Benchmarks.Workloads;
 namespace Walrus.Benchmarks;
 
 /// <summary>
-/// <c>make bench ARGS="[append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]"</c>: measures the engine beside the floors
+/// <c>make bench ARGS="[append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]"</c>: measures the engine beside the floors
 /// of this machine, in one run and one directory, and prints a table. Each line names the durability that its figure was got with.
 /// </summary>
 internal static class BenchCommand
 {
-    private const string Usage = "PART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench [append|sustained|sustained-one|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
+    private const string Usage = "PART of sustained-PART: one, four, idle\nPART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench [append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -58,7 +58,7 @@ internal static class BenchCommand
             await AppendPath.MeasureAsync(options, floors, table);
         }
 
-        if (options.Wants(SustainedPath.Name) || options.What == SustainedPath.OneWriter)
+        if (options.Wants(SustainedPath.Name) || options.What is SustainedPath.OneWriter or SustainedPath.FourWriters or SustainedPath.Idle)
         {
             SustainedPath.Measure(options);
         }
@@ -122,7 +122,7 @@ internal static class BenchCommand
             bool hasValue = i + 1 < args.Length;
             switch (args[i])
             {
-                case "append" or SustainedPath.Name or SustainedPath.OneWriter or "flush" or "read" or "stores" or "backends" or "raft" or "peers" or "cluster" or "kafka" or "all" or ClusterBench.Metadata or ClusterBench.Quarter or ClusterBench.Forwarding or ClusterBench.Replication or ClusterBench.Topics
+                case "append" or SustainedPath.Name or SustainedPath.OneWriter or SustainedPath.FourWriters or SustainedPath.Idle or "flush" or "read" or "stores" or "backends" or "raft" or "peers" or "cluster" or "kafka" or "all" or ClusterBench.Metadata or ClusterBench.Quarter or ClusterBench.Forwarding or ClusterBench.Replication or ClusterBench.Topics
                     or ClusterBench.Outages or ClusterBench.Ready or ClusterBench.Idle or ChangingLeaders.Rollovers or ChangingLeaders.Kills or ChangingLeaders.Restarts:
                     options = options with { What = args[i] };
                     break;

@@ -35,6 +35,18 @@ internal static class ConsumeRate
         await using ChildProcess server = process;
         await OneByOneAsync(options, table, echo, read with { Verb = LoadVerb.Fetch, Depth = EntriesAhead });
         await OneByOneAsync(options, table, echo, read with { Verb = LoadVerb.Get, Depth = EntriesAhead, Time = options.Time / 2 });
+        await GetBesideTakeAsync(options, table, read with { Depth = EntriesAhead, Time = options.Time / 3 });
+        await GetBesideTakeAsync(options, table, read with { Depth = 1, Time = options.Time / 3 });
+    }
+
+    /// <summary>What decision 0017 rests on.</summary>
+    private static async Task GetBesideTakeAsync(BenchOptions options, GoalTable table, LoadLine read)
+    {
+        List<(double Take, double Get)> runs = await Series.MeasureAsync(options.Runs, async _ =>
+            ((await OwnProgram.LoadAsync(read with { Verb = LoadVerb.TakeOne })).EntriesPerSecond, (await OwnProgram.LoadAsync(read with { Verb = LoadVerb.Get })).EntriesPerSecond));
+        table.Line(
+            $"one node, TAKE of one entry, {EntryBytes} B, one connection x {read.Depth}", $"{runs.Select(run => run.Take).Median():N0}/s",
+            $"{runs.Select(run => run.Get).Median():N0}/s: GET", runs.Select(run => run.Take / run.Get).Median());
     }
 
     private static async Task ByBatchesAsync(BenchOptions options, GoalTable table, LoadLine take)

@@ -14,27 +14,40 @@ internal static class SustainedPath
     /// <summary>The same for one writer and without RocksDB, for runs of a minute.</summary>
     public const string OneWriter = "sustained-one";
 
+    /// <summary>The same for four.</summary>
+    public const string FourWriters = "sustained-four";
+
+    /// <summary>One writer of this engine alone, which is then left idle for <c>--minutes</c>: whatever it writes later counts.</summary>
+    public const string Idle = "sustained-idle";
+
+    public const int EntryBytesMax = 1_024;
+
     private const string Mode = "[no fsync until the end]";
     private const int EntryBytesMin = 500;
-    private const int EntryBytesMax = 1_024;
     private const int Sizes = 4_096;
-    private static readonly int[] Writers = [1, 4];
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     public static void Measure(BenchOptions options)
     {
         Console.WriteLine($"# entries of {EntryBytesMin} to {EntryBytesMax} bytes {Mode}, medians of {options.Runs} runs that took turns");
-        bool isOne = options.What == OneWriter;
-        foreach (int writers in isOne ? Writers[..1] : Writers)
+        if (options.What == Idle)
+        {
+            SustainedResult idle = Run(options, 1, static directory => new OurLog(directory, topics: 1));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{idle.WrittenPerByte:N3} written for each byte, until it had written nothing for {options.Steady.TotalMinutes} minutes"));
+            return;
+        }
+
+        bool isWhole = options.Wants(Name);
+        foreach (int writers in isWhole ? [1, 4] : (int[])[options.What == OneWriter ? 1 : 4])
         {
             Func<string, ILogUnderLoad>[] contenders =
             [
                 static directory => new BareFiles(directory),
                 static directory => new OurLog(directory, topics: 1),
-                .. writers > 1 ? [directory => new OurLog(directory, writers)] : Array.Empty<Func<string, ILogUnderLoad>>(),
+                directory => writers > 1 ? new OurLog(directory, writers) : new OurBatches(directory),
                 static directory => new FasterPeer(directory),
-                .. isOne ? Array.Empty<Func<string, ILogUnderLoad>>() : [directory => new RocksPeer(directory, writers)],
+                .. isWhole ? [directory => new RocksPeer(directory, writers)] : Array.Empty<Func<string, ILogUnderLoad>>(),
             ];
             var results = contenders.Select(static _ => new List<SustainedResult>()).ToArray();
             for (int run = 0; run < options.Runs; run++)
@@ -74,7 +87,7 @@ internal static class SustainedPath
             (entries, bytes) = Load(log, writers, options.Time, started);
             log.Flush();
             took = Stopwatch.GetElapsedTime(started);
-            AwaitQuiet();
+            AwaitQuiet(options.What == Idle ? options.Steady : Quiet);
         }
 
         double written = WrittenBytes() - writtenBefore;
@@ -114,12 +127,12 @@ internal static class SustainedPath
     }
 
     /// <summary>Waits until nothing more is written: packing and merging belong to what an entry costs.</summary>
-    private static void AwaitQuiet()
+    private static void AwaitQuiet(TimeSpan quiet)
     {
         long began = Stopwatch.GetTimestamp();
         long changed = began;
         long written = WrittenBytes();
-        while (Stopwatch.GetElapsedTime(changed) < Quiet && Stopwatch.GetElapsedTime(began) < Patience)
+        while (Stopwatch.GetElapsedTime(changed) < quiet && Stopwatch.GetElapsedTime(began) < quiet + Patience)
         {
             Thread.Sleep(100);
             long now = WrittenBytes();

@@ -12,6 +12,9 @@ internal enum LoadVerb
     /// <summary>TAKE of as many entries as an answer may have, by a group.</summary>
     Take,
 
+    /// <summary>TAKE of one entry.</summary>
+    TakeOne,
+
     /// <summary>FETCH of one entry after the other of the first segment.</summary>
     Fetch,
 }

@@ -49,6 +49,7 @@ internal sealed class RequestFrames
             LoadVerb.Put => $"PUT {name} {new string('x', line.Bytes)}",
             LoadVerb.Get => $"GET {name}",
             LoadVerb.Take => $"TAKE {name} {line.Group} {Limits.BenchBatchEntriesMax}",
+            LoadVerb.TakeOne => $"TAKE {name} {line.Group} 1",
             _ => $"FETCH {name} 1 {new string('0', IndexDigits)}",
         };
         return [.. BitConverter.GetBytes(body.Length), .. Encoding.ASCII.GetBytes(body)];
