@@ -20,7 +20,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     private readonly OwnRepair _repair;
     private readonly CancellationTokenSource _leaving = new();
     private readonly CancellationToken _left;
-    private PeerNetwork? _network;
+    private readonly PeerCalls _calls = new();
 
     /// <summary>Serves the copies of <paramref name="replicas"/>.</summary>
     public SegmentPeers(IClusterView view, ISegmentReplicas replicas, TimeProvider time, ILoggerFactory loggers)
@@ -58,11 +58,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     /// <summary>Asks through <paramref name="network"/> from here on.</summary>
-    public void Join(PeerNetwork network)
-    {
-        ArgumentNullException.ThrowIfNull(network);
-        Volatile.Write(ref _network, network);
-    }
+    public void Join(PeerNetwork network) => _calls.Join(network);
 
     /// <summary>
     /// Cancels long polls, now and from here on. Call it before the network stops, which waits for requests in flight: these take up to <see cref="Limits.SegmentWaitMax"/>,
@@ -72,16 +68,9 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
 
     /// <summary>What <paramref name="node"/> lacks and how far it is; null when it does not answer in time.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<CopyReport?> ReportAsync(NodeId node, CancellationToken cancellationToken)
-    {
-        if (node == _own)
-        {
-            return _repair.Report();
-        }
-
-        using PeerAnswer? answer = await AskAsync(node, ClusterChannels.Reading, SegmentMessages.Report, default, Limits.RepairReportPatience, cancellationToken);
-        return answer is { IsAnswered: true } ? CopyReport.TryDecode(answer.Payload.Span) : null;
-    }
+    public ValueTask<CopyReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => node == _own
+        ? new(_repair.Report())
+        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Report, default, Limits.RepairReportPatience, CopyReport.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
     async ValueTask<SegmentPiece?> ISegmentPeers.ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken)
@@ -91,16 +80,15 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             return _copies.Read(request);
         }
 
-        PeerAnswer? answer = await AskAsync(
-            node, ClusterChannels.Reading, SegmentMessages.Read, request.Encode(), Limits.SegmentReadPatience, cancellationToken);
-        if (answer is { IsAnswered: true } && CopyHeader.TryDecode(answer.Payload.Span, out CopyHeader header))
+        NodeAnswer answer = await _calls.AskAsync(node, ClusterChannels.Reading, SegmentMessages.Read, request.Encode(), Limits.SegmentReadPatience, cancellationToken);
+        if (answer.Fate == NodeAnswerFate.Answered && CopyHeader.TryDecode(answer.Payload.Span, out CopyHeader header))
         {
             _log.Remote(header.Fate);
-            return new SegmentPiece(header, answer.Payload[CopyHeader.Bytes..], answer);
+            return new SegmentPiece(header, answer.Payload[CopyHeader.Bytes..], answer.Owner);
         }
 
         _log.Remote(null);
-        answer?.Dispose();
+        answer.Dispose();
         return null;
     }
 
@@ -115,9 +103,9 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _left);
         try
         {
-            using PeerAnswer? answer = await AskAsync(
-                node, ClusterChannels.Reading, SegmentMessages.Wait, request.Encode(), request.Patience + Limits.SegmentReadPatience, either.Token);
-            return answer is { IsAnswered: true } && CopyHeader.TryDecode(answer.Payload.Span, out CopyHeader header) ? header : null;
+            return await AskAsync<CopyHeader?>(
+                node, ClusterChannels.Reading, SegmentMessages.Wait, request.Encode(), request.Patience + Limits.SegmentReadPatience,
+                static bytes => CopyHeader.TryDecode(bytes, out CopyHeader header) ? header : null, either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -126,109 +114,44 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     /// <inheritdoc/>
-    async ValueTask<SegmentSize?> ISegmentPeers.MeasureAsync(NodeId node, SizeRequest request, CancellationToken cancellationToken)
-    {
-        if (node == _own)
-        {
-            return _copies.Measure(request);
-        }
-
-        using PeerAnswer? answer = await AskAsync(
-            node, ClusterChannels.Reading, SegmentMessages.Size, request.Encode(), Limits.SegmentReadPatience, cancellationToken);
-        return answer is { IsAnswered: true } && SegmentSize.TryDecode(answer.Payload.Span, out SegmentSize? size) ? size : null;
-    }
+    ValueTask<SegmentSize?> ISegmentPeers.MeasureAsync(NodeId node, SizeRequest request, CancellationToken cancellationToken) => node == _own
+        ? new(_copies.Measure(request))
+        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Size, request.Encode(), Limits.SegmentReadPatience, ReadSize, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<CopyAges?> ISegmentPeers.AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken)
-    {
-        if (node == _own)
-        {
-            return _copies.AgesOf(request);
-        }
-
-        using PeerAnswer? answer = await AskAsync(
-            node, ClusterChannels.Reading, SegmentMessages.Ages, request.Encode(), Limits.SegmentReadPatience, cancellationToken);
-        return answer is { IsAnswered: true } && CopyAges.TryDecode(answer.Payload.Span, out CopyAges? ages) ? ages : null;
-    }
+    ValueTask<CopyAges?> ISegmentPeers.AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => node == _own
+        ? new(_copies.AgesOf(request))
+        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Ages, request.Encode(), Limits.SegmentReadPatience, ReadAges, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<TimeAnswer?> ISegmentPeers.FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken)
-    {
-        if (node == _own)
-        {
-            return _copies.FindTime(request);
-        }
-
-        using PeerAnswer? answer = await AskAsync(
-            node, ClusterChannels.Reading, SegmentMessages.Time, request.Encode(), Limits.SegmentReadPatience, cancellationToken);
-        return answer is { IsAnswered: true } && TimeAnswer.TryDecode(answer.Payload.Span, out TimeAnswer? found) ? found : null;
-    }
+    ValueTask<TimeAnswer?> ISegmentPeers.FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => node == _own
+        ? new(_copies.FindTime(request))
+        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Time, request.Encode(), Limits.SegmentReadPatience, ReadTime, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<bool?> ISegmentPeers.StandAsync(NodeId node, StandRequest request, CancellationToken cancellationToken)
-    {
-        if (node == _own)
-        {
-            return _seals.AcceptsLeader(request);
-        }
-
-        using PeerAnswer? answer = await AskAsync(
-            node, ClusterChannels.Sealing, SegmentMessages.Stand, request.Encode(), Limits.SegmentReadPatience, cancellationToken);
-        return answer is { IsAnswered: true } ? StandRequest.TryDecodeAnswer(answer.Payload.Span) : null;
-    }
+    ValueTask<bool?> ISegmentPeers.StandAsync(NodeId node, StandRequest request, CancellationToken cancellationToken) => node == _own
+        ? new(_seals.AcceptsLeader(request))
+        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Stand, request.Encode(), Limits.SegmentReadPatience, StandRequest.TryDecodeAnswer, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<CopyContent?> ISegmentPeers.DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken)
-    {
-        if (node == _own)
-        {
-            return _seals.Describe(request);
-        }
-
-        using PeerAnswer? answer = await AskAsync(
-            node, ClusterChannels.Sealing, SegmentMessages.Content, request.Encode(), Limits.SegmentReadPatience, cancellationToken);
-        return answer is { IsAnswered: true } ? ContentRequest.TryDecodeAnswer(answer.Payload.Span) : null;
-    }
+    ValueTask<CopyContent?> ISegmentPeers.DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => node == _own
+        ? new(_seals.Describe(request))
+        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Content, request.Encode(), Limits.SegmentReadPatience, ContentRequest.TryDecodeAnswer, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<SealAnswer?> ISegmentPeers.SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken)
-    {
-        if (node == _own)
-        {
-            return await OwnAsync(_seals.SealAsync(request, cancellationToken));
-        }
-
-        using PeerAnswer? answer = await AskAsync(
-            node, ClusterChannels.Sealing, SegmentMessages.Seal, request.Encode(), Limits.SealPatience, cancellationToken);
-        return answer is { IsAnswered: true } && SealAnswerCodec.TryDecode(answer.Payload.Span, out SealAnswer sealing) ? sealing : null;
-    }
+    ValueTask<SealAnswer?> ISegmentPeers.SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => node == _own
+        ? OwnAsync(_seals.SealAsync(request, cancellationToken))
+        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Seal, request.Encode(), Limits.SealPatience, ReadSeal, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<SealAnswer?> ISegmentPeers.CompleteAsync(
-        NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
-    {
-        if (node == _own)
-        {
-            return await OwnAsync(_seals.CompleteAsync(header, batches, cancellationToken));
-        }
-
-        using PeerAnswer? answer = await AskAsync(
-            node, ClusterChannels.Sealing, SegmentMessages.Complete, new PeerPayload(header.Encode(), batches), Limits.SealPatience, cancellationToken);
-        return answer is { IsAnswered: true } && SealAnswerCodec.TryDecode(answer.Payload.Span, out SealAnswer sealing) ? sealing : null;
-    }
+    ValueTask<SealAnswer?> ISegmentPeers.CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) => node == _own
+        ? OwnAsync(_seals.CompleteAsync(header, batches, cancellationToken))
+        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Complete, new PeerPayload(header.Encode(), batches), Limits.SealPatience, ReadSeal, cancellationToken);
 
     /// <inheritdoc/>
-    async ValueTask<CopyAnswer?> ISegmentPeers.CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken)
-    {
-        if (node == _own)
-        {
-            return await _seals.CopyAsync(request, cancellationToken);
-        }
-
-        using PeerAnswer? answer = await AskAsync(
-            node, ClusterChannels.Sealing, SegmentMessages.Copy, request.Encode(), Limits.CopyPatience, cancellationToken);
-        return answer is { IsAnswered: true } && CopyAnswer.TryDecode(answer.Payload.Span, out CopyAnswer copy) ? copy : null;
-    }
+    async ValueTask<CopyAnswer?> ISegmentPeers.CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => node == _own
+        ? await _seals.CopyAsync(request, cancellationToken)
+        : await AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Copy, request.Encode(), Limits.CopyPatience, ReadCopy, cancellationToken);
 
     /// <summary>Releases what it holds.</summary>
     public void Dispose()
@@ -238,6 +161,16 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         _reads.Dispose();
         _log.Dispose();
     }
+
+    private static SegmentSize? ReadSize(ReadOnlySpan<byte> bytes) => SegmentSize.TryDecode(bytes, out SegmentSize? answer) ? answer : null;
+
+    private static CopyAges? ReadAges(ReadOnlySpan<byte> bytes) => CopyAges.TryDecode(bytes, out CopyAges? answer) ? answer : null;
+
+    private static TimeAnswer? ReadTime(ReadOnlySpan<byte> bytes) => TimeAnswer.TryDecode(bytes, out TimeAnswer? answer) ? answer : null;
+
+    private static SealAnswer? ReadSeal(ReadOnlySpan<byte> bytes) => SealAnswerCodec.TryDecode(bytes, out SealAnswer answer) ? answer : null;
+
+    private static CopyAnswer? ReadCopy(ReadOnlySpan<byte> bytes) => CopyAnswer.TryDecode(bytes, out CopyAnswer answer) ? answer : null;
 
     private static async ValueTask<SealAnswer?> OwnAsync(ValueTask<SealAnswer> own)
     {
@@ -251,9 +184,10 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         }
     }
 
-    private async ValueTask<PeerAnswer?> AskAsync(
-        NodeId node, PeerChannel channel, MessageKind kind, PeerPayload payload, TimeSpan patience, CancellationToken cancellationToken) =>
-        Volatile.Read(ref _network)?.Find(node) is { } link
-            ? await link.RequestAsync(channel, kind, payload, patience, cancellationToken)
-            : null;
+    private async ValueTask<T?> AskAsync<T>(
+        NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan patience, Func<ReadOnlySpan<byte>, T?> read, CancellationToken cancellationToken)
+    {
+        using NodeAnswer answer = await _calls.AskAsync(node, channel, kind, question, patience, cancellationToken);
+        return answer.Fate == NodeAnswerFate.Answered ? read(answer.Payload.Span) : default;
+    }
 }
