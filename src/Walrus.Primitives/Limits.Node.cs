@@ -18,7 +18,7 @@ public static partial class Limits
     /// <summary>Bytes of requests that one connection has read ahead from its socket: one large read, and what a sender that is never served can occupy.</summary>
     public const int ConnectionReadBytesMax = 256 * 1024;
 
-    /// <summary>Bytes of answers that one connection has handed to its socket before it waits for the client to read.</summary>
+    /// <summary>Bytes of answers that one HTTP connection has handed to its socket before it waits for the client to read.</summary>
     public const int ConnectionWriteBytesMax = 512 * 1024;
 
     /// <summary>Requests of one connection in flight: enough to fill a group commit from one client, little enough to forget about.</summary>

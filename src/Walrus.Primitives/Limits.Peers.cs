@@ -33,7 +33,7 @@ public static partial class Limits
     /// <summary>Empty buffers that a lane keeps for reuse: what a busy lane fills while one is written.</summary>
     public const int PeerSendChunksKept = 4;
 
-    /// <summary>Bytes handed to a connection between two flushes: a large frame goes out in pieces of this size, and its buffer stays small.</summary>
+    /// <summary>Bytes handed to a connection between two flushes: a large frame goes out in pieces of this size, and each shows that the other side reads.</summary>
     public const int PeerFlushBytes = 256 * 1024;
 
     /// <summary>Bytes that a connection has read ahead from its socket.</summary>
