@@ -13,13 +13,25 @@ public sealed class ClusterSeedTests
     /// </summary>
     private static readonly int SeedCount = Environment.GetEnvironmentVariable("WALRUS_SIMULATION_SEEDS") is { Length: > 0 } text ? int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture) : 300;
 
-    [Fact]
-    public async Task Seeds_AllOfThem_StaySafeAndGetOn()
+    /// <summary>First seeds and counts. A test has at most 500, because one that takes ten minutes counts as hung.</summary>
+    public static TheoryData<int, int> Stretches()
     {
         string? chosen = Environment.GetEnvironmentVariable(Seeds.Variable);
         IReadOnlyList<int> seeds = chosen is { Length: > 0 } ? Seeds.Parse(chosen) : [1, SeedCount];
-        int count = seeds.Max() - seeds.Min() + 1;
-        FleetReport report = await ClusterProgram.Fleet().RunAsync(seeds.Min(), count, nameof(Mistake), Environment.ProcessorCount, CancellationToken.None);
+        TheoryData<int, int> stretches = [];
+        foreach (int[] stretch in Enumerable.Range(seeds.Min(), seeds.Max() - seeds.Min() + 1).Chunk(500))
+        {
+            stretches.Add(stretch[0], stretch.Length);
+        }
+
+        return stretches;
+    }
+
+    [Theory]
+    [MemberData(nameof(Stretches))]
+    public async Task Seeds_AllOfThem_StaySafeAndGetOn(int first, int count)
+    {
+        FleetReport report = await ClusterProgram.Fleet().RunAsync(first, count, nameof(Mistake), Environment.ProcessorCount, CancellationToken.None);
 
         report.Failures.ShouldBeEmpty("tell one with: make simulate-cluster SEED=n");
         report.Seeds.ShouldBe(count);

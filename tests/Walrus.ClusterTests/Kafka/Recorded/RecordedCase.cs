@@ -135,7 +135,7 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
             }
 
             bool isThere = !Errors(answer).Any(again.Contains) && (step["until"] as JsonObject ?? []).All(wanted => Places(answer, wanted.Key.Split('.')).Select(place => place?.ToJsonString()).SequenceEqual([Fill(wanted.Value)?.ToJsonString()]));
-            if (isThere || TimeProvider.System.GetElapsedTime(began) > Patience.Step)
+            if ((isThere && !IsBehind(answer, step)) || TimeProvider.System.GetElapsedTime(began) > Patience.Step)
             {
                 return answer;
             }
@@ -146,6 +146,14 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
                 _ = await line.ReceiveAsync();
             }
         }
+    }
+
+    /// <summary>A follower gives the batches that it knows to be committed, and learns of the newest a moment after their producer.</summary>
+    private bool IsBehind(JsonObject answer, JsonObject step)
+    {
+        string[] batches = ["topics", "*", "partitions", "*", "records", "*"];
+        int given = Places(answer, batches).Count();
+        return others.Count > 0 && given > 0 && given < Places(step["answer"], batches).Count();
     }
 
     /// <summary>Each node lists the groups that it coordinates, and clients ask all nodes.</summary>
