@@ -24,7 +24,9 @@ public sealed class RedeployedPodsTests
         Task writing = Task.WhenAll(ledgers.Select(ledger => Task.Run(async () =>
         {
             await using SequenceWriter writer = new(cluster, "events", ledger, [1, 2, 3]);
-            await writer.RunAsync(() => false, stop: stop.Token);
+
+            // A pod's old address never answers again, so a line may wait for a whole time-out at each of the three.
+            await writer.RunAsync(() => false, SequenceWriter.RetryMax + (3 * ClusterSizes.RequestTimeout), stop.Token);
         })));
         foreach (int node in new[] { 3, 2, 1 })
         {
