@@ -24,9 +24,6 @@ internal sealed class Departure(IClusterView view, Func<Task> handOver, TimeProv
     private readonly ConcurrentDictionary<ClientSession, bool> _connections = new();
     private volatile bool _hasBegun;
 
-    /// <summary>True once heartbeats are no longer relayed, so that members look for their coordinator.</summary>
-    public bool HasBegun => _hasBegun;
-
     private bool HasOthers => view.State.Nodes.Keys.Any(node => node != view.Own.Node && view.IsLive(node));
 
     private bool HasMembers => _connections.Values.Contains(true);
@@ -37,12 +34,24 @@ internal sealed class Departure(IClusterView view, Func<Task> handOver, TimeProv
     /// <summary>A connection has ended.</summary>
     public void Closed(ClientSession session) => _connections.TryRemove(session, out _);
 
+    /// <summary>
+    /// What makes a member look for another coordinator; null before the departure, and for other requests. It is said also while this node does coordinate the group: the others may hand groups back to it, and a member
+    /// that joined here then would be left behind.
+    /// </summary>
+    public IKafkaAnswer? FindRefusal(object request) => !_hasBegun ? null : request switch
+    {
+        JoinGroupRequest join => new JoinGroupAnswer(KafkaError.NotCoordinator) { MemberId = join.MemberId },
+        SyncGroupRequest => SyncGroupAnswer.Failed(KafkaError.NotCoordinator),
+        HeartbeatRequest => new HeartbeatAnswer(KafkaError.NotCoordinator),
+        _ => null,
+    };
+
     /// <summary>Notes by an answer whether its connection is that of a member.</summary>
     public void Answered(ClientSession session, ApiKey key, IKafkaAnswer? answer)
     {
         if (key is ApiKey.SyncGroup or ApiKey.Heartbeat or ApiKey.LeaveGroup)
         {
-            _connections[session] = key != ApiKey.LeaveGroup && answer is not HeartbeatAnswer { Error: KafkaError.NotCoordinator };
+            _connections[session] = key != ApiKey.LeaveGroup && answer is not (HeartbeatAnswer { Error: KafkaError.NotCoordinator } or SyncGroupAnswer { Error: KafkaError.NotCoordinator });
         }
     }
 

@@ -20,7 +20,12 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     /// <inheritdoc/>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
-        NodeId[] coordinators = call.IsRelayed || (departure.HasBegun && call.Fields is HeartbeatRequest) ? [] : [.. GroupsOf(call.Fields).Select(CoordinatorOf).Distinct()];
+        if (!call.IsRelayed && departure.FindRefusal(call.Fields) is { } refusal)
+        {
+            return new ValueTask<KafkaReply>(new KafkaReply(refusal));
+        }
+
+        NodeId[] coordinators = call.IsRelayed ? [] : [.. GroupsOf(call.Fields).Select(CoordinatorOf).Distinct()];
         return coordinators switch
         {
             [var other] when other != Own => RelayAsync(other, call.Keep()),
