@@ -30,7 +30,6 @@ internal static class SustainedPath
 
     public static void Measure(BenchOptions options)
     {
-        Console.WriteLine($"# entries of {EntryBytesMin} to {EntryBytesMax} bytes {Mode}, medians of {options.Runs} runs that took turns");
         if (options.What == Idle)
         {
             SustainedResult idle = Run(options, 1, static directory => new OurLog(directory, topics: 1));
@@ -38,6 +37,7 @@ internal static class SustainedPath
             return;
         }
 
+        Console.WriteLine($"# entries of {EntryBytesMin} to {EntryBytesMax} bytes {Mode}, medians of {options.Runs} runs that took turns");
         bool isWhole = options.Wants(Name);
         foreach (int writers in isWhole ? [1, 4] : (int[])[options.What == OneWriter ? 1 : 4])
         {
