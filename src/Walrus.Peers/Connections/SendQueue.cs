@@ -10,8 +10,8 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     private readonly QueueAccount _account = new(framesMax, bytesMax);
     private readonly Queue<SendChunk> _chunks = new();
     private readonly Stack<SendChunk> _spare = new();
-    private readonly Queue<SendWaiter> _waiters = new();
-    private SendChunk? _tail;
+    private readonly Queue<(FrameHeader Header, PeerPayload Payload, TaskCompletionSource<SendOutcome> Done)> _waiters = new();
+    private SendChunk? _tail; // The last of the chunks, until it is taken.
     private bool _isFinishing;
     private bool _isClosed;
 
@@ -89,31 +89,19 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     {
         lock (_gate)
         {
-            if (_chunks.TryDequeue(out SendChunk? chunk))
-            {
-                return chunk;
-            }
-
-            chunk = _tail;
-            _tail = null;
-            return chunk;
+            _tail = _chunks.Count > 1 ? _tail : null;
+            return _chunks.TryDequeue(out SendChunk? chunk) ? chunk : null;
         }
     }
 
-    /// <summary>A taken chunk was handed to the network: its room goes to waiting senders.</summary>
+    /// <summary>A taken chunk was handed to the network: its room goes to waiting senders. The taker then looks for more.</summary>
     public void Release(SendChunk chunk)
     {
-        bool hasMore;
         lock (_gate)
         {
             _account.Release(chunk.Frames, chunk.Bytes);
             Keep(chunk);
-            hasMore = AdmitWaiters() || _isFinishing;
-        }
-
-        if (hasMore)
-        {
-            Ready.Raise();
+            AdmitWaiters();
         }
     }
 
@@ -131,14 +119,10 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     /// <summary>Gives up what waits, and says how many frames that were. The taker's chunk counts too: how much of it arrived is unknown.</summary>
     public int Close()
     {
-        int lost;
-        SendWaiter[] waiters;
         lock (_gate)
         {
-            lost = _isClosed ? 0 : _account.Items;
+            int lost = _isClosed ? 0 : _account.Items;
             _isClosed = true;
-            waiters = [.. _waiters];
-            _waiters.Clear();
             foreach (SendChunk chunk in _chunks.Concat(_spare))
             {
                 chunk.Free();
@@ -146,22 +130,20 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
 
             _chunks.Clear();
             _spare.Clear();
-            _tail?.Free();
             _tail = null;
-        }
+            while (_waiters.Count > 0)
+            {
+                _waiters.Dequeue().Done.TrySetResult(SendOutcome.LinkDown);
+            }
 
-        foreach (SendWaiter waiter in waiters)
-        {
-            waiter.Complete(SendOutcome.LinkDown);
+            Ready.Raise();
+            return lost;
         }
-
-        Ready.Raise();
-        return lost;
     }
 
     private async ValueTask<SendOutcome> WaitAsync(FrameHeader header, PeerPayload payload, CancellationToken cancellationToken)
     {
-        SendWaiter waiter = new(header, payload);
+        TaskCompletionSource<SendOutcome> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_gate)
         {
             if (_isClosed || _isFinishing)
@@ -174,65 +156,42 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
                 return SendOutcome.QueueFull;
             }
 
-            _waiters.Enqueue(waiter);
-            if (AdmitWaiters())
-            {
-                Ready.Raise(); // Room came between the two looks; the continuation runs elsewhere, so holding the lock does no harm.
-            }
+            _waiters.Enqueue((header, payload, done));
+            AdmitWaiters(); // Room may have come between the two looks.
         }
 
-        await using CancellationTokenRegistration cancelled = cancellationToken.UnsafeRegister(
-            static (state, token) =>
-            {
-                (SendQueue queue, SendWaiter waiter) = ((SendQueue, SendWaiter))state!;
-                queue.Abandon(waiter, token);
-            },
-            (this, waiter));
-        return await waiter.Task;
+        await using CancellationTokenRegistration cancelled = cancellationToken.UnsafeRegister(_ => Abandon(done, cancellationToken), null);
+        return await done.Task;
     }
 
-    private void Abandon(SendWaiter waiter, CancellationToken token)
+    private void Abandon(TaskCompletionSource<SendOutcome> done, CancellationToken token)
     {
         lock (_gate)
         {
-            if (waiter.IsSettled)
-            {
-                return;
-            }
-
-            waiter.Settle();
-            if (AdmitWaiters())
-            {
-                Ready.Raise();
-            }
+            done.TrySetCanceled(token);
+            AdmitWaiters();
         }
-
-        waiter.Cancel(token);
     }
 
-    /// <summary>Queues waiting frames as far as there is room, in order. True when there was one.</summary>
-    private bool AdmitWaiters()
+    /// <summary>Queues waiting frames as far as there is room, in order. Senders and the taker go on elsewhere, so holding the lock does no harm.</summary>
+    private void AdmitWaiters()
     {
-        bool any = false;
-        while (_waiters.TryPeek(out SendWaiter? waiter))
+        while (_waiters.TryPeek(out var waiter))
         {
-            if (!waiter.IsSettled)
+            if (!waiter.Done.Task.IsCanceled)
             {
                 if (!_account.TryTake(FrameCodec.HeaderBytes + waiter.Payload.Length))
                 {
-                    break;
+                    return;
                 }
 
                 Append(waiter.Header, waiter.Payload);
-                waiter.Settle();
-                waiter.Complete(SendOutcome.Queued);
-                any = true;
+                waiter.Done.SetResult(SendOutcome.Queued);
+                Ready.Raise();
             }
 
             _waiters.Dequeue();
         }
-
-        return any;
     }
 
     private void Append(in FrameHeader header, in PeerPayload payload)
@@ -240,14 +199,10 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         int bytes = FrameCodec.HeaderBytes + payload.Length;
         if (_tail is null || !_tail.HasRoom(bytes))
         {
-            if (_tail is not null)
-            {
-                _chunks.Enqueue(_tail);
-            }
-
             _tail = bytes <= Limits.PeerSendChunkBytes && _spare.TryPop(out SendChunk? spare)
                 ? spare
                 : new SendChunk(Math.Max(bytes, Limits.PeerSendChunkBytes));
+            _chunks.Enqueue(_tail);
         }
 
         _tail.Add(header, payload);
