@@ -6,7 +6,7 @@ namespace Walrus.Peers;
 /// What the links count, as instruments of a meter named <see cref="Name"/>; its tag <c>walrus.node.id</c> tells the nodes of one process apart.
 /// Recording allocates nothing.
 /// </summary>
-internal sealed class PeerMeter : IDisposable
+internal sealed class PeerMeter(Meter meter) : IDisposable
 {
     public const string Name = "Walrus.Peers";
 
@@ -14,34 +14,19 @@ internal sealed class PeerMeter : IDisposable
     private static readonly string[] Ends = [.. Enum.GetNames<LinkEndReason>().Select(Words)];
     private static readonly string[] Outcomes = [.. Enum.GetNames<PeerOutcome>().Select(Words)];
 
-    private readonly Meter _meter;
-    private readonly UpDownCounter<long> _active;
-    private readonly Counter<long> _ended;
-    private readonly Counter<long> _refused;
-    private readonly Counter<long> _framesSent;
-    private readonly Counter<long> _framesReceived;
-    private readonly Counter<long> _bytesSent;
-    private readonly Counter<long> _bytesReceived;
-    private readonly Counter<long> _lost;
-    private readonly Counter<long> _unhandled;
-    private readonly Counter<long> _handlerFailures;
-    private readonly Counter<long> _requests;
+    private readonly UpDownCounter<long> _active = meter.CreateUpDownCounter<long>("walrus.peers.connections", "{connection}", "Connections between nodes that passed the handshake, by direction and lane.");
+    private readonly Counter<long> _ended = meter.CreateCounter<long>("walrus.peers.connections.ended", "{connection}", "Connections between nodes that ended, by reason.");
+    private readonly Counter<long> _refused = meter.CreateCounter<long>("walrus.peers.handshakes.refused", "{handshake}", "Handshakes that failed, by reason and by the side that refused.");
+    private readonly Counter<long> _framesSent = meter.CreateCounter<long>("walrus.peers.frames.sent", "{frame}", "Frames handed to the network, by lane.");
+    private readonly Counter<long> _framesReceived = meter.CreateCounter<long>("walrus.peers.frames.received", "{frame}", "Frames received, by lane.");
+    private readonly Counter<long> _bytesSent = meter.CreateCounter<long>("walrus.peers.sent", "By", "Bytes handed to the network, by lane.");
+    private readonly Counter<long> _bytesReceived = meter.CreateCounter<long>("walrus.peers.received", "By", "Bytes received, by lane.");
+    private readonly Counter<long> _lost = meter.CreateCounter<long>("walrus.peers.messages.dropped", "{message}", "Messages that were not sent, or were queued when their connection ended, by reason.");
+    private readonly Counter<long> _unhandled = meter.CreateCounter<long>("walrus.peers.messages.unhandled", "{message}", "Messages and requests that no service is registered for.");
+    private readonly Counter<long> _handlerFailures = meter.CreateCounter<long>("walrus.peers.handlers.failed", "{call}", "Handlers that ended with an exception; each is a defect.");
+    private readonly Counter<long> _requests = meter.CreateCounter<long>("walrus.peers.requests", "{request}", "Requests to other nodes, by outcome.");
 
-    public PeerMeter(NodeId node)
-    {
-        _meter = new Meter(new MeterOptions(Name) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
-        _active = _meter.CreateUpDownCounter<long>("walrus.peers.connections", "{connection}", "Connections between nodes that passed the handshake, by direction and lane.");
-        _ended = _meter.CreateCounter<long>("walrus.peers.connections.ended", "{connection}", "Connections between nodes that ended, by reason.");
-        _refused = _meter.CreateCounter<long>("walrus.peers.handshakes.refused", "{handshake}", "Handshakes that failed, by reason and by the side that refused.");
-        _framesSent = _meter.CreateCounter<long>("walrus.peers.frames.sent", "{frame}", "Frames handed to the network, by lane.");
-        _framesReceived = _meter.CreateCounter<long>("walrus.peers.frames.received", "{frame}", "Frames received, by lane.");
-        _bytesSent = _meter.CreateCounter<long>("walrus.peers.sent", "By", "Bytes handed to the network, by lane.");
-        _bytesReceived = _meter.CreateCounter<long>("walrus.peers.received", "By", "Bytes received, by lane.");
-        _lost = _meter.CreateCounter<long>("walrus.peers.messages.dropped", "{message}", "Messages that were not sent, or were queued when their connection ended, by reason.");
-        _unhandled = _meter.CreateCounter<long>("walrus.peers.messages.unhandled", "{message}", "Messages and requests that no service is registered for.");
-        _handlerFailures = _meter.CreateCounter<long>("walrus.peers.handlers.failed", "{call}", "Handlers that ended with an exception; each is a defect.");
-        _requests = _meter.CreateCounter<long>("walrus.peers.requests", "{request}", "Requests to other nodes, by outcome.");
-    }
+    public static PeerMeter Of(NodeId node) => new(new Meter(new MeterOptions(Name) { Tags = [new("walrus.node.id", node.Value)] }));
 
     public void Opened(bool isDialled, PeerLane lane) => _active.Add(1, Direction(isDialled), Lane(lane));
 
@@ -79,7 +64,7 @@ internal sealed class PeerMeter : IDisposable
 
     public void Requested(PeerOutcome outcome) => _requests.Add(1, new KeyValuePair<string, object?>("outcome", Outcomes[(int)outcome]));
 
-    public void Dispose() => _meter.Dispose();
+    public void Dispose() => meter.Dispose();
 
     private static KeyValuePair<string, object?> Lane(PeerLane lane) => new("lane", Lanes[(int)lane]);
 

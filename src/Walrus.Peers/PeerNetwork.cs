@@ -60,7 +60,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         Lock chance = new();
         Options = options;
         _services = services;
-        _meter = new PeerMeter(options.Identity.Node);
+        _meter = PeerMeter.Of(options.Identity.Node);
         _settings = new ConnectionSettings(options, time, new PayloadPool(), _meter);
         _roster = new RosterGate(new PeerRoster(options.Identity, VersionRange.Ours, options.TakesGuests));
         _live = new LiveConnections(time);

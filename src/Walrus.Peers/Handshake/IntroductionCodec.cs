@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Text;
 
 namespace Walrus.Peers;
@@ -13,32 +12,27 @@ namespace Walrus.Peers;
 /// </summary>
 internal static class IntroductionCodec
 {
-    private const int LaneAt = 4;
-    private const int ReservedAt = 5;
-    private const int ClusterAt = 6;
-    private const int NodeAt = 22;
-    private const int IncarnationAt = 30;
-    private const int ExpectedAt = 38;
-    private const int PortAt = 46;
-    private const int HostLengthAt = 48;
     private const int HostAt = 49;
 
     /// <summary>The payload of <paramref name="introduction"/>.</summary>
     public static byte[] Write(Introduction introduction)
     {
-        string host = introduction.Identity.Advertised.Host;
+        PeerIdentity identity = introduction.Identity;
+        byte[] host = Encoding.ASCII.GetBytes(identity.Advertised.Host);
         byte[] bytes = new byte[HostAt + host.Length + sizeof(ushort)];
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes, introduction.Versions.Min);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(sizeof(ushort)), introduction.Versions.Max);
-        bytes[LaneAt] = (byte)introduction.Lane;
-        introduction.Identity.Cluster.Value.TryWriteBytes(bytes.AsSpan(ClusterAt), bigEndian: true, out _);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(NodeAt), introduction.Identity.Node.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(IncarnationAt), introduction.Identity.Incarnation.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(ExpectedAt), introduction.Expected.Value);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(PortAt), (ushort)introduction.Identity.Advertised.Port);
-        bytes[HostLengthAt] = (byte)host.Length;
-        Encoding.ASCII.GetBytes(host, bytes.AsSpan(HostAt));
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(HostAt + host.Length), (ushort)introduction.Identity.Level.Value);
+        SpanWriter writer = new(bytes);
+        writer.UInt16(introduction.Versions.Min);
+        writer.UInt16(introduction.Versions.Max);
+        writer.Byte((byte)introduction.Lane);
+        writer.Byte(0);
+        writer.Guid(identity.Cluster.Value);
+        writer.Int64(identity.Node.Value);
+        writer.Int64(identity.Incarnation.Value);
+        writer.Int64(introduction.Expected.Value);
+        writer.UInt16((ushort)identity.Advertised.Port);
+        writer.Byte((byte)host.Length);
+        writer.Bytes(host);
+        writer.UInt16((ushort)identity.Level.Value);
         return bytes;
     }
 
@@ -46,36 +40,26 @@ internal static class IntroductionCodec
     public static bool TryRead(in ReadOnlySequence<byte> payload, out Introduction? introduction)
     {
         introduction = null;
-        if (payload.Length is < HostAt or > Limits.PeerHandshakeBytesMax)
-        {
-            return false;
-        }
-
-        Span<byte> bytes = stackalloc byte[(int)payload.Length];
-        payload.CopyTo(bytes);
-        int hostBytes = bytes[HostLengthAt];
-        int behindBytes = bytes.Length - HostAt - hostBytes;
-        if (behindBytes is < 0 or 1 || bytes[LaneAt] > (byte)PeerLane.Bulk || bytes[ReservedAt] != 0)
-        {
-            return false;
-        }
-
-        NodeId node = new(BinaryPrimitives.ReadInt64LittleEndian(bytes[NodeAt..]));
-        Incarnation incarnation = new(BinaryPrimitives.ReadInt64LittleEndian(bytes[IncarnationAt..]));
-        NodeId expected = new(BinaryPrimitives.ReadInt64LittleEndian(bytes[ExpectedAt..]));
-        string host = Encoding.Latin1.GetString(bytes.Slice(HostAt, hostBytes));
-        VersionRange versions = new(BinaryPrimitives.ReadUInt16LittleEndian(bytes), BinaryPrimitives.ReadUInt16LittleEndian(bytes[sizeof(ushort)..]));
+        SpanReader reader = new(payload.Length <= Limits.PeerHandshakeBytesMax ? payload.ToArray() : []);
+        VersionRange versions = new(reader.UInt16(), reader.UInt16());
+        PeerLane lane = (PeerLane)reader.Byte();
+        byte reserved = reader.Byte();
+        ClusterId cluster = new(reader.Guid());
+        NodeId node = new(reader.Int64());
+        Incarnation incarnation = new(reader.Int64());
+        NodeId expected = new(reader.Int64());
+        int port = reader.UInt16();
+        string host = Encoding.Latin1.GetString(reader.Bytes(reader.Byte()));
+        FormatLevel level = reader.Remaining == 0 ? FormatLevel.First : new FormatLevel(reader.UInt16());
         bool isNamed = node.Value > 0 && incarnation.Value > 0;
         bool isGuest = node.IsNone && incarnation.Value == 0;
-        if (!(isNamed || isGuest) || expected.Value < 0 || versions.Min > versions.Max
-            || !PeerAddress.TryCreate(host, BinaryPrimitives.ReadUInt16LittleEndian(bytes[PortAt..]), out PeerAddress advertised))
+        if (reader.IsFailed || lane > PeerLane.Bulk || reserved != 0 || !(isNamed || isGuest) || expected.Value < 0 || versions.Min > versions.Max
+            || !PeerAddress.TryCreate(host, port, out PeerAddress advertised))
         {
             return false;
         }
 
-        ClusterId cluster = new(new Guid(bytes.Slice(ClusterAt, NodeAt - ClusterAt), bigEndian: true));
-        FormatLevel level = behindBytes == 0 ? FormatLevel.First : new FormatLevel(BinaryPrimitives.ReadUInt16LittleEndian(bytes[^behindBytes..]));
-        introduction = new Introduction(versions, (PeerLane)bytes[LaneAt], new PeerIdentity(cluster, node, incarnation, advertised) { Level = level }, expected);
+        introduction = new Introduction(versions, lane, new PeerIdentity(cluster, node, incarnation, advertised) { Level = level }, expected);
         return true;
     }
 }

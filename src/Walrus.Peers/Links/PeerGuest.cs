@@ -50,7 +50,7 @@ public sealed class PeerGuest
             return (PeerAnswer.Without(PeerOutcome.LinkDown), null);
         }
 
-        using PeerMeter meter = new(NodeId.None);
+        using PeerMeter meter = PeerMeter.Of(NodeId.None);
         using LiveConnections live = new(_time);
         using FrameConnection frames = new(dialled.Transport.Pipes, channel.Lane, new ConnectionSettings(_options, _time, new PayloadPool(), meter));
         PeerIdentity identity = dialled.Result.Other!.Identity;

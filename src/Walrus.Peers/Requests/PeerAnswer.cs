@@ -8,13 +8,7 @@ public sealed class PeerAnswer : IDisposable
     private PooledPayload _payload;
     private int _isDisposed;
 
-    private PeerAnswer(PeerOutcome outcome, RefusalCode code, string text, PooledPayload payload)
-    {
-        Outcome = outcome;
-        Code = code;
-        Text = text;
-        _payload = payload;
-    }
+    private PeerAnswer(PeerOutcome outcome) => Outcome = outcome;
 
     /// <summary>What became of it.</summary>
     public PeerOutcome Outcome { get; }
@@ -27,10 +21,10 @@ public sealed class PeerAnswer : IDisposable
         || (Outcome == PeerOutcome.Refused && (Code == RefusalCode.HandlerFailed || Code == RefusalCode.Cancelled));
 
     /// <summary>Of a refusal.</summary>
-    public RefusalCode Code { get; }
+    public RefusalCode Code { get; private init; }
 
     /// <summary>For a person: the refusal's words, or the outcome's.</summary>
-    public string Text { get; }
+    public string Text { get; private init; } = "";
 
     /// <summary>The answer; empty for other outcomes. Valid until <see cref="Dispose"/>.</summary>
     public ReadOnlyMemory<byte> Payload => _payload.Memory;
@@ -46,21 +40,20 @@ public sealed class PeerAnswer : IDisposable
         }
     }
 
-    internal static PeerAnswer Answered(PooledPayload payload) => new(PeerOutcome.Answered, default, "", payload);
+    internal static PeerAnswer Answered(PooledPayload payload) => new(PeerOutcome.Answered) { _payload = payload };
 
-    internal static PeerAnswer Refused(RefusalCode code, string text) => new(PeerOutcome.Refused, code, text, default);
+    internal static PeerAnswer Refused(RefusalCode code, string text) => new(PeerOutcome.Refused) { Code = code, Text = text };
 
-    internal static PeerAnswer Without(PeerOutcome outcome) => new(
-        outcome,
-        default,
-        outcome switch
+    internal static PeerAnswer Without(PeerOutcome outcome) => new(outcome)
+    {
+        Text = outcome switch
         {
             PeerOutcome.TimedOut => "no answer in time",
             PeerOutcome.LinkLost => "the connection was lost before an answer came",
             PeerOutcome.LinkDown => "there is no connection to the node",
             _ => "the queue to the node is full",
         },
-        default);
+    };
 }
 
 /// <summary>What became of a request.</summary>

@@ -10,7 +10,7 @@ public sealed class ClosedStreamTests
     {
         LinkEndReason reason = isOrderly ? LinkEndReason.Stopping : LinkEndReason.Silent;
         await using SilentStream stream = new();
-        using PeerMeter meter = new(new NodeId(1));
+        using PeerMeter meter = PeerMeter.Of(new NodeId(1));
         using FrameConnection frames = new(
             new StreamPipes(stream), PeerLane.Normal, new ConnectionSettings(TestNode.Options(1), TimeProvider.System, new PayloadPool(), meter));
         Task<LinkEndReason> running = frames.RunAsync(new NothingSink());

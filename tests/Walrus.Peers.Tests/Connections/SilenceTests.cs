@@ -10,7 +10,7 @@ public sealed class SilenceTests : IDisposable
     private readonly LiveConnections _live;
     private readonly Pipe _in = new();
     private readonly Pipe _out = new();
-    private readonly PeerMeter _meter = new(new NodeId(1));
+    private readonly PeerMeter _meter = PeerMeter.Of(new NodeId(1));
     private readonly FrameConnection _frames;
     private readonly NothingSink _sink = new();
     private readonly Task<LinkEndReason> _running;
