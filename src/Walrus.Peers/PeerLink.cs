@@ -12,16 +12,14 @@ namespace Walrus.Peers;
 public sealed class PeerLink
 {
     private readonly LinkLane[] _lanes;
-    private readonly PeerMeter _meter;
-    private readonly int _frameBytesMax;
+    private readonly PeerContext _context;
     private Task _running = Task.CompletedTask;
 
-    internal PeerLink(NodeId node, PeerAddress address, LinkServices services)
+    internal PeerLink(NodeId node, PeerAddress address, Dialler dialler, Func<double> chance, PeerContext context)
     {
         Node = node;
-        _meter = services.Settings.Meter;
-        _frameBytesMax = services.Settings.Options.FrameBytesMax;
-        _lanes = [.. Enum.GetValues<PeerLane>().Select(lane => new LinkLane(node, lane, address, services))];
+        _context = context;
+        _lanes = [.. Enum.GetValues<PeerLane>().Select(lane => new LinkLane(node, lane, address, dialler, chance, context))];
     }
 
     /// <summary>The node at the other end.</summary>
@@ -43,10 +41,10 @@ public sealed class PeerLink
     {
         CheckSize(payload);
         FrameHeader header = new(FrameKind.Message, channel.Number, kind.Value);
-        SendOutcome outcome = Lane(channel)?.Frames.Queue.TryAdd(header, payload) ?? SendOutcome.LinkDown;
+        SendOutcome outcome = Lane(channel)?.Queue.TryAdd(header, payload) ?? SendOutcome.LinkDown;
         if (outcome != SendOutcome.Queued)
         {
-            _meter.Dropped(outcome);
+            _context.Meter.Dropped(outcome);
         }
 
         return outcome;
@@ -62,7 +60,7 @@ public sealed class PeerLink
     {
         CheckSize(payload);
         FrameHeader header = new(FrameKind.Message, channel.Number, kind.Value);
-        return Lane(channel)?.Frames.Queue.AddAsync(header, payload, cancellationToken) ?? new ValueTask<SendOutcome>(SendOutcome.LinkDown);
+        return Lane(channel)?.Queue.AddAsync(header, payload, cancellationToken) ?? new ValueTask<SendOutcome>(SendOutcome.LinkDown);
     }
 
     /// <summary>
@@ -80,29 +78,25 @@ public sealed class PeerLink
         PeerChannel channel, MessageKind kind, PeerPayload payload, TimeSpan timeout, CancellationToken cancellationToken)
     {
         CheckSize(payload);
-        CheckTime(timeout);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, Limits.PeerWaitMax);
         cancellationToken.ThrowIfCancellationRequested();
         FrameHeader header = new(FrameKind.Request, channel.Number, kind.Value);
         PeerAnswer answer = Lane(channel) is { } connection
             ? await connection.RequestAsync(header, payload, timeout, cancellationToken)
             : PeerAnswer.Without(PeerOutcome.LinkDown);
-        _meter.Requested(answer.Outcome);
+        _context.Meter.Requested(answer.Outcome);
         return answer;
     }
 
     /// <summary>The caller may hold a lock, so nothing of the link runs inline.</summary>
     internal void Start() => _running = Task.WhenAll(_lanes.Select(lane => BackgroundWork.Start(lane.RunAsync)));
 
-    internal void Move(PeerAddress address) => ForEach(address, static (lane, to) => lane.Move(to));
+    internal void Move(PeerAddress address) => Array.ForEach(_lanes, lane => lane.Move(address));
 
-    internal void Poke() => ForEach(0, static (lane, _) => lane.Poke());
+    internal void Poke() => Array.ForEach(_lanes, lane => lane.Poke());
 
-    internal void Outdate(Incarnation newest) => ForEach(newest, static (lane, incarnation) => lane.Outdate(incarnation));
-
-    /// <summary>Ends the connections that there are; they are made again.</summary>
-    internal void Drop(LinkEndReason reason) => ForEach(reason, static (lane, why) => lane.Drop(why));
-
-    internal void Close(LinkEndReason reason) => ForEach(reason, static (lane, why) => lane.Close(why));
+    internal void Close(LinkEndReason reason) => Array.ForEach(_lanes, lane => lane.Close(reason));
 
     /// <summary>Lets every lane finish what is in flight.</summary>
     internal Task DrainAsync() => Task.WhenAll(_lanes.Select(lane => lane.DrainAsync()));
@@ -111,32 +105,18 @@ public sealed class PeerLink
     internal async Task EndAsync()
     {
         await _running;
-        ForEach(0, static (lane, _) => lane.Dispose());
-    }
-
-    private static void CheckTime(TimeSpan time)
-    {
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(time, TimeSpan.Zero, nameof(time));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(time, Limits.PeerWaitMax, nameof(time));
+        Array.ForEach(_lanes, lane => lane.Dispose());
     }
 
     private void CheckSize(in PeerPayload payload)
     {
-        if (payload.Length > _frameBytesMax)
+        if (payload.Length > _context.Options.FrameBytesMax)
         {
-            throw new ArgumentException($"A payload of {payload.Length} bytes is larger than the {_frameBytesMax} that a frame may have.", nameof(payload));
+            throw new ArgumentException($"A payload of {payload.Length} bytes is larger than the {_context.Options.FrameBytesMax} that a frame may have.", nameof(payload));
         }
     }
 
     private DialledConnection? Lane(PeerChannel channel) => _lanes[(int)channel.Lane].Current;
-
-    private void ForEach<T>(T with, Action<LinkLane, T> act)
-    {
-        foreach (LinkLane lane in _lanes)
-        {
-            act(lane, with);
-        }
-    }
 }
 
 /// <summary>What became of a message that was to be sent.</summary>

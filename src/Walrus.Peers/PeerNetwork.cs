@@ -23,20 +23,16 @@ namespace Walrus.Peers;
 /// cluster: they may have joined while this one was away, and it could not learn of them if it could not answer.</para>
 /// <para>Bad input ends the connection it came from, is counted by reason (meter <c>Walrus.Peers</c>), and does nothing else.</para>
 /// </remarks>
-public sealed class PeerNetwork : IAsyncDisposable
+public sealed partial class PeerNetwork : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, PeerLink> _links = [];
     private readonly List<Task> _ending = [];
-    private readonly PeerServices _services;
-    private readonly PeerMeter _meter;
-    private readonly ConnectionSettings _settings;
-    private readonly RosterGate _roster;
-    private readonly LiveConnections _live;
-    private readonly AcceptedPeers _accepted = new();
-    private readonly LinkServices _linkServices;
+    private readonly PeerContext _context;
+    private readonly Dialler _dialler;
     private readonly PeerReception _reception;
-    private readonly Shutdown _shutdown;
+    private readonly Random _jitter;
+    private readonly Lock _drawing = new();
     private bool _isStarted;
     private Task? _stopping;
 
@@ -56,37 +52,17 @@ public sealed class PeerNetwork : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(jitter);
         ArgumentNullException.ThrowIfNull(time);
         options.Validate();
-        ILogger log = loggers.CreateLogger<PeerNetwork>();
-        Lock chance = new();
-        Options = options;
-        _services = services;
-        _meter = PeerMeter.Of(options.Identity.Node);
-        _settings = new ConnectionSettings(options, time, new PayloadPool(), _meter);
-        _roster = new RosterGate(new PeerRoster(options.Identity, VersionRange.Ours, options.TakesGuests));
-        _live = new LiveConnections(time);
-        _linkServices = new LinkServices(
-            new Dialler(connections, _roster, options, time), _settings, _live, _roster, new LinkEvents(services, _meter, log), Chance)
-        {
-            OnNewer = Outdate,
-            OnSilence = node => Find(node)?.Drop(LinkEndReason.Silent),
-        };
-        _reception = new PeerReception(_services, _settings, _roster, _live, _accepted, log) { OnCaller = OnCaller };
-        _shutdown = new Shutdown(time, log);
-
-        double Chance()
-        {
-            lock (chance)
-            {
-                return jitter.NextDouble();
-            }
-        }
+        _context = new PeerContext(options, services, time, loggers.CreateLogger<PeerNetwork>());
+        _dialler = new Dialler(connections, _context);
+        _reception = new PeerReception(_context, OnCaller);
+        _jitter = jitter;
     }
 
     /// <summary>This node's identity and bounds.</summary>
-    public PeerOptions Options { get; }
+    public PeerOptions Options => _context.Options;
 
     /// <summary>What is open or rented now: for tests of leaks.</summary>
-    internal (int Connections, int Accepted, int Payloads) Counts => (_live.Count, _accepted.Count, _settings.Payloads.Outstanding);
+    internal (int Connections, int Accepted, int Payloads) Counts => (_context.Live.All.Count, _reception.Places.Count, _context.Payloads.Outstanding);
 
     /// <summary>The peers that it dials, in no order.</summary>
     public IReadOnlyList<PeerLink> Peers
@@ -112,7 +88,7 @@ public sealed class PeerNetwork : IAsyncDisposable
             }
 
             _isStarted = true;
-            _services.Close();
+            _context.Services.Close();
             foreach (PeerLink link in _links.Values)
             {
                 link.Start();
@@ -142,7 +118,7 @@ public sealed class PeerNetwork : IAsyncDisposable
                 throw new InvalidOperationException("The network has stopped.");
             }
 
-            _roster.Restore(node);
+            _context.Roster.Restore(node);
             if (!_links.TryGetValue(node, out link))
             {
                 return Add(node, address);
@@ -160,7 +136,7 @@ public sealed class PeerNetwork : IAsyncDisposable
     /// <exception cref="ArgumentException">It is this node itself, or no node.</exception>
     /// <exception cref="InvalidOperationException">The network has stopped.</exception>
     public PeerLink SetPeer(NodeId node, PeerAddress address, Incarnation incarnation) =>
-        SetPeer(node, _roster.Newest(node) is { } newest && newest.Incarnation > incarnation ? newest.Advertised : address);
+        SetPeer(node, _context.Roster.Newest(node) is { } newest && newest.Incarnation > incarnation ? newest.Advertised : address);
 
     /// <summary>The link to a peer; null for a node that was not named or was removed.</summary>
     public PeerLink? Find(NodeId node)
@@ -177,7 +153,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         PeerLink? link;
         lock (_gate)
         {
-            _roster.Remove(node);
+            _context.Roster.Remove(node);
             if (_links.Remove(node, out link))
             {
                 link.Close(LinkEndReason.Removed);
@@ -186,21 +162,18 @@ public sealed class PeerNetwork : IAsyncDisposable
             }
         }
 
-        _accepted.Close(node, LinkEndReason.Removed);
+        _context.Live.Close(LinkEndReason.Removed, connection => connection is AcceptedConnection && connection.Peer.Node == node);
         return link is not null;
     }
 
     /// <summary>What a peer's build reads and writes, by its last introduction; null before it has introduced itself.</summary>
-    public FormatLevel? LevelOf(NodeId node) => _roster.Newest(node)?.Level;
+    public FormatLevel? LevelOf(NodeId node) => _context.Roster.Newest(node)?.Level;
 
     /// <summary>The cluster is at <paramref name="level"/>: nodes of older builds are refused from here on, and connections with them end.</summary>
     public void Require(FormatLevel level)
     {
-        foreach (NodeId node in _roster.Require(level))
-        {
-            _accepted.Close(node, LinkEndReason.BelowLevel);
-            Find(node)?.Drop(LinkEndReason.BelowLevel);
-        }
+        NodeId[] below = _context.Roster.Require(level);
+        _context.Live.Close(LinkEndReason.BelowLevel, connection => below.Contains(connection.Peer.Node));
     }
 
     /// <summary>
@@ -229,35 +202,47 @@ public sealed class PeerNetwork : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await StopAsync(CancellationToken.None);
-        _live.Dispose();
         _reception.Dispose();
-        _meter.Dispose();
+        _context.Dispose();
     }
 
     private async Task StopOnceAsync(PeerLink[] links, CancellationToken cancellationToken)
     {
         await Task.Yield(); // The caller holds the lock.
-        _reception.Close();
-        await _shutdown.DrainAsync([.. links.Select(link => link.DrainAsync()), _accepted.DrainAsync()], cancellationToken);
-        foreach (PeerLink link in links)
+        Task[] draining = [.. links.Select(link => link.DrainAsync()), _reception.DrainAsync()];
+        try
         {
-            link.Close(LinkEndReason.Stopping);
+            await Task.WhenAll(draining).WaitAsync(Limits.PeerDrainMax, _context.Time, cancellationToken);
+        }
+        catch (Exception late) when (late is TimeoutException or OperationCanceledException)
+        {
+            LogDrainCut(_context.Log, draining.Count(task => !task.IsCompleted));
         }
 
-        _accepted.CloseAll();
+        Array.ForEach(links, link => link.Close(LinkEndReason.Stopping));
+        _context.Live.Close(LinkEndReason.Stopping, connection => connection is AcceptedConnection);
         Task[] removed;
         lock (_gate)
         {
             removed = [.. _ending];
         }
 
-        await _shutdown.EndAsync([.. links.Select(link => link.EndAsync()), .. removed, _accepted.EmptyAsync()]);
+        try
+        {
+            // Only a handler that ignores its cancellation can be late here.
+            Task[] ending = [.. links.Select(link => link.EndAsync()), .. removed, _reception.Places.CloseAsync()];
+            await Task.WhenAll(ending).WaitAsync(Limits.PeerDrainMax, _context.Time, CancellationToken.None);
+        }
+        catch (TimeoutException)
+        {
+            LogHandlersRemain(_context.Log, Limits.PeerDrainMax);
+        }
     }
 
     /// <summary>With the lock held.</summary>
     private PeerLink Add(NodeId node, PeerAddress address)
     {
-        PeerLink link = new(node, address, _linkServices);
+        PeerLink link = new(node, address, _dialler, Chance, _context);
         _links.Add(node, link);
         if (_isStarted)
         {
@@ -275,12 +260,12 @@ public sealed class PeerNetwork : IAsyncDisposable
     {
         if (isNewer)
         {
-            Outdate(caller);
+            _context.Live.Outdate(caller);
         }
 
         lock (_gate)
         {
-            if (_stopping is not null || !_roster.IsNewest(caller))
+            if (_stopping is not null || !_context.Roster.IsNewest(caller))
             {
                 return; // Removed, or overtaken by its next incarnation, since the handshake: that one says where the node is.
             }
@@ -300,9 +285,17 @@ public sealed class PeerNetwork : IAsyncDisposable
         }
     }
 
-    private void Outdate(PeerIdentity newest)
+    private double Chance()
     {
-        _accepted.Outdate(newest.Node, newest.Incarnation);
-        Find(newest.Node)?.Outdate(newest.Incarnation);
+        lock (_drawing)
+        {
+            return _jitter.NextDouble();
+        }
     }
+
+    [LoggerMessage(3400, LogLevel.Warning, "Links were closed with data in flight; {Count} had not drained")]
+    private static partial void LogDrainCut(ILogger logger, int count);
+
+    [LoggerMessage(3401, LogLevel.Error, "Handlers are still running {Time} after their connections ended; the node stops without them")]
+    private static partial void LogHandlersRemain(ILogger logger, TimeSpan time);
 }

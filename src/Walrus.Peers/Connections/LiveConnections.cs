@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Walrus.Peers;
 
 /// <summary>
@@ -5,13 +7,11 @@ namespace Walrus.Peers;
 /// </summary>
 internal sealed class LiveConnections : IDisposable
 {
-    private readonly Lock _gate = new();
     private readonly Lock _sweeping = new();
-    private readonly Dictionary<FrameConnection, IFrameSink> _connections = [];
     private readonly TimeProvider _time;
     private readonly ITimer _regular;
     private readonly ITimer _between;
-    private KeyValuePair<FrameConnection, IFrameSink>[]? _snapshot = [];
+    private ImmutableList<FrameConnection> _all = [];
     private long _sweptAt;
 
     public LiveConnections(TimeProvider time)
@@ -22,35 +22,22 @@ internal sealed class LiveConnections : IDisposable
         _regular = time.CreateTimer(static state => ((LiveConnections)state!).Sweep(), this, Limits.PeerSweepIntervalMax, Limits.PeerSweepIntervalMax);
     }
 
-    /// <summary>How many there are.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _connections.Count;
-            }
-        }
-    }
+    /// <summary>Dialled and accepted ones, the oldest first.</summary>
+    public ImmutableList<FrameConnection> All => Volatile.Read(ref _all);
 
-    public void Add(FrameConnection connection, IFrameSink sink)
-    {
-        lock (_gate)
-        {
-            _ = _connections.TryAdd(connection, sink);
-            _snapshot = null;
-        }
-    }
+    /// <summary>It is here until it is disposed.</summary>
+    public void Add(FrameConnection connection) => ImmutableInterlocked.Update(ref _all, all => all.Add(connection));
 
-    public void Remove(FrameConnection connection)
-    {
-        lock (_gate)
-        {
-            _ = _connections.Remove(connection);
-            _snapshot = null;
-        }
-    }
+    public void Remove(FrameConnection connection) => ImmutableInterlocked.Update(ref _all, all => all.Remove(connection));
+
+    public bool IsConnected(NodeId node) => All.Exists(connection => connection.Peer.Node == node);
+
+    /// <summary>Ends the connections that match. A link dials its own again.</summary>
+    public void Close(LinkEndReason reason, Predicate<FrameConnection> which) => All.FindAll(which).ForEach(connection => connection.Close(reason));
+
+    /// <summary>Ends the connections with older incarnations of a node.</summary>
+    public void Outdate(PeerIdentity newest) =>
+        Close(LinkEndReason.Replaced, connection => connection.Peer.Node == newest.Node && connection.Peer.Incarnation < newest.Incarnation);
 
     public void Dispose()
     {
@@ -86,21 +73,15 @@ internal sealed class LiveConnections : IDisposable
         TimeSpan passed = _time.GetElapsedTime(_sweptAt, now);
         bool hasPaused = passed - Limits.PeerSweepIntervalMax > Limits.PeerPauseMin;
         _sweptAt = now;
-        KeyValuePair<FrameConnection, IFrameSink>[] connections;
-        lock (_gate)
-        {
-            connections = _snapshot ??= [.. _connections];
-        }
-
         long next = long.MaxValue;
-        foreach ((FrameConnection connection, IFrameSink sink) in connections)
+        foreach (FrameConnection connection in All)
         {
             if (hasPaused)
             {
                 connection.Excuse(passed - Limits.PeerSweepInterval);
             }
 
-            next = Math.Min(next, Math.Min(connection.Sweep(now), sink.Sweep(now)));
+            next = Math.Min(next, connection.Sweep(now));
         }
 
         return next;

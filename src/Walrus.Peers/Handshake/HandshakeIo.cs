@@ -11,13 +11,13 @@ internal static class HandshakeIo
         SendAsync(output, new FrameHeader(kind), IntroductionCodec.Write(introduction), cancellationToken);
 
     /// <summary>Sends a rejection.</summary>
-    public static ValueTask<FlushResult> RejectAsync(PipeWriter output, HandshakeRefusal reason, string text, CancellationToken cancellationToken) =>
-        SendAsync(output, new FrameHeader(FrameKind.Reject, Code: (ushort)reason), RefusalText.Write(text), cancellationToken);
+    public static ValueTask<FlushResult> RejectAsync(PipeWriter output, Verdict verdict, CancellationToken cancellationToken) =>
+        SendAsync(output, new FrameHeader(FrameKind.Reject, Code: (ushort)verdict.Refusal), RefusalText.Write(verdict.Text), cancellationToken);
 
     /// <summary>Receives the other side's <paramref name="expected"/> frame, or what came instead. What follows it stays in the pipe.</summary>
     /// <exception cref="OperationCanceledException">It took too long.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
-    public static async ValueTask<HandshakeResult> ReceiveAsync(PipeReader input, FrameKind expected, CancellationToken cancellationToken)
+    public static async ValueTask<Verdict> ReceiveAsync(PipeReader input, FrameKind expected, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -30,32 +30,32 @@ internal static class HandshakeIo
                 continue;
             }
 
-            HandshakeResult result = status switch
+            Verdict result = status switch
             {
                 FrameStatus.Frame => Read(frame, expected),
-                FrameStatus.NeedMore when buffer.IsEmpty => HandshakeResult.Failed(HandshakeRefusal.Unreachable, "the other side closed the connection"),
-                _ => HandshakeResult.Failed(HandshakeRefusal.NoPeer, $"the other side does not speak the peer protocol ({status})", isOurs: true),
+                FrameStatus.NeedMore when buffer.IsEmpty => new Verdict(HandshakeRefusal.Unreachable, "the other side closed the connection"),
+                _ => Verdict.Refuse(HandshakeRefusal.NoPeer, $"the other side does not speak the peer protocol ({status})"),
             };
             input.AdvanceTo(buffer.Start);
             return result;
         }
     }
 
-    private static HandshakeResult Read(Frame frame, FrameKind expected)
+    private static Verdict Read(Frame frame, FrameKind expected)
     {
         if (frame.Header.Kind == FrameKind.Reject && expected == FrameKind.Welcome && frame.Header.Code != 0)
         {
-            return HandshakeResult.Failed((HandshakeRefusal)frame.Header.Code, RefusalText.Read(frame.Payload));
+            return new Verdict((HandshakeRefusal)frame.Header.Code, RefusalText.Read(frame.Payload));
         }
 
         if (frame.Header.Kind != expected)
         {
-            return HandshakeResult.Failed(HandshakeRefusal.NoPeer, $"{frame.Header.Kind} came instead of {expected}", isOurs: true);
+            return Verdict.Refuse(HandshakeRefusal.NoPeer, $"{frame.Header.Kind} came instead of {expected}");
         }
 
         return IntroductionCodec.TryRead(frame.Payload, out Introduction? introduction)
-            ? new HandshakeResult(introduction, HandshakeRefusal.None, "", IsOurs: false)
-            : HandshakeResult.Failed(HandshakeRefusal.Malformed, "the introduction is invalid", isOurs: true);
+            ? new Verdict(HandshakeRefusal.None, "", Other: introduction)
+            : Verdict.Refuse(HandshakeRefusal.Malformed, "the introduction is invalid");
     }
 
     private static ValueTask<FlushResult> SendAsync(PipeWriter output, FrameHeader header, PeerPayload payload, CancellationToken cancellationToken)

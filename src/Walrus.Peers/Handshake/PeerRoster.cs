@@ -2,20 +2,38 @@ namespace Walrus.Peers;
 
 /// <summary>
 /// Judges introductions, and remembers what it needs for that: the newest incarnation of each node and which nodes were removed.
-/// Pure; its owner guards it with a lock.
+/// Knows no clock and no connection. The public members are thread-safe; the internal ones are the steps of an admission, under its lock.
 /// </summary>
 internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool takesGuests)
 {
+    private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, PeerIdentity> _newest = [];
-    private readonly HashSet<NodeId> _removed = [];
-    private readonly Queue<NodeId> _removals = new();
+    private readonly List<NodeId> _removed = []; // The oldest first.
     private FormatLevel _required;
 
     /// <summary>Nodes whose incarnation is remembered.</summary>
-    public int Known => _newest.Count;
+    internal int Known => _newest.Count;
+
+    /// <summary>Judges a hello, and remembers its sender when it is accepted.</summary>
+    public Verdict Admit(Introduction hello, Func<NodeId, bool> isConnected)
+    {
+        lock (_gate)
+        {
+            return Remember(hello, JudgeHello(hello, isConnected));
+        }
+    }
+
+    /// <summary>Judges a welcome, as <see cref="Admit"/> does.</summary>
+    public Verdict AdmitWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
+    {
+        lock (_gate)
+        {
+            return Remember(welcome, JudgeWelcome(welcome, expected, isConnected));
+        }
+    }
 
     /// <summary>Judges a caller of this node. <paramref name="isConnected"/>: whether the node's newest known incarnation is connected now.</summary>
-    public Verdict JudgeHello(Introduction hello, Func<NodeId, bool> isConnected)
+    internal Verdict JudgeHello(Introduction hello, Func<NodeId, bool> isConnected)
     {
         if (versions.Common(hello.Versions) is not { } version)
         {
@@ -46,7 +64,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     }
 
     /// <summary>Judges the answer to this node's hello.</summary>
-    public Verdict JudgeWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
+    internal Verdict JudgeWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
     {
         if (welcome.Versions.Min != welcome.Versions.Max || versions.Common(welcome.Versions) is not { } version)
         {
@@ -77,12 +95,15 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     /// <summary>From here on nodes whose build is below <paramref name="level"/> are refused. Returns those that were accepted before.</summary>
     public NodeId[] Require(FormatLevel level)
     {
-        _required = level;
-        return [.. _newest.Values.Where(known => known.Level < level).Select(known => known.Node)];
+        lock (_gate)
+        {
+            _required = level;
+            return [.. _newest.Values.Where(known => known.Level < level).Select(known => known.Node)];
+        }
     }
 
     /// <summary>Remembers an accepted identity. True when it is newer than what was known: what belongs to older incarnations is to be closed.</summary>
-    public bool Accept(PeerIdentity identity)
+    internal bool Accept(PeerIdentity identity)
     {
         bool isNewer = _newest.TryGetValue(identity.Node, out PeerIdentity? known) && identity.Incarnation > known.Incarnation;
         _newest[identity.Node] = identity;
@@ -93,18 +114,24 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     public bool IsNewest(PeerIdentity identity) => Newest(identity.Node) == identity;
 
     /// <summary>What a node last said of itself; null when it was not accepted since it was removed, if it was.</summary>
-    public PeerIdentity? Newest(NodeId node) => _newest.GetValueOrDefault(node);
+    public PeerIdentity? Newest(NodeId node)
+    {
+        lock (_gate)
+        {
+            return _newest.GetValueOrDefault(node);
+        }
+    }
 
     /// <summary>The node is refused from here on.</summary>
     public void Remove(NodeId node)
     {
-        _newest.Remove(node);
-        if (_removed.Add(node))
+        lock (_gate)
         {
-            _removals.Enqueue(node);
-            if (_removals.Count > Limits.PeersRemovedMax)
+            _newest.Remove(node);
+            if (!_removed.Contains(node))
             {
-                _removed.Remove(_removals.Dequeue());
+                _removed.Add(node);
+                _removed.RemoveRange(0, Math.Max(0, _removed.Count - Limits.PeersRemovedMax));
             }
         }
     }
@@ -112,16 +139,14 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     /// <summary>The node is a member (again).</summary>
     public void Restore(NodeId node)
     {
-        if (_removed.Remove(node))
+        lock (_gate)
         {
-            NodeId[] others = [.. _removals.Where(other => other != node)];
-            _removals.Clear();
-            foreach (NodeId other in others)
-            {
-                _removals.Enqueue(other);
-            }
+            _removed.Remove(node);
         }
     }
+
+    private Verdict Remember(Introduction other, Verdict verdict) =>
+        verdict.IsAccepted ? verdict with { Other = other, IsNewer = !other.IsGuest && Accept(other.Identity) } : verdict;
 
     private Verdict BelowLevel(PeerIdentity other) => Verdict.Refuse(
         HandshakeRefusal.Level,
@@ -165,16 +190,19 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     }
 }
 
-/// <summary>What was made of an introduction.</summary>
+/// <summary>What a handshake has come to at one side.</summary>
 /// <param name="Refusal">None when the connection may be used.</param>
-/// <param name="Text">For the other side and the log; empty when accepted.</param>
+/// <param name="Text">Why not, for the other side and the log.</param>
+/// <param name="IsOurs">This side refused; else the other one, or the network.</param>
 /// <param name="Version">The version to talk in, when accepted.</param>
-internal readonly record struct Verdict(HandshakeRefusal Refusal, string Text, ushort Version)
+/// <param name="Other">The other side's introduction; null after a refusal.</param>
+/// <param name="IsNewer">An older incarnation of the other side was known: its connections are to be closed.</param>
+internal readonly record struct Verdict(HandshakeRefusal Refusal, string Text, bool IsOurs = false, ushort Version = 0, Introduction? Other = null, bool IsNewer = false)
 {
-    /// <summary>May be used.</summary>
+    /// <summary>The connection may be used.</summary>
     public bool IsAccepted => Refusal == HandshakeRefusal.None;
 
-    public static Verdict Accept(ushort version) => new(HandshakeRefusal.None, "", version);
+    public static Verdict Accept(ushort version) => new(HandshakeRefusal.None, "", Version: version);
 
-    public static Verdict Refuse(HandshakeRefusal reason, string text) => new(reason, text, 0);
+    public static Verdict Refuse(HandshakeRefusal reason, string text) => new(reason, text, IsOurs: true);
 }

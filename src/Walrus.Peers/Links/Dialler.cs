@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.AspNetCore.Connections;
@@ -5,99 +6,79 @@ using Microsoft.AspNetCore.Connections;
 namespace Walrus.Peers;
 
 /// <summary>Makes connections: TCP, TLS where it is asked for, the handshake. Failures are results.</summary>
-internal sealed class Dialler(IConnectionFactory connections, RosterGate roster, PeerOptions options, TimeProvider time)
+internal sealed class Dialler(IConnectionFactory connections, PeerContext context)
 {
-    /// <summary>One attempt, bounded by <see cref="PeerOptions.HandshakeTimeout"/> for connecting and once more for the handshake.</summary>
+    /// <summary>
+    /// One attempt, bounded by <see cref="PeerOptions.HandshakeTimeout"/> for connecting and once more for the handshake. The caller runs and releases the connection;
+    /// without one, the verdict says why.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<DialOutcome> ConnectAsync(PeerAddress address, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
+    public async Task<(DialledConnection? Connection, Verdict Verdict)> ConnectAsync(PeerAddress address, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
     {
-        ConnectionContext connection;
+        ConnectionContext socket;
         try
         {
-            using CancellationTokenSource timeout = new(options.HandshakeTimeout, time);
+            using CancellationTokenSource timeout = new(context.Options.HandshakeTimeout, context.Time);
             using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-            connection = await connections.ConnectAsync(address.ToEndPoint(), either.Token);
+            socket = await connections.ConnectAsync(address.ToEndPoint(), either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return DialOutcome.Failed(HandshakeResult.Failed(HandshakeRefusal.TimedOut, $"{address} does not answer"));
+            return (null, new Verdict(HandshakeRefusal.TimedOut, $"{address} does not answer"));
         }
         catch (Exception broken) when (broken is SocketException or IOException)
         {
-            return DialOutcome.Failed(HandshakeResult.Failed(HandshakeRefusal.Unreachable, $"{address}: {broken.Message}"));
+            return (null, new Verdict(HandshakeRefusal.Unreachable, $"{address}: {broken.Message}"));
         }
 
-        DialOutcome outcome = default;
-        try
-        {
-            outcome = await ShakeHandsAsync(connection, expected, lane, cancellationToken);
-            return outcome;
-        }
-        finally
-        {
-            if (outcome.Connection is null)
-            {
-                await ConnectionEnding.CloseAsync(connection, isOrderly: outcome.Result.IsOurs, time);
-            }
-        }
-    }
-
-    private async Task<DialOutcome> ShakeHandsAsync(ConnectionContext connection, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource timeout = new(options.HandshakeTimeout, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         SecuredTransport transport = default;
-        bool isKept = false;
+        Verdict verdict = default;
         try
         {
-            transport = await PeerTls.DialAsync(options.Tls, connection, expected, either.Token);
-            Introduction hello = new(VersionRange.Ours, lane, options.Identity, expected);
-            await HandshakeIo.IntroduceAsync(transport.Pipes.Output, FrameKind.Hello, hello, either.Token);
-            HandshakeResult result = await HandshakeIo.ReceiveAsync(transport.Pipes.Input, FrameKind.Welcome, either.Token);
-            if (result.Other is not { } welcome)
-            {
-                return DialOutcome.Failed(result);
-            }
-
-            Verdict verdict = roster.AdmitWelcome(welcome, expected, out bool isNewer);
-            if (verdict.IsAccepted)
-            {
-                isKept = true;
-                return new DialOutcome(connection, transport, result, isNewer);
-            }
-
-            await HandshakeIo.RejectAsync(transport.Pipes.Output, verdict.Refusal, verdict.Text, either.Token);
-            return DialOutcome.Failed(HandshakeResult.Failed(verdict.Refusal, verdict.Text, isOurs: true));
+            using CancellationTokenSource timeout = new(context.Options.HandshakeTimeout, context.Time);
+            using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            transport = await PeerTls.DialAsync(context.Options.Tls, socket, expected, either.Token);
+            verdict = await ShakeHandsAsync(transport.Pipes, expected, lane, either.Token);
+            return (verdict.Other is { } welcome ? new DialledConnection(socket, transport, welcome.Identity, lane, context) : null, verdict);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return DialOutcome.Failed(HandshakeResult.Failed(HandshakeRefusal.TimedOut, "the handshake took too long"));
+            return (null, new Verdict(HandshakeRefusal.TimedOut, "the handshake took too long"));
         }
         catch (AuthenticationException problem)
         {
-            return DialOutcome.Failed(HandshakeResult.Failed(HandshakeRefusal.Tls, problem.InnerException?.Message ?? problem.Message));
+            return (null, new Verdict(HandshakeRefusal.Tls, problem.InnerException?.Message ?? problem.Message));
         }
         catch (IOException broken)
         {
-            HandshakeRefusal refusal = options.Tls is not null && transport.Stream is null ? HandshakeRefusal.Tls : HandshakeRefusal.Unreachable;
-            return DialOutcome.Failed(HandshakeResult.Failed(refusal, broken.Message));
+            return (null, new Verdict(context.Options.Tls is not null && transport.Stream is null ? HandshakeRefusal.Tls : HandshakeRefusal.Unreachable, broken.Message));
         }
         finally
         {
-            if (!isKept)
+            if (verdict.Other is null)
             {
                 await transport.DisposeAsync();
+                await ConnectionEnding.CloseAsync(socket, isOrderly: verdict.IsOurs, context.Time);
             }
         }
     }
-}
 
-/// <summary>What an attempt to connect came to. When it was accepted, the caller owns the connection.</summary>
-/// <param name="Connection">Null unless accepted.</param>
-/// <param name="Transport">What to talk over.</param>
-/// <param name="Result">The node that answered, or the reason for the failure.</param>
-/// <param name="IsNewer">A newer incarnation than was known answered.</param>
-internal readonly record struct DialOutcome(ConnectionContext? Connection, SecuredTransport Transport, HandshakeResult Result, bool IsNewer)
-{
-    public static DialOutcome Failed(HandshakeResult result) => new(null, default, result, false);
+    private async Task<Verdict> ShakeHandsAsync(IDuplexPipe pipes, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
+    {
+        Introduction hello = new(VersionRange.Ours, lane, context.Options.Identity, expected);
+        await HandshakeIo.IntroduceAsync(pipes.Output, FrameKind.Hello, hello, cancellationToken);
+        Verdict received = await HandshakeIo.ReceiveAsync(pipes.Input, FrameKind.Welcome, cancellationToken);
+        if (received.Other is not { } welcome)
+        {
+            return received;
+        }
+
+        Verdict verdict = context.Roster.AdmitWelcome(welcome, expected, context.Live.IsConnected);
+        if (!verdict.IsAccepted)
+        {
+            await HandshakeIo.RejectAsync(pipes.Output, verdict, cancellationToken);
+        }
+
+        return verdict;
+    }
 }

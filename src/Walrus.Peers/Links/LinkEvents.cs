@@ -2,58 +2,58 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>Tells observers, the log and the meter what happens to the links that this node dials. An observer's exception goes to the log.</summary>
-internal sealed partial class LinkEvents(PeerServices services, PeerMeter meter, ILogger log)
+/// <summary>Tells observers, the log and the meter what happens to one lane that this node dials. An observer's exception goes to the log.</summary>
+internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext context)
 {
-    public void Connected(PeerIdentity peer, PeerLane lane)
+    public void Connected(PeerIdentity identity)
     {
-        meter.Opened(isDialled: true, lane);
-        Log.Connected(log, peer.Node.Value, peer.Incarnation.Value, peer.Advertised, lane);
-        Tell((peer, lane), static (observer, at) => observer.Connected(at.peer, at.lane));
+        context.Meter.Opened(isDialled: true, lane);
+        Log.Connected(context.Log, identity.Node.Value, identity.Incarnation.Value, identity.Advertised, lane);
+        Tell(observer => observer.Connected(identity, lane));
     }
 
-    public void Disconnected(NodeId peer, PeerLane lane, LinkEndReason reason, int lost, Exception? defect)
+    public void Disconnected(FrameConnection ended)
     {
-        meter.Ended(isDialled: true, lane, reason);
-        if (lost > 0)
+        context.Meter.Ended(isDialled: true, lane, ended.Reason);
+        if (ended.FramesLost > 0)
         {
-            meter.Lost(lost);
+            context.Meter.Lost(ended.FramesLost);
         }
 
-        if (defect is not null)
+        if (ended.Defect is { } defect)
         {
-            Log.Defect(log, peer.Value, lane, defect);
+            Failed(defect);
         }
 
-        Log.Disconnected(log, peer.Value, lane, reason, lost);
-        Tell((peer, lane, reason, lost), static (observer, at) => observer.Disconnected(at.peer, at.lane, at.reason, at.lost));
+        Log.Disconnected(context.Log, peer.Value, lane, ended.Reason, ended.FramesLost);
+        Tell(observer => observer.Disconnected(peer, lane, ended.Reason, ended.FramesLost));
     }
 
     /// <summary>An attempt failed; <paramref name="isNews"/>: not for the same reason as the one before.</summary>
-    public void Refused(NodeId peer, PeerLane lane, HandshakeResult result, bool isNews)
+    public void Refused(Verdict verdict, bool isNews)
     {
-        meter.Refused(result.Refusal, result.IsOurs);
+        context.Meter.Refused(verdict.Refusal, verdict.IsOurs);
         if (isNews)
         {
-            Log.Refused(log, result.Refusal == HandshakeRefusal.Stopping ? LogLevel.Information : LogLevel.Warning, peer.Value, lane, result.Refusal, result.IsOurs ? "this node" : "the other side", result.Text);
-            Tell((peer, lane, result), static (observer, at) => observer.Refused(at.peer, at.lane, at.result.Refusal, at.result.IsOurs, at.result.Text));
+            Log.Refused(context.Log, verdict.Refusal == HandshakeRefusal.Stopping ? LogLevel.Information : LogLevel.Warning, peer.Value, lane, verdict.Refusal, verdict.IsOurs ? "this node" : "the other side", verdict.Text);
+            Tell(observer => observer.Refused(peer, lane, verdict.Refusal, verdict.IsOurs, verdict.Text));
         }
     }
 
-    /// <summary>A loop that dials died of something unexpected and starts again.</summary>
-    public void Failed(NodeId peer, PeerLane lane, Exception defect) => Log.Defect(log, peer.Value, lane, defect);
+    /// <summary>A connection, or the loop that dials, died of something unexpected and starts again.</summary>
+    public void Failed(Exception defect) => Log.Defect(context.Log, peer.Value, lane, defect);
 
-    private void Tell<T>(T what, Action<IPeerObserver, T> tell)
+    private void Tell(Action<IPeerObserver> tell)
     {
-        foreach (IPeerObserver observer in services.Observers)
+        foreach (IPeerObserver observer in context.Services.Observers)
         {
             try
             {
-                tell(observer, what);
+                tell(observer);
             }
             catch (Exception defect)
             {
-                Log.ObserverFailed(log, observer.GetType().Name, defect);
+                Log.ObserverFailed(context.Log, observer.GetType().Name, defect);
             }
         }
     }

@@ -1,52 +1,30 @@
 namespace Walrus.Peers;
 
 /// <summary>One lane of a link: the loop that keeps one connection to the peer alive, and the door to the connection there is.</summary>
-internal sealed class LinkLane : IDisposable
+internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Dialler dialler, Func<double> chance, PeerContext context) : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly NodeId _peer;
-    private readonly PeerLane _lane;
-    private readonly LinkServices _services;
-    private readonly Backoff _backoff;
-    private readonly WakeablePause _pause;
+    private readonly LinkEvents _events = new(peer, lane, context);
+    private readonly Backoff _backoff = new(Limits.PeerBackoffMin, Limits.PeerBackoffMax, chance);
+    private readonly WakeSignal _due = new(); // Ends the pause between attempts; raised outside a pause, it cuts the next one.
     private readonly CancellationTokenSource _stopping = new();
-    private readonly CancellationToken _stop;
-    private PeerAddress _address;
+    private PeerAddress _address = first;
     private volatile DialledConnection? _current;
-    private TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private CancellationTokenSource? _attempt;
     private (HandshakeRefusal Refusal, bool IsOurs) _lastRefusal;
-
-    public LinkLane(NodeId peer, PeerLane lane, PeerAddress address, LinkServices services)
-    {
-        _peer = peer;
-        _lane = lane;
-        _address = address;
-        _services = services;
-        _backoff = new Backoff(Limits.PeerBackoffMin, Limits.PeerBackoffMax, services.Chance);
-        _pause = new WakeablePause(services.Settings.Time);
-        _stop = _stopping.Token;
-    }
 
     /// <summary>The connection there is; null while there is none.</summary>
     public DialledConnection? Current => _current;
 
     /// <summary>Completes when there is a connection.</summary>
-    public Task Connected
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _connected.Task;
-            }
-        }
-    }
+    public Task Connected => _connected.Task;
 
     /// <summary>Dials and dials again until stopped. Never throws.</summary>
     public async Task RunAsync()
     {
-        while (!_stop.IsCancellationRequested)
+        await using CancellationTokenRegistration stopped = _stopping.Token.UnsafeRegister(_ => _due.Raise(), null);
+        while (!_stopping.IsCancellationRequested)
         {
             TimeSpan heldFor = TimeSpan.Zero;
             try
@@ -59,7 +37,7 @@ internal sealed class LinkLane : IDisposable
             }
             catch (Exception defect)
             {
-                _services.Events.Failed(_peer, _lane, defect);
+                _events.Failed(defect);
             }
 
             TimeSpan pause;
@@ -68,7 +46,8 @@ internal sealed class LinkLane : IDisposable
                 pause = _backoff.Next(wasStable: heldFor >= Limits.PeerStableAfter);
             }
 
-            await _pause.WaitAsync(pause, _stop);
+            using ITimer over = context.Time.CreateTimer(_ => _due.Raise(), null, pause, Timeout.InfiniteTimeSpan);
+            await _due.WaitAsync();
         }
     }
 
@@ -87,8 +66,8 @@ internal sealed class LinkLane : IDisposable
             _ = _attempt?.CancelAsync();
         }
 
-        _current?.Frames.Close(LinkEndReason.AddressChanged);
-        _pause.Wake();
+        _current?.Close(LinkEndReason.AddressChanged);
+        _due.Raise();
     }
 
     /// <summary>There is reason to believe that an attempt would succeed now: does not wait for the pause to end.</summary>
@@ -96,22 +75,9 @@ internal sealed class LinkLane : IDisposable
     {
         if (_current is null)
         {
-            _pause.Wake();
+            _due.Raise();
         }
     }
-
-    /// <summary>Closes what belongs to an incarnation older than this one.</summary>
-    public void Outdate(Incarnation newest)
-    {
-        if (_current is { } current && current.Peer.Incarnation < newest)
-        {
-            current.Frames.Close(LinkEndReason.Replaced);
-            _pause.Wake();
-        }
-    }
-
-    /// <summary>Ends the connection that there is; another is made.</summary>
-    public void Drop(LinkEndReason reason) => _current?.Frames.Close(reason);
 
     /// <summary>Dials no more, and lets the connection end when what is in flight is answered and what is queued is sent.</summary>
     public async Task DrainAsync()
@@ -123,10 +89,7 @@ internal sealed class LinkLane : IDisposable
             current = _current;
         }
 
-        if (current is not null)
-        {
-            await current.DrainAsync();
-        }
+        await (current?.DrainAsync() ?? Task.CompletedTask);
     }
 
     /// <summary>Dials no more, and ends the connection now.</summary>
@@ -135,7 +98,7 @@ internal sealed class LinkLane : IDisposable
         _ = _stopping.CancelAsync();
         lock (_gate)
         {
-            _current?.Frames.Close(reason);
+            _current?.Close(reason);
         }
     }
 
@@ -145,7 +108,7 @@ internal sealed class LinkLane : IDisposable
     /// <summary>One attempt, and the connection that comes of it to its end. Returns how long it held.</summary>
     private async Task<TimeSpan> ConnectAsync()
     {
-        using CancellationTokenSource attempt = CancellationTokenSource.CreateLinkedTokenSource(_stop);
+        using CancellationTokenSource attempt = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         PeerAddress address;
         lock (_gate)
         {
@@ -153,10 +116,11 @@ internal sealed class LinkLane : IDisposable
             _attempt = attempt;
         }
 
-        DialOutcome outcome;
+        DialledConnection? connection;
+        Verdict verdict;
         try
         {
-            outcome = await _services.Dialler.ConnectAsync(address, _peer, _lane, attempt.Token);
+            (connection, verdict) = await dialler.ConnectAsync(address, peer, lane, attempt.Token);
         }
         finally
         {
@@ -166,74 +130,63 @@ internal sealed class LinkLane : IDisposable
             }
         }
 
-        if (outcome.Connection is null)
+        bool isNews = (verdict.Refusal, verdict.IsOurs) != _lastRefusal;
+        _lastRefusal = (verdict.Refusal, verdict.IsOurs);
+        if (connection is null)
         {
-            (HandshakeRefusal, bool) refusal = (outcome.Result.Refusal, outcome.Result.IsOurs);
-            _services.Events.Refused(_peer, _lane, outcome.Result, isNews: refusal != _lastRefusal);
-            _lastRefusal = refusal;
+            _events.Refused(verdict, isNews);
             return TimeSpan.Zero;
         }
 
-        _lastRefusal = default;
-        return await ServeAsync(outcome, address);
-    }
-
-    private async Task<TimeSpan> ServeAsync(DialOutcome outcome, PeerAddress address)
-    {
-        TimeProvider time = _services.Settings.Time;
-        long since = time.GetTimestamp();
-        PeerIdentity identity = outcome.Result.Other!.Identity;
-        using FrameConnection frames = new(outcome.Transport.Pipes, _lane, _services.Settings);
-        DialledConnection connection = new(frames, identity, _services.Settings);
-        _services.Roster.Connected(_peer);
-        _services.Live.Add(frames, connection);
-        LinkEndReason reason = LinkEndReason.Defect;
+        long since = context.Time.GetTimestamp();
         try
         {
-            if (outcome.IsNewer)
-            {
-                _services.OnNewer?.Invoke(identity);
-            }
-
-            if (TryInstall(connection, address))
-            {
-                _services.Events.Connected(identity, _lane);
-                reason = await connection.RunAsync();
-                Uninstall();
-                if (_lane == PeerLane.Urgent && reason is (LinkEndReason.Silent or LinkEndReason.HalfFrame))
-                {
-                    _services.OnSilence?.Invoke(_peer);
-                }
-
-                _services.Events.Disconnected(_peer, _lane, reason, frames.FramesLost, frames.Defect);
-            }
-            else
-            {
-                frames.Close(LinkEndReason.Stopping);
-                reason = await connection.RunAsync();
-            }
+            await ServeAsync(connection, address, verdict.IsNewer);
         }
         finally
         {
-            _services.Live.Remove(frames);
-            _services.Roster.Disconnected(_peer);
-            if (!ConnectionEnding.IsOrderly(reason))
-            {
-                outcome.Connection!.Abort();
-            }
-
-            await outcome.Transport.DisposeAsync();
-            await ConnectionEnding.CloseAsync(outcome.Connection!, ConnectionEnding.IsOrderly(reason), time);
+            await connection.ReleaseAsync(ConnectionEnding.IsOrderly(connection.Reason));
         }
 
-        return time.GetElapsedTime(since);
+        return context.Time.GetElapsedTime(since);
+    }
+
+    private async Task ServeAsync(DialledConnection connection, PeerAddress address, bool isNewer)
+    {
+        context.Live.Add(connection);
+        if (isNewer)
+        {
+            context.Live.Outdate(connection.Peer);
+        }
+
+        if (!TryInstall(connection, address))
+        {
+            connection.Close(LinkEndReason.Stopping);
+            await connection.RunAsync();
+            return;
+        }
+
+        _events.Connected(connection.Peer);
+        LinkEndReason reason = await connection.RunAsync();
+        _connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _current = null;
+        if (reason == LinkEndReason.Replaced)
+        {
+            _due.Raise(); // The next incarnation is there already.
+        }
+        else if (lane == PeerLane.Urgent && reason is (LinkEndReason.Silent or LinkEndReason.HalfFrame))
+        {
+            context.Live.Close(LinkEndReason.Silent, other => other is DialledConnection && other.Peer.Node == peer);
+        }
+
+        _events.Disconnected(connection);
     }
 
     private bool TryInstall(DialledConnection connection, PeerAddress address)
     {
         lock (_gate)
         {
-            if (_stop.IsCancellationRequested || _address != address)
+            if (_stopping.IsCancellationRequested || _address != address)
             {
                 return false;
             }
@@ -241,15 +194,6 @@ internal sealed class LinkLane : IDisposable
             _current = connection;
             _connected.TrySetResult();
             return true;
-        }
-    }
-
-    private void Uninstall()
-    {
-        lock (_gate)
-        {
-            _current = null;
-            _connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
     }
 }

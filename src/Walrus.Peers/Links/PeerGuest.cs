@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Walrus.Peers;
 
@@ -41,35 +42,26 @@ public sealed class PeerGuest
         PeerAddress member, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, Action<HandshakeRefusal, string> unreached, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(unreached);
-        RosterGate roster = new(new PeerRoster(_options.Identity, VersionRange.Ours, takesGuests: false));
-        Dialler dialler = new(_connections, roster, _options, _time);
-        DialOutcome dialled = await dialler.ConnectAsync(member, NodeId.None, channel.Lane, cancellationToken);
-        if (dialled.Connection is null)
+        using PeerContext context = new(_options, new PeerServices(), _time, NullLogger.Instance);
+        (DialledConnection? connection, Verdict verdict) = await new Dialler(_connections, context).ConnectAsync(member, NodeId.None, channel.Lane, cancellationToken);
+        if (connection is null)
         {
-            unreached(dialled.Result.Refusal, dialled.Result.Text);
+            unreached(verdict.Refusal, verdict.Text);
             return (PeerAnswer.Without(PeerOutcome.LinkDown), null);
         }
 
-        using PeerMeter meter = PeerMeter.Of(NodeId.None);
-        using LiveConnections live = new(_time);
-        using FrameConnection frames = new(dialled.Transport.Pipes, channel.Lane, new ConnectionSettings(_options, _time, new PayloadPool(), meter));
-        PeerIdentity identity = dialled.Result.Other!.Identity;
-        DialledConnection connection = new(frames, identity, new ConnectionSettings(_options, _time, new PayloadPool(), meter));
-        live.Add(frames, connection);
-        Task<LinkEndReason> running = connection.RunAsync();
+        context.Live.Add(connection);
+        Task running = connection.RunAsync();
         try
         {
-            PeerAnswer answer = await connection.RequestAsync(
-                new FrameHeader(FrameKind.Request, channel.Number, kind.Value), question, timeout, cancellationToken);
-            return (answer, identity);
+            FrameHeader header = new(FrameKind.Request, channel.Number, kind.Value);
+            return (await connection.RequestAsync(header, question, timeout, cancellationToken), connection.Peer);
         }
         finally
         {
-            frames.Close(LinkEndReason.Stopping);
+            connection.Close(LinkEndReason.Stopping);
             await running;
-            dialled.Connection.Abort();
-            await dialled.Transport.DisposeAsync();
-            await ConnectionEnding.CloseAsync(dialled.Connection, isOrderly: false, _time);
+            await connection.ReleaseAsync(isOrderly: false);
         }
     }
 }

@@ -1,83 +1,61 @@
-using System.Diagnostics.CodeAnalysis;
+using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Peers;
 
 /// <summary>The side that dialled: sends messages and requests, and matches what comes back with what waits for it.</summary>
-internal sealed class DialledConnection : IFrameSink
+internal sealed class DialledConnection(ConnectionContext socket, SecuredTransport transport, PeerIdentity peer, PeerLane lane, PeerContext context)
+    : FrameConnection(transport.Pipes, peer, lane, context)
 {
     private readonly Lock _gate = new();
-    private readonly ConnectionSettings _settings;
-    private readonly RequestTable<PendingRequest> _requests = new(Limits.PeerRequestsInFlightMax);
+    private readonly RequestTable<TaskCompletionSource<PeerAnswer>> _requests = new(Limits.PeerRequestsInFlightMax); // What takes one out completes it, and nothing else.
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isClosed;
 
-    public DialledConnection(FrameConnection frames, PeerIdentity peer, ConnectionSettings settings)
-    {
-        Frames = frames;
-        Peer = peer;
-        _settings = settings;
-    }
-
-    /// <summary>The node that answered.</summary>
-    public PeerIdentity Peer { get; }
-
-    /// <summary>The connection itself.</summary>
-    public FrameConnection Frames { get; }
-
-    /// <summary>Requests without an answer.</summary>
-    public int InFlight
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _requests.Count;
-            }
-        }
-    }
-
     /// <summary>Runs until the connection ends; afterwards nothing waits for an answer.</summary>
-    public async Task<LinkEndReason> RunAsync()
+    public override async Task<LinkEndReason> RunAsync()
     {
-        LinkEndReason reason = await Frames.RunAsync(this);
-        PendingRequest[] lost;
+        LinkEndReason reason = await base.RunAsync();
         lock (_gate)
         {
             _isClosed = true;
-            lost = _requests.TakeAll();
-        }
-
-        _idle.TrySetResult();
-        foreach (PendingRequest request in lost)
-        {
-            request.Complete(PeerAnswer.Without(PeerOutcome.LinkLost));
+            Array.ForEach(_requests.TakeAll(), lost => lost.SetResult(PeerAnswer.Without(PeerOutcome.LinkLost)));
+            SignalIdle();
         }
 
         return reason;
     }
 
-    /// <summary>Takes no more requests, waits for the answers to those in flight, and lets the connection end when its queue is empty.</summary>
-    public async Task DrainAsync()
+    /// <summary>After <see cref="RunAsync"/>: disposes this, TLS and the socket.</summary>
+    public async Task ReleaseAsync(bool isOrderly)
     {
-        lock (_gate)
+        Dispose();
+        if (!isOrderly)
         {
-            _isClosed = true;
-            SignalIdle();
+            socket.Abort();
         }
 
-        await _idle.Task;
-        Frames.Queue.Finish();
-        await Frames.Written;
+        await transport.DisposeAsync();
+        await ConnectionEnding.CloseAsync(socket, isOrderly, Context.Time);
     }
 
     /// <summary>Sends a request. The payload may change once this method has returned its task.</summary>
     public async ValueTask<PeerAnswer> RequestAsync(FrameHeader header, PeerPayload payload, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        PendingRequest pending = new();
-        (SendOutcome outcome, ulong correlation) = Open(pending, header, payload, timeout);
-        if (outcome != SendOutcome.Queued)
+        TaskCompletionSource<PeerAnswer> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        long deadline = Liveness.After(Context.Time.GetTimestamp(), timeout, Context.Time);
+        ulong correlation;
+        lock (_gate)
         {
-            return PeerAnswer.Without(outcome == SendOutcome.QueueFull ? PeerOutcome.QueueFull : PeerOutcome.LinkDown);
+            // Numbered and queued in one step: the other side relies on ascending numbers.
+            SendOutcome outcome = _isClosed ? SendOutcome.LinkDown
+                : _requests.HasRoom ? Queue.TryAdd(header with { Correlation = _requests.Next }, payload)
+                : SendOutcome.QueueFull;
+            if (outcome != SendOutcome.Queued)
+            {
+                return PeerAnswer.Without(outcome == SendOutcome.QueueFull ? PeerOutcome.QueueFull : PeerOutcome.LinkDown);
+            }
+
+            correlation = _requests.Add(answer, deadline);
         }
 
         await using CancellationTokenRegistration cancelled = cancellationToken.UnsafeRegister(
@@ -87,98 +65,68 @@ internal sealed class DialledConnection : IFrameSink
                 connection.Cancel(correlation, token);
             },
             (this, correlation));
-        return await pending.Answer;
+        return await answer.Task;
+    }
+
+    /// <summary>Also ends the requests that are overdue, and has the deadlines of the others in its result.</summary>
+    public override long Sweep(long now)
+    {
+        long silent = base.Sweep(now);
+        lock (_gate)
+        {
+            var expired = _requests.TakeExpired(now, out long next);
+            foreach ((ulong correlation, TaskCompletionSource<PeerAnswer> answer) in expired ?? [])
+            {
+                SendCancel(correlation);
+                answer.SetResult(PeerAnswer.Without(PeerOutcome.TimedOut));
+            }
+
+            SignalIdle();
+            return Math.Min(silent, next);
+        }
+    }
+
+    protected override Task EndRequestsAsync()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            SignalIdle();
+            return _idle.Task;
+        }
+    }
+
+    protected override ValueTask<LinkEndReason> TakeAsync(Frame frame)
+    {
+        if (frame.Header.Kind is not (FrameKind.Answer or FrameKind.Refusal))
+        {
+            return new(LinkEndReason.WrongState);
+        }
+
+        Take(frame.Header.Correlation, out bool wasIssued)?.SetResult(frame.Header.Kind == FrameKind.Answer
+            ? PeerAnswer.Answered(Context.Payloads.Copy(frame.Payload))
+            : PeerAnswer.Refused(new RefusalCode(frame.Header.Code), RefusalText.Read(frame.Payload)));
+        return new(wasIssued ? LinkEndReason.None : LinkEndReason.WrongState); // An answer may be too late, but not to nothing.
     }
 
     /// <summary>The caller has stopped waiting for that request.</summary>
-    public void Cancel(ulong correlation, CancellationToken token)
+    private void Cancel(ulong correlation, CancellationToken token)
     {
-        if (TryTake(correlation, out PendingRequest? request))
+        if (Take(correlation, out _) is { } answer)
         {
             SendCancel(correlation);
-            request.Cancel(token);
+            answer.SetCanceled(token);
         }
     }
 
-    public ValueTask<LinkEndReason> TakeAsync(Frame frame) => new(Take(frame));
-
-    public ValueTask EndAsync() => ValueTask.CompletedTask;
-
-    public long Sweep(long now)
-    {
-        long next;
-        List<(ulong Correlation, PendingRequest Request)>? expired;
-        lock (_gate)
-        {
-            expired = _requests.TakeExpired(now, out next);
-            if (expired is not null)
-            {
-                SignalIdle();
-            }
-        }
-
-        foreach ((ulong correlation, PendingRequest request) in expired ?? [])
-        {
-            SendCancel(correlation);
-            request.Complete(PeerAnswer.Without(PeerOutcome.TimedOut));
-        }
-
-        return next;
-    }
-
-    private LinkEndReason Take(Frame frame) => frame.Header.Kind switch
-    {
-        FrameKind.Answer => TakeAnswer(frame),
-        FrameKind.Refusal => TakeAnswer(frame),
-        _ => LinkEndReason.WrongState,
-    };
-
-    private LinkEndReason TakeAnswer(Frame frame)
-    {
-        if (TryTake(frame.Header.Correlation, out PendingRequest? request))
-        {
-            request.Complete(frame.Header.Kind == FrameKind.Answer
-                ? PeerAnswer.Answered(_settings.Payloads.Copy(frame.Payload))
-                : PeerAnswer.Refused(new RefusalCode(frame.Header.Code), RefusalText.Read(frame.Payload)));
-            return LinkEndReason.None;
-        }
-
-        return WasIssued(frame.Header.Correlation) ? LinkEndReason.None : LinkEndReason.WrongState; // Too late, or to nothing.
-    }
-
-    private (SendOutcome Outcome, ulong Correlation) Open(PendingRequest pending, FrameHeader header, in PeerPayload payload, TimeSpan timeout)
-    {
-        long deadline = Deadline(timeout);
-        lock (_gate)
-        {
-            if (_isClosed)
-            {
-                return (SendOutcome.LinkDown, 0);
-            }
-
-            if (!_requests.HasRoom)
-            {
-                return (SendOutcome.QueueFull, 0);
-            }
-
-            // Numbered and queued in one step: the other side relies on ascending numbers.
-            SendOutcome outcome = Frames.Queue.TryAdd(header with { Correlation = _requests.Next }, payload);
-            if (outcome != SendOutcome.Queued)
-            {
-                return (outcome, 0);
-            }
-
-            return (outcome, _requests.Add(pending, deadline));
-        }
-    }
-
-    private bool TryTake(ulong correlation, [NotNullWhen(true)] out PendingRequest? request)
+    private TaskCompletionSource<PeerAnswer>? Take(ulong correlation, out bool wasIssued)
     {
         lock (_gate)
         {
-            bool taken = _requests.TryTake(correlation, out request);
+            wasIssued = _requests.WasIssued(correlation);
+            _requests.TryTake(correlation, out TaskCompletionSource<PeerAnswer>? answer);
             SignalIdle();
-            return taken;
+            return answer;
         }
     }
 
@@ -190,17 +138,6 @@ internal sealed class DialledConnection : IFrameSink
         }
     }
 
-    private bool WasIssued(ulong correlation)
-    {
-        lock (_gate)
-        {
-            return _requests.WasIssued(correlation);
-        }
-    }
-
     /// <summary>Best effort: if the queue is full, the handler runs to its end and its answer is dropped.</summary>
-    private void SendCancel(ulong correlation) => Frames.Queue.TryAdd(new FrameHeader(FrameKind.Cancel, Correlation: correlation), PeerPayload.Empty);
-
-    private long Deadline(TimeSpan timeout) =>
-        _settings.Time.GetTimestamp() + (long)(timeout.TotalSeconds * _settings.Time.TimestampFrequency);
+    private void SendCancel(ulong correlation) => Queue.TryAdd(new FrameHeader(FrameKind.Cancel, Correlation: correlation), PeerPayload.Empty);
 }

@@ -1,55 +1,36 @@
-using Microsoft.Extensions.Logging;
+using System.IO.Pipelines;
 
 namespace Walrus.Peers;
 
 /// <summary>The side that was called: gives what comes to the registered handlers, within bounds, and sends their answers back.</summary>
-internal sealed class AcceptedConnection : IFrameSink
+internal sealed class AcceptedConnection(IDuplexPipe transport, Introduction hello, PeerContext context) : FrameConnection(transport, hello.Identity, hello.Lane, context)
 {
-    private readonly PeerServices _services;
-    private readonly ConnectionSettings _settings;
-    private readonly HandlerCalls _handlers;
-    private readonly Dictionary<ushort, (ChannelInbox Inbox, Task Loop)> _inboxes = [];
-    private readonly CallTable _calls;
+    private readonly HandlerCalls _handlers = new(hello.Identity, context);
+    private readonly Dictionary<ushort, ChannelInbox> _inboxes = []; // Only the reader uses it, and what comes after the reader.
+    private readonly List<Task> _loops = [];
+    private readonly CallTable _calls = new();
     private ulong _highest;
 
-    public AcceptedConnection(FrameConnection frames, PeerIdentity peer, PeerServices services, ConnectionSettings settings, ILogger log)
-    {
-        Frames = frames;
-        Peer = peer;
-        _services = services;
-        _settings = settings;
-        _handlers = new HandlerCalls(peer, settings, log);
-        _calls = new CallTable();
-    }
-
-    /// <summary>The caller; for a guest, the node is none.</summary>
-    public PeerIdentity Peer { get; }
-
-    /// <summary>The connection itself.</summary>
-    public FrameConnection Frames { get; }
+    /// <summary>Why the other side left after this one had welcomed it; null when it did not.</summary>
+    public string? Rejection { get; private set; }
 
     /// <summary>Runs until the connection has ended and every handler that it started has.</summary>
-    public async Task<LinkEndReason> RunAsync()
+    public override async Task<LinkEndReason> RunAsync()
     {
-        // Closing from elsewhere must free a reader that waits for an inbox.
-        await using CancellationTokenRegistration closed = Frames.Closed.UnsafeRegister(static state => ((AcceptedConnection)state!).CloseInboxes(), this);
-        LinkEndReason reason = await Frames.RunAsync(this);
-        CloseInboxes();
-        await Task.WhenAll(_inboxes.Values.Select(entry => entry.Loop));
-        await _calls.EmptyAsync();
+        LinkEndReason reason = await base.RunAsync();
+        foreach (ChannelInbox inbox in _inboxes.Values)
+        {
+            inbox.Close();
+        }
+
+        await Task.WhenAll(_loops);
+        await _calls.CloseAsync();
         return reason;
     }
 
-    /// <summary>New requests are refused; those in flight go on, and the connection ends when they are answered.</summary>
-    public async Task DrainAsync()
-    {
-        _calls.Stop();
-        await _calls.EmptyAsync();
-        Frames.Queue.Finish();
-        await Frames.Written;
-    }
+    protected override Task EndRequestsAsync() => _calls.CloseAsync();
 
-    public ValueTask<LinkEndReason> TakeAsync(Frame frame) => frame.Header.Kind switch
+    protected override ValueTask<LinkEndReason> TakeAsync(Frame frame) => frame.Header.Kind switch
     {
         FrameKind.Message => TakeMessageAsync(frame),
         FrameKind.Request => TakeCallAsync(frame),
@@ -58,28 +39,23 @@ internal sealed class AcceptedConnection : IFrameSink
         _ => new ValueTask<LinkEndReason>(LinkEndReason.WrongState),
     };
 
-    /// <summary>Why the other side left after this one had welcomed it; null when it did not.</summary>
-    public string? Rejection { get; private set; }
-
-    public async ValueTask EndAsync()
+    protected override async ValueTask FinishTakenAsync()
     {
-        foreach ((ChannelInbox inbox, _) in InboxesNow())
+        foreach (ChannelInbox inbox in _inboxes.Values)
         {
             await inbox.EmptyAsync();
         }
     }
 
-    public long Sweep(long now) => long.MaxValue;
-
     private async ValueTask<LinkEndReason> TakeMessageAsync(Frame frame)
     {
-        if (_services.Find(frame.Header, Peer.Node.IsNone) is not { Message: not null } registration)
+        if (Context.Services.Find(frame.Header, Peer.Node.IsNone) is not { Message: not null } registration)
         {
-            _settings.Meter.Unhandled();
+            Context.Meter.Unhandled();
             return LinkEndReason.None;
         }
 
-        await Inbox(frame.Header.Channel).AddAsync(new InboxItem(frame.Header, registration, _settings.Payloads.Copy(frame.Payload), Call: null));
+        await Inbox(frame.Header.Channel).AddAsync(new InboxItem(frame.Header, registration, Context.Payloads.Copy(frame.Payload), Call: null));
         return LinkEndReason.None;
     }
 
@@ -92,9 +68,9 @@ internal sealed class AcceptedConnection : IFrameSink
         }
 
         _highest = header.Correlation;
-        if (_services.Find(header, Peer.Node.IsNone) is not { Request: not null } registration)
+        if (Context.Services.Find(header, Peer.Node.IsNone) is not { Request: not null } registration)
         {
-            _settings.Meter.Unhandled();
+            Context.Meter.Unhandled();
             await RefuseAsync(header, RefusalCode.UnknownKind, $"no handler for channel {header.Channel}, kind {header.Code}");
             return LinkEndReason.None;
         }
@@ -106,7 +82,7 @@ internal sealed class AcceptedConnection : IFrameSink
             return LinkEndReason.None;
         }
 
-        RunningCall call = new(header, _settings.Payloads.Copy(frame.Payload), Frames.Closed);
+        RunningCall call = new(header, Context.Payloads.Copy(frame.Payload), Closed);
         _calls.Add(call);
         await Inbox(header.Channel).AddAsync(new InboxItem(header, registration, default, call));
         return LinkEndReason.None;
@@ -114,7 +90,7 @@ internal sealed class AcceptedConnection : IFrameSink
 
     private LinkEndReason TakeReject(Frame frame)
     {
-        _settings.Meter.Refused((HandshakeRefusal)frame.Header.Code, isOurs: false);
+        Context.Meter.Refused((HandshakeRefusal)frame.Header.Code, isOurs: false);
         Rejection = $"{(HandshakeRefusal)frame.Header.Code}: {RefusalText.Read(frame.Payload)}";
         return LinkEndReason.Rejected;
     }
@@ -132,29 +108,23 @@ internal sealed class AcceptedConnection : IFrameSink
 
     private ChannelInbox Inbox(ushort channel)
     {
-        lock (_inboxes)
+        if (!_inboxes.TryGetValue(channel, out ChannelInbox? inbox))
         {
-            if (!_inboxes.TryGetValue(channel, out (ChannelInbox Inbox, Task Loop) entry))
-            {
-                ChannelInbox inbox = new(HandleAsync, Drop);
-                if (Frames.Closed.IsCancellationRequested)
-                {
-                    inbox.Close();
-                }
+            _inboxes[channel] = inbox = new ChannelInbox(HandleAsync, Drop);
 
-                entry = (inbox, inbox.RunAsync());
-                _inboxes.Add(channel, entry);
-            }
-
-            return entry.Inbox;
+            // Closing from elsewhere must free a reader that waits for the inbox.
+            Closed.UnsafeRegister(static state => ((ChannelInbox)state!).Close(), inbox);
+            _loops.Add(inbox.RunAsync());
         }
+
+        return inbox;
     }
 
     private ValueTask HandleAsync(InboxItem item)
     {
         if (item.Call is not { } call)
         {
-            return _handlers.TakeAsync(item, Frames.Closed);
+            return _handlers.TakeAsync(item, Closed);
         }
 
         _ = RunAsync(call, item.Registration); // Owned by the table of calls, which the end of the connection waits for; it does not throw.
@@ -169,9 +139,9 @@ internal sealed class AcceptedConnection : IFrameSink
         try
         {
             PeerPayload payload = reply.Refusal is null ? reply.Payload : RefusalText.Write(reply.Text);
-            if (await Frames.Queue.AddAsync(header, payload, Frames.Closed) == SendOutcome.QueueFull)
+            if (await Queue.AddAsync(header, payload, Closed) == SendOutcome.QueueFull)
             {
-                Frames.Queue.TryAdd(header, payload, isForced: true); // As many wait as may: this one is the last that the bound on requests allows.
+                Queue.TryAdd(header, payload, isForced: true); // As many wait as may: this one is the last that the bound on requests allows.
             }
         }
         catch (OperationCanceledException)
@@ -198,28 +168,12 @@ internal sealed class AcceptedConnection : IFrameSink
     {
         try
         {
-            await Frames.Queue.AddAsync(
-                new FrameHeader(FrameKind.Refusal, Code: code.Value, Correlation: header.Correlation), RefusalText.Write(text), Frames.Closed);
+            await Queue.AddAsync(
+                new FrameHeader(FrameKind.Refusal, Code: code.Value, Correlation: header.Correlation), RefusalText.Write(text), Closed);
         }
         catch (OperationCanceledException)
         {
             // The connection has gone.
-        }
-    }
-
-    private void CloseInboxes()
-    {
-        foreach ((ChannelInbox inbox, _) in InboxesNow())
-        {
-            inbox.Close();
-        }
-    }
-
-    private (ChannelInbox Inbox, Task Loop)[] InboxesNow()
-    {
-        lock (_inboxes)
-        {
-            return [.. _inboxes.Values];
         }
     }
 }

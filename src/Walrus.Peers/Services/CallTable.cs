@@ -5,23 +5,10 @@ internal sealed class CallTable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, RunningCall> _calls = [];
-    private readonly QueueAccount _account = new(Limits.PeerRequestsInFlightMax, Limits.PeerRequestBytesHandledMax);
-    private readonly List<TaskCompletionSource> _waiters = [];
-    private bool _isStopping;
+    private readonly Occupancy _places = new(Limits.PeerRequestsInFlightMax, Limits.PeerRequestBytesHandledMax);
 
     /// <summary>Takes room for one more call; otherwise says why not. Room that was taken is given back by <see cref="Remove"/>.</summary>
-    public RefusalCode? Refuses(int bytes)
-    {
-        lock (_gate)
-        {
-            if (_isStopping)
-            {
-                return RefusalCode.Stopping;
-            }
-
-            return _account.TryTake(bytes) ? null : RefusalCode.Busy;
-        }
-    }
+    public RefusalCode? Refuses(int bytes) => _places.TryEnter(bytes) ? null : _places.IsClosed ? RefusalCode.Stopping : RefusalCode.Busy;
 
     /// <summary>The call runs from here on.</summary>
     public void Add(RunningCall call)
@@ -35,23 +22,13 @@ internal sealed class CallTable
     /// <summary>The call has ended; gives everything back that it held.</summary>
     public void Remove(RunningCall call)
     {
-        TaskCompletionSource[] waiters = [];
         lock (_gate)
         {
             _calls.Remove(call.Header.Correlation);
-            _account.Release(1, call.Payload.Length);
             call.Dispose(); // Within the lock, so that it is not cancelled while it is disposed.
-            if (_account.Items == 0)
-            {
-                waiters = [.. _waiters];
-                _waiters.Clear();
-            }
         }
 
-        foreach (TaskCompletionSource waiter in waiters)
-        {
-            waiter.TrySetResult();
-        }
+        _places.Leave(call.Payload.Length);
     }
 
     /// <summary>The caller has stopped waiting for that call; one that has ended is left alone.</summary>
@@ -59,37 +36,12 @@ internal sealed class CallTable
     {
         lock (_gate)
         {
-            if (_calls.TryGetValue(correlation, out RunningCall? call))
-            {
-                call.Cancel();
-            }
+            _calls.GetValueOrDefault(correlation)?.Cancel();
         }
     }
 
-    /// <summary>No new calls.</summary>
-    public void Stop()
-    {
-        lock (_gate)
-        {
-            _isStopping = true;
-        }
-    }
-
-    /// <summary>Completes when no call runs, and none has room that is about to.</summary>
-    public Task EmptyAsync()
-    {
-        lock (_gate)
-        {
-            if (_account.Items == 0)
-            {
-                return Task.CompletedTask;
-            }
-
-            TaskCompletionSource waiter = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            _waiters.Add(waiter);
-            return waiter.Task;
-        }
-    }
+    /// <summary>No new calls. Completes when no call runs, and none has room that is about to.</summary>
+    public Task CloseAsync() => _places.CloseAsync();
 }
 
 /// <summary>A request that was taken and is not answered. It owns its payload.</summary>

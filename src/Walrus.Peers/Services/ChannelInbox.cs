@@ -11,10 +11,24 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
     private readonly QueueAccount _account = new(Limits.PeerInboxMessagesMax, Limits.PeerInboxBytesMax);
     private readonly WakeSignal _added = new();
     private readonly WakeSignal _taken = new();
-    private bool _isClosed;
+    private volatile bool _isClosed;
 
     /// <summary>Adds an item, after waiting for room. The reader's own method. After <see cref="Close"/> items are dropped.</summary>
-    public ValueTask AddAsync(in InboxItem item) => TryAdd(item) ? ValueTask.CompletedTask : WaitAndAddAsync(item);
+    public async ValueTask AddAsync(InboxItem item)
+    {
+        while (!TryAdd(item))
+        {
+            if (_isClosed)
+            {
+                drop(item);
+                return;
+            }
+
+            await _taken.WaitAsync();
+        }
+
+        _added.Raise();
+    }
 
     /// <summary>Completes when everything was handled, or the inbox was closed. The reader's own method, too.</summary>
     public async ValueTask EmptyAsync()
@@ -36,15 +50,10 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
     /// <summary>Handles items until <see cref="Close"/>. The handling function does not throw.</summary>
     public async Task RunAsync()
     {
-        while (true)
+        while (!_isClosed)
         {
-            if (!TryTake(out InboxItem item, out bool isClosed))
+            if (!TryTake(out InboxItem item))
             {
-                if (isClosed)
-                {
-                    return;
-                }
-
                 await _added.WaitAsync();
                 continue;
             }
@@ -70,58 +79,29 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
             _items.Clear();
         }
 
-        foreach (InboxItem item in dropped)
-        {
-            drop(item);
-        }
-
+        Array.ForEach(dropped, drop);
         _added.Raise();
         _taken.Raise();
     }
 
-    private async ValueTask WaitAndAddAsync(InboxItem item)
-    {
-        do
-        {
-            await _taken.WaitAsync();
-        }
-        while (!TryAdd(item));
-    }
-
     private bool TryAdd(in InboxItem item)
     {
-        bool isClosed;
         lock (_gate)
         {
-            isClosed = _isClosed;
-            if (!isClosed)
+            if (_isClosed || !_account.TryTake(item.Bytes))
             {
-                if (!_account.TryTake(item.Bytes))
-                {
-                    return false;
-                }
-
-                _items.Enqueue(item);
+                return false;
             }
-        }
 
-        if (isClosed)
-        {
-            drop(item);
+            _items.Enqueue(item);
+            return true;
         }
-        else
-        {
-            _added.Raise();
-        }
-
-        return true;
     }
 
-    private bool TryTake(out InboxItem item, out bool isClosed)
+    private bool TryTake(out InboxItem item)
     {
         lock (_gate)
         {
-            isClosed = _isClosed;
             return _items.TryDequeue(out item);
         }
     }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Peers;
 
 /// <summary>Calls handlers, whose exceptions are counted, logged and turned into answers: no call of this class throws.</summary>
-internal sealed partial class HandlerCalls(PeerIdentity peer, ConnectionSettings settings, ILogger log)
+internal sealed partial class HandlerCalls(PeerIdentity peer, PeerContext context)
 {
     /// <summary>Gives a message to its handler.</summary>
     public async ValueTask TakeAsync(InboxItem item, CancellationToken closed)
@@ -33,14 +33,14 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, ConnectionSettings
         {
             PeerMessage message = Message(call.Header, call.Payload);
             PeerReply reply = await registration.Request!.HandleAsync(message, call.Cancelled);
-            if (reply.Payload.Length <= settings.Options.FrameBytesMax)
+            if (reply.Payload.Length <= context.Options.FrameBytesMax)
             {
                 return reply;
             }
 
             reply.Owner?.Dispose();
-            string text = $"the answer has {reply.Payload.Length} bytes, {settings.Options.FrameBytesMax} are allowed";
-            Log.AnswerTooLong(log, call.Header.Channel, call.Header.Code, text);
+            string text = $"the answer has {reply.Payload.Length} bytes, {context.Options.FrameBytesMax} are allowed";
+            Log.AnswerTooLong(context.Log, call.Header.Channel, call.Header.Code, text);
             return PeerReply.RefuseForLink(RefusalCode.AnswerTooLong, text);
         }
         catch (OperationCanceledException) when (call.Cancelled.IsCancellationRequested)
@@ -57,7 +57,7 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, ConnectionSettings
     /// <summary>Tells a request's handler that it does not get it.</summary>
     public void TurnAway(Frame frame, Registration registration)
     {
-        PooledPayload payload = settings.Payloads.Copy(frame.Payload);
+        PooledPayload payload = context.Payloads.Copy(frame.Payload);
         try
         {
             registration.Request?.NotTaken(Message(frame.Header, payload));
@@ -77,8 +77,8 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, ConnectionSettings
 
     private void Failed(in FrameHeader header, Exception defect)
     {
-        settings.Meter.HandlerFailed();
-        Log.HandlerFailed(log, header.Channel, header.Code, peer.Node.Value, defect);
+        context.Meter.HandlerFailed();
+        Log.HandlerFailed(context.Log, header.Channel, header.Code, peer.Node.Value, defect);
     }
 
     private static partial class Log

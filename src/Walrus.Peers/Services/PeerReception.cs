@@ -4,22 +4,26 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Peers;
 
 /// <summary>Accepts callers: the handshake, then the connection until its end. A fault in one connection does not affect another.</summary>
-internal sealed partial class PeerReception(
-    PeerServices services, ConnectionSettings settings, RosterGate roster, LiveConnections live, AcceptedPeers accepted, ILogger log)
-    : IDisposable
+/// <param name="context">What the connections share.</param>
+/// <param name="onCaller">A node was let in; true when an older incarnation of it was known.</param>
+internal sealed partial class PeerReception(PeerContext context, Action<PeerIdentity, bool> onCaller) : IDisposable
 {
-    private readonly CallerHandshake _handshake = new(settings, roster, log);
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>A caller was let in; true when an older incarnation of it was known.</summary>
-    public required Action<PeerIdentity, bool> OnCaller { get; init; }
+    /// <summary>One for each connection, those before their handshake included.</summary>
+    public Occupancy Places { get; } = new(Limits.PeerConnectionsMax);
 
     /// <summary>Callers are served from here on; earlier ones waited.</summary>
     public void Open() => _open.TrySetResult();
 
-    /// <summary>Handshakes under way end, and later callers are refused.</summary>
-    public void Close() => _ = _closing.CancelAsync();
+    /// <summary>Handshakes under way end, later callers are refused, and what is in flight is answered.</summary>
+    public Task DrainAsync()
+    {
+        _ = _closing.CancelAsync();
+        _ = Places.CloseAsync();
+        return Task.WhenAll(context.Live.All.OfType<AcceptedConnection>().Select(connection => connection.DrainAsync()));
+    }
 
     /// <summary>After the last connection.</summary>
     public void Dispose() => _closing.Dispose();
@@ -27,19 +31,23 @@ internal sealed partial class PeerReception(
     /// <summary>Serves one connection. Never throws.</summary>
     public async Task ServeAsync(ConnectionContext connection)
     {
-        bool hasPlace = accepted.TryEnter(out HandshakeRefusal refusal);
+        bool hasPlace = Places.TryEnter();
         bool isOrderly = false;
         try
         {
-            isOrderly = await (hasPlace ? ReceiveAsync(connection) : _handshake.TurnAwayAsync(connection, refusal));
+            await using CallerHandshake handshake = new(connection, context);
+            Verdict verdict = await (hasPlace ? handshake.ShakeHandsAsync(_open.Task, _closing.Token) : handshake.TurnAwayAsync(Places.IsClosed));
+            isOrderly = verdict.Other is { } hello
+                ? ConnectionEnding.IsOrderly(await ServeAsync(handshake.Transport, hello, verdict.IsNewer))
+                : verdict.Refusal is not (HandshakeRefusal.TimedOut or HandshakeRefusal.Tls);
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
         {
-            Log.Gone(log, connection.ConnectionId, gone.Message);
+            Log.Gone(context.Log, connection.ConnectionId, gone.Message);
         }
         catch (Exception defect)
         {
-            Log.Failed(log, connection.ConnectionId, defect);
+            Log.Failed(context.Log, connection.ConnectionId, defect);
         }
         finally
         {
@@ -50,76 +58,75 @@ internal sealed partial class PeerReception(
 
             if (hasPlace)
             {
-                accepted.Leave();
+                Places.Leave();
             }
         }
     }
 
-    private async Task<bool> ReceiveAsync(ConnectionContext connection)
+    private async Task<LinkEndReason> ServeAsync(SecuredTransport transport, Introduction hello, bool isNewer)
     {
-        (SecuredTransport transport, Introduction? hello, bool isNewer, bool isOrderly) = await _handshake.ShakeHandsAsync(connection, _open.Task, _closing.Token);
-        if (hello is { IsGuest: false })
+        if (!hello.IsGuest)
         {
-            OnCaller(hello.Identity, isNewer);
+            onCaller(hello.Identity, isNewer);
         }
 
-        try
-        {
-            return hello is null ? isOrderly : await ServeAsync(transport, hello);
-        }
-        finally
-        {
-            await transport.DisposeAsync();
-        }
-    }
-
-    private async Task<bool> ServeAsync(SecuredTransport transport, Introduction hello)
-    {
-        using FrameConnection frames = new(transport.Pipes, hello.Lane, settings);
-        AcceptedConnection connection = new(frames, hello.Identity, services, settings, log);
-        roster.Connected(hello.Identity.Node);
-        live.Add(frames, connection);
-        settings.Meter.Opened(isDialled: false, hello.Lane);
+        using AcceptedConnection connection = new(transport.Pipes, hello, context);
+        context.Live.Add(connection); // Before the checks: a stop or a removal that they miss finds it here.
+        context.Meter.Opened(isDialled: false, hello.Lane);
         LinkEndReason reason = LinkEndReason.Defect;
         try
         {
-            if (!accepted.TryAdd(connection, hello.Lane))
+            if (Places.IsClosed)
             {
-                frames.Close(LinkEndReason.Stopping);
+                connection.Close(LinkEndReason.Stopping);
             }
-            else if (!hello.IsGuest && !roster.IsNewest(hello.Identity))
+            else if (!hello.IsGuest)
             {
-                frames.Close(LinkEndReason.Replaced); // Removed, or overtaken by its next incarnation, since the handshake.
+                Supersede(connection);
             }
 
             reason = await connection.RunAsync();
-            if (frames.Defect is { } defect)
-            {
-                Log.ConnectionFailed(log, hello.Identity.Node.Value, hello.Lane, defect);
-            }
-
-            LogEnd(hello, reason, connection.Rejection);
+            LogEnd(connection, hello);
+            return reason;
         }
         finally
         {
-            accepted.Remove(connection);
-            live.Remove(frames);
-            roster.Disconnected(hello.Identity.Node);
-            settings.Meter.Ended(isDialled: false, hello.Lane, reason);
+            context.Meter.Ended(isDialled: false, hello.Lane, reason);
         }
-
-        return ConnectionEnding.IsOrderly(reason);
     }
 
-    private void LogEnd(Introduction hello, LinkEndReason reason, string? rejection)
+    /// <summary>A node has one connection for each lane: the newest.</summary>
+    private void Supersede(AcceptedConnection connection)
     {
-        if (ProtocolViolations.IsViolation(reason))
+        foreach (FrameConnection older in context.Live.All.TakeWhile(other => other != connection))
         {
-            Log.ProtocolViolations(log, hello.Identity.Node.Value, hello.Identity.Advertised, hello.Lane, reason);
+            if (older is AcceptedConnection && older.Peer.Node == connection.Peer.Node && older.Lane == connection.Lane)
+            {
+                older.Close(LinkEndReason.Replaced);
+            }
+        }
+
+        if (!context.Roster.IsNewest(connection.Peer))
+        {
+            connection.Close(LinkEndReason.Replaced); // Removed, or overtaken by its next incarnation, since the handshake.
+        }
+    }
+
+    private void LogEnd(AcceptedConnection ended, Introduction hello)
+    {
+        long peer = hello.Identity.Node.Value;
+        if (ended.Defect is { } defect)
+        {
+            Log.ConnectionFailed(context.Log, peer, hello.Lane, defect);
+        }
+
+        if (ProtocolViolations.IsViolation(ended.Reason))
+        {
+            Log.ProtocolViolations(context.Log, peer, hello.Identity.Advertised, hello.Lane, ended.Reason);
         }
         else
         {
-            Log.Ended(log, hello.IsGuest ? LogLevel.Debug : LogLevel.Information, hello.Identity.Node.Value, hello.Lane, reason, rejection ?? "");
+            Log.Ended(context.Log, hello.IsGuest ? LogLevel.Debug : LogLevel.Information, peer, hello.Lane, ended.Reason, ended.Rejection ?? "");
         }
     }
 

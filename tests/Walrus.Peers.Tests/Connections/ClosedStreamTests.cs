@@ -10,10 +10,9 @@ public sealed class ClosedStreamTests
     {
         LinkEndReason reason = isOrderly ? LinkEndReason.Stopping : LinkEndReason.Silent;
         await using SilentStream stream = new();
-        using PeerMeter meter = PeerMeter.Of(new NodeId(1));
-        using FrameConnection frames = new(
-            new StreamPipes(stream), PeerLane.Normal, new ConnectionSettings(TestNode.Options(1), TimeProvider.System, new PayloadPool(), meter));
-        Task<LinkEndReason> running = frames.RunAsync(new NothingSink());
+        using PeerContext context = IdleConnection.NewContext(TimeProvider.System);
+        using IdleConnection frames = new(new StreamPipes(stream), PeerLane.Normal, context);
+        Task<LinkEndReason> running = frames.RunAsync();
         frames.Queue.TryAdd(new FrameHeader(FrameKind.Message, 1, 1), new byte[100]).ShouldBe(SendOutcome.Queued);
         await Wait.For(stream.WriteBegun);
         frames.Close(reason);
@@ -21,7 +20,7 @@ public sealed class ClosedStreamTests
         frames.FramesLost.ShouldBe(1);
     }
 
-    /// <summary>Neither gives nor takes anything; only cancelling frees who waits, as with a socket whose other side has gone.</summary>
+    /// <summary>Neither gives nor takes anything; only cancelling frees a waiter, as with a socket whose other side has gone.</summary>
     private sealed class SilentStream : Stream
     {
         private readonly TaskCompletionSource _writeBegun = new(TaskCreationOptions.RunContinuationsAsynchronously);

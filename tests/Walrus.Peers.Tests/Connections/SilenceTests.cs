@@ -7,28 +7,25 @@ namespace Walrus.Peers.Tests.Connections;
 public sealed class SilenceTests : IDisposable
 {
     private readonly ManualTime _time = new();
-    private readonly LiveConnections _live;
     private readonly Pipe _in = new();
     private readonly Pipe _out = new();
-    private readonly PeerMeter _meter = PeerMeter.Of(new NodeId(1));
-    private readonly FrameConnection _frames;
-    private readonly NothingSink _sink = new();
+    private readonly PeerContext _context;
+    private readonly IdleConnection _frames;
     private readonly Task<LinkEndReason> _running;
 
     public SilenceTests()
     {
-        _live = new LiveConnections(_time);
-        _frames = new FrameConnection(new Pipes(_in.Reader, _out.Writer), PeerLane.Urgent, new ConnectionSettings(TestNode.Options(1), _time, new PayloadPool(), _meter));
-        _running = _frames.RunAsync(_sink);
-        _live.Add(_frames, _sink);
+        _context = IdleConnection.NewContext(_time);
+        _frames = new IdleConnection(new Pipes(_in.Reader, _out.Writer), PeerLane.Urgent, _context);
+        _running = _frames.RunAsync();
+        _context.Live.Add(_frames);
     }
 
     public void Dispose()
     {
-        _live.Dispose();
+        _context.Dispose();
         _frames.Close(LinkEndReason.Stopping);
         _frames.Dispose();
-        _meter.Dispose();
     }
 
     [Fact]
@@ -89,7 +86,7 @@ public sealed class SilenceTests : IDisposable
     public async Task Connection_WhosePeerTakesNothing_IsGivenUpAlsoByAProcessThatPausesNowAndThen()
     {
         _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[Limits.PeerFlushBytes])).ShouldBe(SendOutcome.Queued);
-        _ = await Wait.For(_out.Reader.ReadAsync()); // From here on the writer waits for somebody to take it.
+        _ = await Wait.For(_out.Reader.ReadAsync()); // From here on the writer waits for a reader to take it.
         for (TimeSpan passed = TimeSpan.Zero; passed < Limits.PeerStuckMax * 1.5 && _frames.Reason == LinkEndReason.None; passed += Limits.PeerKeepAliveDefault)
         {
             await HearAsync();
@@ -108,7 +105,7 @@ public sealed class SilenceTests : IDisposable
         byte[] message = new byte[FrameCodec.HeaderBytes];
         FrameCodec.Write(message, new FrameHeader(FrameKind.Message), PeerPayload.Empty);
         await _in.Writer.WriteAsync(message);
-        await Wait.For(_sink.Taken.WaitAsync());
+        await Wait.For(_frames.Taken.WaitAsync());
         _time.Advance(Limits.PeerKeepAliveDefault);
     }
 

@@ -1,3 +1,6 @@
+using System.Buffers;
+using Microsoft.AspNetCore.Connections;
+using Walrus.Peers.Tests.Connections;
 using Walrus.Peers.Tests.Frames;
 using static Walrus.Peers.Tests.Handlers;
 
@@ -106,7 +109,7 @@ public sealed class BoundTests : IAsyncLifetime
 
         calls = new CallTable();
         calls.Refuses(1).ShouldBeNull();
-        calls.Stop();
+        calls.CloseAsync().IsCompleted.ShouldBeFalse();
         calls.Refuses(1).ShouldBe(RefusalCode.Stopping);
     }
 
@@ -130,19 +133,24 @@ public sealed class BoundTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Accepted_MoreThanMayBe_AreTurnedAway()
+    public async Task Accepted_MoreThanMayBe_AreTurnedAway()
     {
-        AcceptedPeers accepted = new();
+        using PeerContext context = IdleConnection.NewContext(new ManualTime());
+        using PeerReception reception = new(context, (_, _) => { });
         for (int i = 0; i < Limits.PeerConnectionsMax; i++)
         {
-            accepted.TryEnter(out _).ShouldBeTrue();
+            reception.Places.TryEnter().ShouldBeTrue();
         }
 
-        accepted.TryEnter(out HandshakeRefusal refusal).ShouldBeFalse();
-        refusal.ShouldBe(HandshakeRefusal.TooMany);
-        accepted.Leave();
-        accepted.TryEnter(out _).ShouldBeTrue();
-        accepted.Count.ShouldBe(Limits.PeerConnectionsMax);
+        await using MemoryStream said = new();
+        await using DefaultConnectionContext caller = new() { Transport = new StreamPipes(said) };
+        await Wait.For(reception.ServeAsync(caller));
+        ReadOnlySequence<byte> bytes = new(said.ToArray());
+        FrameCodec.TryRead(ref bytes, Limits.PeerHandshakeBytesMax, out Frame refusal).ShouldBe(FrameStatus.Frame);
+        refusal.Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.TooMany));
+        reception.Places.Leave();
+        reception.Places.TryEnter().ShouldBeTrue();
+        reception.Places.Count.ShouldBe(Limits.PeerConnectionsMax);
     }
 
     [Fact]
