@@ -20,7 +20,8 @@ public sealed class RaftHost : IAsyncDisposable
     private RaftHost(HostContext parts, RaftNode core)
     {
         _parts = parts;
-        HostLoop loop = new(parts, core, OnRoleChanged);
+        HostLoop loop = new(parts, core, () => RoleChanged?.Invoke(this, EventArgs.Empty));
+        loop.PublishStatus();
         parts.Log.Started(parts.Status);
         if (parts.Store.Loss is { } loss)
         {
@@ -35,8 +36,8 @@ public sealed class RaftHost : IAsyncDisposable
         _timer = parts.Options.Time.CreateTimer(_ => parts.Inbox.AddTicks(ticks), null, period, period);
     }
 
-    /// <summary>This node's role or leader changed. Raised on the host's loop: handlers must return quickly. What it says of other nodes may be out of date.</summary>
-    public event EventHandler<RaftRoleChangedEventArgs>? RoleChanged;
+    /// <summary>This node's role or leader changed, and <see cref="Status"/> shows it. Raised on the host's loop: handlers must return quickly. What it says of other nodes may be out of date.</summary>
+    public event EventHandler? RoleChanged;
 
     /// <summary>How the node stands.</summary>
     public RaftStatus Status => _parts.Status;
@@ -83,18 +84,18 @@ public sealed class RaftHost : IAsyncDisposable
     /// </summary>
     /// <param name="command">Given away: not to be changed any more.</param>
     /// <param name="cancellationToken">Stops only the wait: the command may still be applied.</param>
-    public ValueTask<ProposalAnswer> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
+    public ValueTask<RaftAnswer> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
         AskAsync(new ProposeRequest(command), cancellationToken);
 
     /// <summary>Changes the membership by one node and waits until the change is committed; otherwise as <see cref="ProposeAsync"/>.</summary>
-    public ValueTask<ProposalAnswer> ChangeMembershipAsync(MembershipChange change, CancellationToken cancellationToken = default) =>
+    public ValueTask<RaftAnswer> ChangeMembershipAsync(MembershipChange change, CancellationToken cancellationToken = default) =>
         AskAsync(new MembershipRequest(change), cancellationToken);
 
     /// <summary>
     /// A linearizable read barrier (thesis 6.4): once confirmed, this node's machine has applied everything that was answered anywhere before this call, and
     /// may be read. Nothing is written for it. Taken by the leader only.
     /// </summary>
-    public ValueTask<ReadAnswer> ReadIndexAsync(CancellationToken cancellationToken = default) => AskAsync(new ReadBarrierRequest(), cancellationToken);
+    public ValueTask<RaftAnswer> ReadIndexAsync(CancellationToken cancellationToken = default) => AskAsync(new ReadBarrierRequest(), cancellationToken);
 
     /// <summary>
     /// Waits until this node's machine has applied everything through <paramref name="index"/>, so that <see cref="RaftStatus.Applied"/> shows it. False when the
@@ -104,7 +105,7 @@ public sealed class RaftHost : IAsyncDisposable
     public ValueTask<bool> WaitAppliedAsync(LogIndex index, CancellationToken cancellationToken) => _parts.Applied.WaitAsync(index, cancellationToken);
 
     /// <summary>Hands leadership over to <paramref name="to"/>; the result shows in <see cref="RoleChanged"/>.</summary>
-    public ValueTask<TransferAnswer> TransferLeadershipAsync(NodeId to, CancellationToken cancellationToken = default) =>
+    public ValueTask<RaftAnswer> TransferLeadershipAsync(NodeId to, CancellationToken cancellationToken = default) =>
         AskAsync(new TransferRequest(to), cancellationToken);
 
     /// <summary>
@@ -125,11 +126,7 @@ public sealed class RaftHost : IAsyncDisposable
     /// <summary>The way to <paramref name="node"/> lost messages, so that what was on it is sent again.</summary>
     public void ReportUnreachable(NodeId node) => _parts.Inbox.AddUnreachable(node);
 
-    /// <summary>What came from <paramref name="from"/> is no message that this node understands, or pretends to come from another.</summary>
-    internal void ReportUnreadable(NodeId from, MessageReadOutcome outcome) =>
-        ReportUnreadable(from, outcome == MessageReadOutcome.Read ? "it names another node as its sender" : outcome.ToString());
-
-    /// <summary>What came from <paramref name="from"/> is nothing that this node understands.</summary>
+    /// <summary>What came from <paramref name="from"/> is nothing that this node understands, or pretends to come from another.</summary>
     internal void ReportUnreadable(NodeId from, string reason)
     {
         _parts.Meter.Unreadable();
@@ -145,7 +142,7 @@ public sealed class RaftHost : IAsyncDisposable
         _parts.Dispose();
     }
 
-    private async ValueTask<TAnswer> AskAsync<TAnswer>(HostRequest<TAnswer> request, CancellationToken cancellationToken)
+    private async ValueTask<RaftAnswer> AskAsync(HostRequest request, CancellationToken cancellationToken)
     {
         if (!await _parts.Inbox.AddAsync(request, cancellationToken))
         {
@@ -154,6 +151,4 @@ public sealed class RaftHost : IAsyncDisposable
 
         return await request.Answered.WaitAsync(cancellationToken);
     }
-
-    private void OnRoleChanged(RaftStatus status) => RoleChanged?.Invoke(this, new RaftRoleChangedEventArgs(status));
 }

@@ -34,11 +34,3 @@ public sealed record RaftStatus(
 /// <param name="State">How entries are sent to it.</param>
 /// <param name="Matched">The last entry known to be on its disk.</param>
 public readonly record struct FollowerStatus(NodeId Id, ProgressState State, LogIndex Matched);
-
-/// <summary>This node's role or leader changed.</summary>
-/// <param name="status">How it stands now.</param>
-public sealed class RaftRoleChangedEventArgs(RaftStatus status) : EventArgs
-{
-    /// <summary>How it stands now.</summary>
-    public RaftStatus Status { get; } = status;
-}

@@ -11,10 +11,10 @@ internal sealed class CountingMachine : IStateMachine
     private static readonly object Counted = new();
     private long _count;
 
-    public void Apply(ReadOnlySpan<CommittedCommand> commands, Span<object?> answers)
+    public object? Apply(LogPosition position, ReadOnlyMemory<byte> command)
     {
-        _count += commands.Length;
-        answers.Fill(Counted);
+        _count++;
+        return Counted;
     }
 
     public void TakeSnapshot(IBufferWriter<byte> into)

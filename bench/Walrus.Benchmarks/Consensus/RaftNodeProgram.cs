@@ -95,7 +95,7 @@ internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
     {
         try
         {
-            while ((await host.ProposeAsync(new byte[1], cancellation)).End != ProposalEnd.Applied)
+            while ((await host.ProposeAsync(new byte[1], cancellation)).End != RaftEnd.Done)
             {
                 await Task.Delay(Retry, cancellation);
             }

@@ -124,7 +124,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
 
     /// <summary>Applies here everything that was answered anywhere before. False when this node's part in the metadata has ended.</summary>
     public async ValueTask<bool> CatchUpAsync(CancellationToken cancellationToken) =>
-        (await _raft.ReadIndexAsync(cancellationToken)).End == ReadEnd.Confirmed;
+        (await _raft.ReadIndexAsync(cancellationToken)).End == RaftEnd.Done;
 
     /// <summary>Has another node lead a partition that this one leads.</summary>
     public Task HandOverAsync(PartitionId partition, CancellationToken cancellationToken) => _rollover.HandOverAsync(cancellationToken, partition);

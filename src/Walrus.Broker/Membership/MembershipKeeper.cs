@@ -75,8 +75,8 @@ internal sealed partial class MembershipKeeper(RaftHost raft, IClusterView view,
             return;
         }
 
-        ProposalAnswer answer = await raft.ChangeMembershipAsync(change, cancellationToken);
-        if (answer.End == ProposalEnd.Applied)
+        RaftAnswer answer = await raft.ChangeMembershipAsync(change, cancellationToken);
+        if (answer.End == RaftEnd.Done)
         {
             LogChanged(change.Kind, RaftMember.NodeOf(change.Node), RaftMember.StoreOf(change.Node), string.Join(", ", GroupMembers.NodesOf(raft.Status.Members.Voters)));
         }

@@ -9,13 +9,7 @@ namespace Walrus.Broker.Metadata;
 internal sealed class MetadataReplica(MetadataMachine machine) : IStateMachine
 {
     /// <inheritdoc/>
-    public void Apply(ReadOnlySpan<CommittedCommand> commands, Span<object?> answers)
-    {
-        for (int i = 0; i < commands.Length; i++)
-        {
-            answers[i] = machine.Apply(commands[i].Position.Index.Value, commands[i].Data.Span);
-        }
-    }
+    public object? Apply(LogPosition position, ReadOnlyMemory<byte> command) => machine.Apply(position.Index.Value, command.Span);
 
     /// <inheritdoc/>
     public void TakeSnapshot(IBufferWriter<byte> into) => machine.TakeSnapshot(into);

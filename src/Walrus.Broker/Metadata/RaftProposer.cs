@@ -15,11 +15,11 @@ internal sealed class RaftProposer(RaftClient raft, MetadataFeed feed) : IMetada
             return ProposalOutcome.LevelTooLow;
         }
 
-        ProposalAnswer answer = await raft.ProposeAsync(CommandCodec.Encode(fitting), cancellationToken);
+        RaftAnswer answer = await raft.ProposeAsync(CommandCodec.Encode(fitting), cancellationToken);
         return answer.End switch
         {
-            ProposalEnd.Applied => new ProposalOutcome(ProposalFate.Applied, (MetadataResult?)answer.Answer),
-            ProposalEnd.Unknown => new ProposalOutcome(ProposalFate.Unknown, null),
+            RaftEnd.Done => new ProposalOutcome(ProposalFate.Applied, (MetadataResult?)answer.Answer),
+            RaftEnd.Unknown => new ProposalOutcome(ProposalFate.Unknown, null),
             _ => new ProposalOutcome(ProposalFate.Rejected, null),
         };
     }

@@ -9,93 +9,37 @@ namespace Walrus.Consensus.Runtime;
 /// node may hold them and be elected next. So several may wait at one index, each of another term.
 /// </remarks>
 internal sealed class PendingProposals<T>
-    where T : class
 {
-    private readonly PriorityQueue<(LogPosition Position, T Proposal, int Reign), (LogIndex Index, Term Term)> _waiting = new();
-    private readonly Queue<(int Reign, long Deadline)> _lost = new();
-    private int _reign;
+    private PriorityQueue<(T Proposal, long? Deadline), (LogIndex Index, Term Term)> _waiting = new();
 
     /// <summary>How many wait.</summary>
     public int Count => _waiting.Count;
 
     /// <summary>A proposal was appended.</summary>
-    public void Add(LogPosition position, T proposal) => _waiting.Enqueue((position, proposal, _reign), (position.Index, position.Term));
+    public void Add(LogPosition position, T proposal) => _waiting.Enqueue((proposal, null), (position.Index, position.Term));
 
-    /// <summary>
-    /// The entry at <paramref name="committed"/> is handed over; to be repeated until false. Each time it gives a proposal that this ends.
-    /// <paramref name="isCommitted"/> false: another entry has its place.
-    /// </summary>
-    public bool TryEnd(LogPosition committed, out T? proposal, out bool isCommitted)
+    /// <summary>Takes out, in the order of the log, those at or before <paramref name="through"/>, each with the position at which it was appended.</summary>
+    public IEnumerable<(T Proposal, LogPosition Position)> TakeThrough(LogIndex through)
     {
-        isCommitted = false;
-        proposal = null;
-        if (!_waiting.TryPeek(out (LogPosition Position, T Proposal, int Reign) first, out _) || first.Position.Index > committed.Index)
+        while (_waiting.TryPeek(out _, out (LogIndex Index, Term Term) place) && place.Index <= through)
         {
-            return false;
-        }
-
-        _waiting.Dequeue();
-        isCommitted = first.Position == committed;
-        proposal = first.Proposal;
-        return true;
-    }
-
-    /// <summary>A snapshot took the place of the entries through <paramref name="through"/>: gives one of those whose end it hides; to be repeated until false.</summary>
-    public bool TryEndHidden(LogIndex through, out T? proposal)
-    {
-        proposal = null;
-        if (!_waiting.TryPeek(out (LogPosition Position, T Proposal, int Reign) first, out _) || first.Position.Index > through)
-        {
-            return false;
-        }
-
-        proposal = _waiting.Dequeue().Proposal;
-        return true;
-    }
-
-    /// <summary>Leadership is lost: what waits now may still be committed by others, and is waited for until <paramref name="deadline"/> (in ticks).</summary>
-    public void LeadershipLost(long deadline)
-    {
-        if (_waiting.Count > 0)
-        {
-            _lost.Enqueue((_reign, deadline));
-            _reign++;
+            yield return (_waiting.Dequeue().Proposal, new LogPosition(place.Index, place.Term));
         }
     }
 
-    /// <summary>Adds to <paramref name="ended"/> those whose deadline is over at <paramref name="now"/>: their outcome is unknown.</summary>
-    public void Expire(long now, List<T> ended)
+    /// <summary>Leadership is lost: what waits now may still be committed by others, and is waited for until <paramref name="deadline"/> (in ticks), unless it has one already.</summary>
+    public void LeadershipLost(long deadline) =>
+        _waiting = new(_waiting.UnorderedItems.Select(item => (item.Element with { Deadline = item.Element.Deadline ?? deadline }, item.Priority)));
+
+    /// <summary>Takes out those whose deadline is over at <paramref name="now"/>: their outcome is unknown.</summary>
+    public T[] Expire(long now)
     {
-        int expired = -1;
-        while (_lost.TryPeek(out (int Reign, long Deadline) oldest) && oldest.Deadline <= now)
+        T[] ended = [.. _waiting.UnorderedItems.Where(item => item.Element.Deadline <= now).Select(item => item.Element.Proposal)];
+        if (ended.Length > 0)
         {
-            expired = _lost.Dequeue().Reign;
+            _waiting = new(_waiting.UnorderedItems.Where(item => item.Element.Deadline is null || item.Element.Deadline > now));
         }
 
-        if (expired < 0)
-        {
-            return;
-        }
-
-        ((LogPosition Position, T Proposal, int Reign) Item, (LogIndex, Term) Place)[] all = [.. _waiting.UnorderedItems];
-        _waiting.Clear();
-        foreach (((LogPosition Position, T Proposal, int Reign) item, (LogIndex, Term) place) in all)
-        {
-            if (item.Reign <= expired)
-            {
-                ended.Add(item.Proposal);
-            }
-            else
-            {
-                _waiting.Enqueue(item, place);
-            }
-        }
-    }
-
-    /// <summary>Gives one after another whatever waits: the host stops.</summary>
-    public bool TryEndAny(out T? proposal)
-    {
-        proposal = _waiting.Count > 0 ? _waiting.Dequeue().Proposal : null;
-        return proposal is not null;
+        return ended;
     }
 }

@@ -8,8 +8,8 @@ internal sealed class PendingReads<T>
     private readonly PriorityQueue<T, LogIndex> _confirmed = new();
     private long _last;
 
-    /// <summary>How many wait, for either.</summary>
-    public int Count => _asked.Count + _confirmed.Count;
+    /// <summary>Whatever waits, for either.</summary>
+    public IEnumerable<T> All => _confirmed.UnorderedItems.Select(item => item.Element).Concat(_asked.Values);
 
     /// <summary>The name under which the next read goes to the core.</summary>
     public ReadRequest NextName() => new(++_last);
@@ -34,29 +34,12 @@ internal sealed class PendingReads<T>
         return null;
     }
 
-    /// <summary>Gives a read that everything up to <paramref name="applied"/> suffices for; to be repeated until false.</summary>
-    public bool TryEnd(LogIndex applied, out T? read)
+    /// <summary>Takes out the reads that everything up to <paramref name="applied"/> suffices for.</summary>
+    public IEnumerable<T> TakeThrough(LogIndex applied)
     {
-        bool isThere = _confirmed.TryPeek(out read, out LogIndex index) && index <= applied;
-        read = isThere ? _confirmed.Dequeue() : null;
-        return isThere;
-    }
-
-    /// <summary>Gives one after another whatever waits: the host stops.</summary>
-    public bool TryEndAny(out T? read)
-    {
-        if (_confirmed.TryDequeue(out read, out _))
+        while (_confirmed.TryPeek(out _, out LogIndex index) && index <= applied)
         {
-            return true;
+            yield return _confirmed.Dequeue();
         }
-
-        foreach ((ReadRequest name, T asked) in _asked)
-        {
-            _asked.Remove(name);
-            read = asked;
-            return true;
-        }
-
-        return false;
     }
 }

@@ -30,7 +30,7 @@ internal static class ForwardFormat
     }
 
     /// <summary>The answer without the machine's, whose bytes follow.</summary>
-    public static byte[] WriteAnswerHead(in ForwardAnswer answer)
+    public static byte[] WriteAnswerHead(in RaftAnswer answer)
     {
         byte[] head = new byte[AnswerHeadBytes];
         SpanWriter writer = new(head);
@@ -46,25 +46,25 @@ internal static class ForwardFormat
     /// False for bytes that no node of this version sends. <paramref name="machine"/>: the machine's answer, empty unless a proposal is done; it lies in
     /// <paramref name="bytes"/>.
     /// </summary>
-    public static bool TryReadAnswer(ReadOnlySpan<byte> bytes, out ForwardAnswer answer, out ReadOnlySpan<byte> machine)
+    public static bool TryReadAnswer(ReadOnlySpan<byte> bytes, out RaftAnswer answer, out ReadOnlySpan<byte> machine)
     {
         SpanReader reader = new(bytes);
         byte version = reader.Byte();
-        ForwardEnd end = (ForwardEnd)reader.Byte();
+        RaftEnd end = (RaftEnd)reader.Byte();
         ushort zero = reader.UInt16();
         LogPosition position = reader.Position();
         NodeId leader = new(reader.Int64());
         machine = reader.Bytes(reader.Remaining);
-        answer = new ForwardAnswer(end, position, leader);
+        answer = new RaftAnswer(end, position, leader);
         return !reader.IsFailed
             && version == Version
-            && Enum.IsDefined(end)
+            && end <= RaftEnd.Unknown
             && zero == 0
             && IsWithin(position.Index.Value, Limits.LogPositionMax)
-            && (end != ForwardEnd.Done || position.Index > LogIndex.Zero)
+            && (end != RaftEnd.Done || position.Index > LogIndex.Zero)
             && IsWithin(position.Term.Value, Limits.LogPositionMax)
             && leader.Value >= 0
-            && machine.Length <= (end == ForwardEnd.Done ? Limits.ForwardAnswerBytesMax : 0);
+            && machine.Length <= (end == RaftEnd.Done ? Limits.ForwardAnswerBytesMax : 0);
     }
 
     private static bool IsWithin(long value, long max) => value >= 0 && value <= max;

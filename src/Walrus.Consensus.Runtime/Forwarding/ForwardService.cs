@@ -8,7 +8,7 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
 {
-    private readonly ForwardRoom _room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
+    private readonly Occupancy _room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
     private RaftHost? _host;
 
     /// <summary>The request is of no version that this node understands; nothing was done.</summary>
@@ -29,24 +29,24 @@ internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
 
         if (Volatile.Read(ref _host) is not { } host)
         {
-            return Reply(new ForwardAnswer(ForwardEnd.NotLeader));
+            return Reply(new RaftAnswer(RaftEnd.NotLeader));
         }
 
         if (command.Length > Limits.ProposalBytesMax)
         {
-            return Reply(new ForwardAnswer(ForwardEnd.TooLarge, Leader: host.Status.Leader));
+            return Reply(new RaftAnswer(RaftEnd.TooLarge, Leader: host.Status.Leader));
         }
 
         if (!_room.TryEnter(command.Length))
         {
-            return Reply(new ForwardAnswer(ForwardEnd.Busy, Leader: host.Status.Leader));
+            return Reply(new RaftAnswer(RaftEnd.Busy, Leader: host.Status.Leader));
         }
 
         try
         {
             return isRead
-                ? Reply(ForwardAnswer.Of(await host.ReadIndexAsync(cancellationToken)))
-                : Reply(ForwardAnswer.Of(await host.ProposeAsync(command.ToArray(), cancellationToken)), hasAnswer: true); // The link takes its bytes back.
+                ? Reply(await host.ReadIndexAsync(cancellationToken))
+                : Reply(await host.ProposeAsync(command.ToArray(), cancellationToken), hasAnswer: true); // The link takes its bytes back.
         }
         finally
         {
@@ -54,19 +54,11 @@ internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
         }
     }
 
-    private PeerReply Reply(ForwardAnswer answer, bool hasAnswer = false)
+    private PeerReply Reply(RaftAnswer answer, bool hasAnswer = false)
     {
-        byte[] machine = [];
-        if (hasAnswer && answer.End == ForwardEnd.Done)
-        {
-            machine = codec.Encode(answer.Answer);
-            if (machine.Length > Limits.ForwardAnswerBytesMax)
-            {
-                answer = new ForwardAnswer(ForwardEnd.Unknown, Leader: answer.Leader);
-                machine = [];
-            }
-        }
-
-        return PeerReply.Answer(new PeerPayload(ForwardFormat.WriteAnswerHead(answer), machine));
+        byte[] machine = hasAnswer && answer.End == RaftEnd.Done ? codec.Encode(answer.Answer) : [];
+        return machine.Length <= Limits.ForwardAnswerBytesMax
+            ? PeerReply.Answer(new PeerPayload(ForwardFormat.WriteAnswerHead(answer), machine))
+            : Reply(new RaftAnswer(RaftEnd.Unknown, Leader: answer.Leader));
     }
 }

@@ -26,26 +26,21 @@ internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
     {
         NodeId named = _named;
         _named = NodeId.None;
-        if (!named.IsNone)
-        {
-            return named;
-        }
-
-        return status.IsLeader ? self : status.Leader;
+        return !named.IsNone ? named : status.IsLeader ? self : status.Leader;
     }
 
     /// <summary>What to do when <paramref name="asked"/> has answered.</summary>
-    public RedirectStep After(NodeId asked, in ForwardAnswer answer)
+    public RedirectStep After(NodeId asked, in RaftAnswer answer)
     {
         switch (answer.End)
         {
-            case ForwardEnd.Done or ForwardEnd.TooLarge:
+            case RaftEnd.Done or RaftEnd.TooLarge:
                 return RedirectStep.End;
-            case ForwardEnd.Unknown when !isRepeatable:
+            case RaftEnd.Unknown when !isRepeatable:
                 return RedirectStep.End;
-            case ForwardEnd.Stopped when asked == self:
+            case RaftEnd.Stopped when asked == self:
                 return RedirectStep.End;
-            case ForwardEnd.NotLeader when !answer.Leader.IsNone && answer.Leader != asked && _hops < Limits.ForwardHopsMax:
+            case RaftEnd.NotLeader when !answer.Leader.IsNone && answer.Leader != asked && _hops < Limits.ForwardHopsMax:
                 _named = answer.Leader;
                 _hops++;
                 return RedirectStep.Again;

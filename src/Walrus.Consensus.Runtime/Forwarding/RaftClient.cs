@@ -8,7 +8,7 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 /// <remarks>
 /// <para>What was not carried out is tried again, here or at the next leader, until the caller's token is cancelled. What may have been carried out is not:
-/// an answer that got lost is <see cref="ProposalEnd.Unknown"/>, and the caller knows whether a repetition does harm.</para>
+/// an answer that got lost is <see cref="RaftEnd.Unknown"/>, and the caller knows whether a repetition does harm.</para>
 /// <para>To be put together in this order: <see cref="RegisterWith"/> the services, make the network, start the host, <see cref="Join"/>, start the
 /// network. Lives as long as the host.</para>
 /// </remarks>
@@ -73,50 +73,47 @@ public sealed class RaftClient
 
     /// <summary>
     /// Proposes a command through the leader, and waits until it is committed and <b>applied on this node</b>, so that the proposer reads its own write. Ends as
-    /// <see cref="ProposalEnd.Applied"/>, <see cref="ProposalEnd.TooLarge"/>, <see cref="ProposalEnd.Stopped"/> (of this node's own host) or
-    /// <see cref="ProposalEnd.Unknown"/>; everything else is tried again for as long as the token lasts.
+    /// <see cref="RaftEnd.Done"/>, <see cref="RaftEnd.TooLarge"/>, <see cref="RaftEnd.Stopped"/> (of this node's own host) or
+    /// <see cref="RaftEnd.Unknown"/>; everything else is tried again for as long as the token lasts.
     /// </summary>
     /// <param name="command">Given away: not to be changed any more.</param>
     /// <param name="cancellationToken">Bounds the whole; what was under way may still be applied.</param>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="InvalidOperationException"><see cref="Join"/> was not called.</exception>
-    public async ValueTask<ProposalAnswer> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    public async ValueTask<RaftAnswer> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
-        (PeerNetwork network, RaftHost host) = Joined();
+        RaftHost host = Joined();
         if (command.Length > Limits.ProposalBytesMax)
         {
-            return new ProposalAnswer(ProposalEnd.TooLarge, LogPosition.Zero, host.Status.Leader);
+            return new RaftAnswer(RaftEnd.TooLarge, LogPosition.Zero, host.Status.Leader);
         }
 
-        ForwardAnswer answer = await RunAsync(network, host, ProposalKind, command, cancellationToken);
-        return answer.End == ForwardEnd.Done && !await host.WaitAppliedAsync(answer.Position.Index, cancellationToken)
-            ? new ProposalAnswer(ProposalEnd.Unknown, answer.Position, NodeId.None)
-            : answer.ToProposalAnswer();
+        RaftAnswer answer = await RunAsync(host, ProposalKind, command, cancellationToken);
+        return answer.End == RaftEnd.Done && !await host.WaitAppliedAsync(answer.Position.Index, cancellationToken)
+            ? new RaftAnswer(RaftEnd.Unknown, answer.Position, NodeId.None)
+            : answer;
     }
 
     /// <summary>
     /// A linearizable read barrier from any node: once confirmed, <b>this node's</b> machine has applied everything that was answered anywhere before this call,
-    /// and may be read. Tried again for as long as the token lasts. Ends as <see cref="ReadEnd.Confirmed"/> or, of this node's own host,
-    /// <see cref="ReadEnd.Stopped"/>.
+    /// and may be read. Tried again for as long as the token lasts. Ends as <see cref="RaftEnd.Done"/> or, of this node's own host,
+    /// <see cref="RaftEnd.Stopped"/>.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="InvalidOperationException"><see cref="Join"/> was not called.</exception>
-    public async ValueTask<ReadAnswer> ReadIndexAsync(CancellationToken cancellationToken)
+    public async ValueTask<RaftAnswer> ReadIndexAsync(CancellationToken cancellationToken)
     {
-        (PeerNetwork network, RaftHost host) = Joined();
-        ForwardAnswer answer = await RunAsync(network, host, ReadKind, default, cancellationToken);
-        return answer.End == ForwardEnd.Done && await host.WaitAppliedAsync(answer.Position.Index, cancellationToken)
-            ? new ReadAnswer(ReadEnd.Confirmed, answer.Position.Index, answer.Leader)
-            : new ReadAnswer(ReadEnd.Stopped, LogIndex.Zero, NodeId.None);
+        RaftHost host = Joined();
+        RaftAnswer answer = await RunAsync(host, ReadKind, default, cancellationToken);
+        return answer.End == RaftEnd.Done && await host.WaitAppliedAsync(answer.Position.Index, cancellationToken)
+            ? answer
+            : new RaftAnswer(RaftEnd.Stopped);
     }
 
-    private (PeerNetwork Network, RaftHost Host) Joined() => Volatile.Read(ref _host) is { } host
-        ? (_network!, host)
-        : throw new InvalidOperationException($"Call {nameof(Join)} before proposing or reading.");
+    private RaftHost Joined() => Volatile.Read(ref _host) ?? throw new InvalidOperationException($"Call {nameof(Join)} before proposing or reading.");
 
     /// <summary>Tries until an end that is one.</summary>
-    private async ValueTask<ForwardAnswer> RunAsync(
-        PeerNetwork network, RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    private async ValueTask<RaftAnswer> RunAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         LeaderRedirect course = new(host.Status.Id, isRepeatable: kind == ReadKind);
         while (true)
@@ -124,9 +121,9 @@ public sealed class RaftClient
             cancellationToken.ThrowIfCancellationRequested();
             Task news = _news.Next();
             NodeId to = course.Next(host.Status);
-            ForwardAnswer answer = to == host.Status.Id
+            RaftAnswer answer = to == host.Status.Id
                 ? await AskHereAsync(host, kind, command, cancellationToken)
-                : await AskAsync(network, to, kind, command, cancellationToken);
+                : await AskAsync(to, kind, command, cancellationToken);
             RedirectStep step = course.After(to, answer);
             if (step == RedirectStep.End)
             {
@@ -135,61 +132,51 @@ public sealed class RaftClient
 
             if (host.Stopped.IsCompleted)
             {
-                return new ForwardAnswer(ForwardEnd.Stopped);
+                return new RaftAnswer(RaftEnd.Stopped);
             }
 
             if (step == RedirectStep.Pause)
             {
-                await PauseAsync(news, cancellationToken);
+                // Briefly, or until the leader changes.
+                await news.WaitAsync(Limits.ForwardPause, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }
         }
     }
 
-    private static async ValueTask<ForwardAnswer> AskHereAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
-        kind == ReadKind
-            ? ForwardAnswer.Of(await host.ReadIndexAsync(cancellationToken))
-            : ForwardAnswer.Of(await host.ProposeAsync(command, cancellationToken));
+    private static ValueTask<RaftAnswer> AskHereAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
+        kind == ReadKind ? host.ReadIndexAsync(cancellationToken) : host.ProposeAsync(command, cancellationToken);
 
     /// <summary>One request to <paramref name="to"/>.</summary>
-    private async ValueTask<ForwardAnswer> AskAsync(
-        PeerNetwork network, NodeId to, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    private async ValueTask<RaftAnswer> AskAsync(NodeId to, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
-        if (to.IsNone || network.Find(RaftMember.NodeOf(to)) is not { } link)
+        if (to.IsNone || _network!.Find(RaftMember.NodeOf(to)) is not { } link)
         {
-            return new ForwardAnswer(to.IsNone ? ForwardEnd.NotLeader : ForwardEnd.Busy);
+            return new RaftAnswer(to.IsNone ? RaftEnd.NotLeader : RaftEnd.Busy);
         }
 
         using PeerAnswer answer = await link.RequestAsync(_channel, kind, new PeerPayload(ForwardFormat.RequestHead, command), Timeout, cancellationToken);
-        return answer.IsAnswered ? Read(answer.Payload.Span, to, kind) : new ForwardAnswer(EndOf(answer));
+        return answer.IsAnswered ? Read(answer.Payload.Span, to, kind) : new RaftAnswer(EndOf(answer));
     }
 
-    private ForwardAnswer Read(ReadOnlySpan<byte> bytes, NodeId from, Peers.MessageKind kind)
+    private RaftAnswer Read(ReadOnlySpan<byte> bytes, NodeId from, Peers.MessageKind kind)
     {
         object? decoded = null;
-        if (ForwardFormat.TryReadAnswer(bytes, out ForwardAnswer answer, out ReadOnlySpan<byte> machine)
-            && (answer.End != ForwardEnd.Done || kind == ReadKind || _codec.TryDecode(machine, out decoded)))
+        if (ForwardFormat.TryReadAnswer(bytes, out RaftAnswer answer, out ReadOnlySpan<byte> machine)
+            && (answer.End != RaftEnd.Done || kind == ReadKind || _codec.TryDecode(machine, out decoded)))
         {
             return answer with { Answer = decoded };
         }
 
         _host!.ReportUnreadable(from, "an invalid answer to a forwarded request");
-        return new ForwardAnswer(ForwardEnd.Unknown);
+        return new RaftAnswer(RaftEnd.Unknown);
     }
 
     /// <summary>A request that did not come to an answer: what was certainly not carried out may be tried again.</summary>
-    private static ForwardEnd EndOf(PeerAnswer answer)
+    private static RaftEnd EndOf(PeerAnswer answer)
     {
         bool isUndone = answer.Outcome is PeerOutcome.LinkDown or PeerOutcome.QueueFull
             || (answer.Outcome == PeerOutcome.Refused
                 && (answer.Code == RefusalCode.Busy || answer.Code == RefusalCode.Stopping || answer.Code == RefusalCode.UnknownKind || answer.Code == ForwardService.Unreadable));
-        return isUndone ? ForwardEnd.Busy : ForwardEnd.Unknown;
-    }
-
-    /// <summary>Waits briefly, or until the leader changes.</summary>
-    private async ValueTask PauseAsync(Task news, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _ = await Task.WhenAny(news, Task.Delay(Limits.ForwardPause, _time, over.Token));
-        await over.CancelAsync(); // The timer must not outlive the pause.
+        return isUndone ? RaftEnd.Busy : RaftEnd.Unknown;
     }
 }

@@ -77,7 +77,7 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
             }
             else
             {
-                host.ReportUnreadable(message.From.Node, outcome);
+                host.ReportUnreadable(message.From.Node, outcome == MessageReadOutcome.Read ? "it names another node as its sender" : outcome.ToString());
             }
         }
 
@@ -92,8 +92,7 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
             return;
         }
 
-        MemberSet members = host.Status.Members;
-        foreach (NodeId member in members.Voters.AddRange(members.Learners))
+        foreach (NodeId member in host.Status.Members.All)
         {
             if (RaftMember.NodeOf(member) == peer)
             {

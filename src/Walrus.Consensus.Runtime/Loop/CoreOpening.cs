@@ -9,18 +9,19 @@ internal static class CoreOpening
     /// <exception cref="StorageException">The store cannot be read for a reason that may pass: that is no loss.</exception>
     public static async ValueTask<RaftNode> OpenAsync(HostContext parts)
     {
-        if (TryOpen(parts, out RaftNode? core) is { } broken)
+        RaftNode core;
+        try
         {
-            await parts.Store.LoseAsync(broken);
-            string? still = TryOpen(parts, out core);
-            if (still is not null)
-            {
-                throw new BrokenInvariantException($"A store that was emptied does not open: {still}");
-            }
+            core = Open(parts);
+        }
+        catch (Exception broken) when (broken is RestoredStateException or StoreCorruptException)
+        {
+            await parts.Store.LoseAsync(broken.Message);
+            core = Open(parts);
         }
 
         // A lone voter need not wait for an election timeout.
-        if (core!.Members.Voters is [var only] && only == core.Id)
+        if (core.Members.Voters is [var only] && only == core.Id)
         {
             core.Campaign();
         }
@@ -28,26 +29,17 @@ internal static class CoreOpening
         return core;
     }
 
-    /// <summary>What is broken, or null.</summary>
-    private static string? TryOpen(HostContext parts, out RaftNode? core)
+    private static RaftNode Open(HostContext parts)
     {
-        core = null;
         IRaftStore store = parts.Store;
-        try
+        ReadOnlyMemory<byte> snapshot = store.Snapshot is null ? default : store.ReadWholeSnapshot();
+        RaftOptions options = parts.Options.Raft with { MayVote = parts.Options.Raft.MayVote && store.Loss is null };
+        RaftNode core = new(options, new RestoredState(store.Restored, store.Founders), store, parts.Options.Jitter);
+        if (store.Snapshot is { } newest)
         {
-            ReadOnlyMemory<byte> snapshot = store.Snapshot is null ? default : store.ReadWholeSnapshot();
-            RaftOptions options = parts.Options.Raft with { MayVote = parts.Options.Raft.MayVote && store.Loss is null };
-            core = new RaftNode(options, new RestoredState(store.Restored, store.Founders), store, parts.Options.Jitter);
-            if (store.Snapshot is { } newest)
-            {
-                parts.Machine.Restore(newest.Position, snapshot);
-            }
+            parts.Machine.Restore(newest.Position, snapshot);
+        }
 
-            return null;
-        }
-        catch (Exception fault) when (fault is RestoredStateException or StoreCorruptException)
-        {
-            return fault.Message;
-        }
+        return core;
     }
 }

@@ -5,8 +5,7 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>What the parts of one host share.</summary>
 internal sealed class HostContext : IDisposable
 {
-    private readonly string? _loss;
-    private RaftStatus? _status;
+    private volatile RaftStatus _status;
 
     public HostContext(RaftHostOptions options, IRaftStore store, IStateMachine machine, IRaftTransport transport)
     {
@@ -15,8 +14,8 @@ internal sealed class HostContext : IDisposable
         Machine = new MachineDriver(machine);
         Transport = transport;
         Log = new RuntimeLog(options.Logging.CreateLogger(RuntimeLog.Category), options.Raft.Id);
+        _status = new RaftStatus(options.Raft.Id, Role.Follower, NodeId.None, Term.Zero, LogPosition.Zero, LogIndex.Zero, LogIndex.Zero, MemberSet.Empty, [], store.Loss);
         Meter = new RuntimeMeter(options.Raft.Id, () => Status);
-        _loss = store.Loss;
     }
 
     /// <summary>How the host runs.</summary>
@@ -46,9 +45,8 @@ internal sealed class HostContext : IDisposable
     /// <summary>How the node stands. Written by the loop.</summary>
     public RaftStatus Status
     {
-        get => Volatile.Read(ref _status) ?? new RaftStatus(
-            Options.Raft.Id, Role.Follower, NodeId.None, Term.Zero, LogPosition.Zero, LogIndex.Zero, LogIndex.Zero, MemberSet.Empty, [], _loss);
-        set => Volatile.Write(ref _status, value);
+        get => _status;
+        set => _status = value;
     }
 
     /// <summary>The meter stops to be observed, and the store is given free.</summary>

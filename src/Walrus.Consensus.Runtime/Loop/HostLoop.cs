@@ -6,23 +6,10 @@ namespace Walrus.Consensus.Runtime;
 /// The one thread of thought of a node: takes inputs to the core, performs one <see cref="Ready"/> at a time in the order that it prescribes, and
 /// everything that came meanwhile goes into the next one. Ends when the inbox is closed, or with the first failure.
 /// </summary>
-internal sealed class HostLoop
+internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChanged)
 {
-    private readonly HostContext _parts;
-    private readonly RaftNode _core;
-    private readonly PendingRequests _requests;
-    private readonly Snapshotter _snapshots;
-    private readonly Action<RaftStatus> _roleChanged;
-
-    public HostLoop(HostContext parts, RaftNode core, Action<RaftStatus> roleChanged)
-    {
-        _parts = parts;
-        _core = core;
-        _requests = new PendingRequests(parts, core);
-        _snapshots = new Snapshotter(parts, core);
-        _roleChanged = roleChanged;
-        PublishStatus();
-    }
+    private readonly PendingRequests _requests = new(parts, core);
+    private readonly Snapshotter _snapshots = new(parts, core);
 
     /// <summary>Runs until the inbox is closed. Returns the failure that ended it before; null when there was none. Throws nothing.</summary>
     public async Task<Exception?> RunAsync()
@@ -30,10 +17,10 @@ internal sealed class HostLoop
         Exception? cause = null;
         try
         {
-            while (!_parts.Inbox.IsClosed)
+            while (!parts.Inbox.IsClosed)
             {
                 bool hasInputs = TakeInputs();
-                bool hasWork = _core.TryTakeReady(out Ready? ready);
+                bool hasWork = core.TryTakeReady(out Ready? ready);
                 if (hasWork)
                 {
                     await PerformAsync(ready!);
@@ -42,23 +29,34 @@ internal sealed class HostLoop
                 await _snapshots.TendAsync();
                 if (!hasInputs && !hasWork)
                 {
-                    await _parts.Inbox.WaitAsync();
+                    await parts.Inbox.WaitAsync();
                 }
             }
         }
         catch (Exception fault)
         {
             cause = fault;
-            _parts.Log.Failed(fault);
+            parts.Log.Failed(fault);
         }
 
         await CloseAsync();
         return cause;
     }
 
+    /// <summary>Tells how the node stands: before the loop runs, and after each <see cref="Ready"/>.</summary>
+    public void PublishStatus()
+    {
+        ImmutableArray<FollowerStatus> followers = [.. core.Members.All.Select(FollowerOf).OfType<FollowerStatus>()];
+        LogIndex applied = parts.Machine.Applied.Index;
+        parts.Status = new RaftStatus(core.Id, core.Role, core.Leader, core.Term, core.Last, core.Committed, applied, core.Members, followers, parts.Store.Loss);
+        parts.Applied.Reached(applied); // After the status, so that a woken waiter sees the index there, too.
+    }
+
+    private FollowerStatus? FollowerOf(NodeId member) => core.ProgressOf(member) is { } progress ? new FollowerStatus(member, progress.State, progress.Matched) : null;
+
     private bool TakeInputs()
     {
-        Inbox inbox = _parts.Inbox;
+        Inbox inbox = parts.Inbox;
         int taken = 0;
         while (taken < Limits.RaftInputsAtOnceMax && inbox.TryTake(out Message? message))
         {
@@ -70,14 +68,14 @@ internal sealed class HostLoop
         int ticks = Math.Min(inbox.TakeTicks(), Limits.RaftTicksAtOnceMax);
         for (int i = 0; i < ticks; i++)
         {
-            _core.Tick();
+            core.Tick();
             _requests.Tick();
         }
 
         NodeId[] unreachable = inbox.TakeUnreachable();
         foreach (NodeId node in unreachable)
         {
-            _core.ReportUnreachable(node);
+            core.ReportUnreachable(node);
         }
 
         while (taken < Limits.RaftInputsAtOnceMax && inbox.TryTake(out HostRequest? request))
@@ -91,11 +89,11 @@ internal sealed class HostLoop
 
     private void Step(Message message)
     {
-        StepOutcome outcome = _core.Step(message);
-        _parts.Meter.Stepped(outcome);
+        StepOutcome outcome = core.Step(message);
+        parts.Meter.Stepped(outcome);
         if (outcome is StepOutcome.Malformed or StepOutcome.Contradiction)
         {
-            _parts.Log.Rejected(message, outcome);
+            parts.Log.Rejected(message, outcome);
         }
     }
 
@@ -104,29 +102,29 @@ internal sealed class HostLoop
         Send(ready.EarlyMessages);
         if (ready.HardState is not null || ready.Entries.Count > 0 || ready.SnapshotWrites.Count > 0)
         {
-            long began = _parts.Options.Time.GetTimestamp();
-            await _parts.Store.PersistAsync(ready);
-            _parts.Meter.Persisted(_parts.Options.Time.GetElapsedTime(began));
+            long began = parts.Options.Time.GetTimestamp();
+            await parts.Store.PersistAsync(ready);
+            parts.Meter.Persisted(parts.Options.Time.GetElapsedTime(began));
         }
 
         Send(ready.Messages);
-        if (ready.Committed.Count > 0)
+        foreach (LogEntry entry in ready.Committed)
         {
-            _requests.Applied(ready.Committed, _parts.Machine.Apply(ready.Committed));
+            _requests.Applied(entry.Position, parts.Machine.Apply(entry));
         }
 
         _requests.Concluded(ready.Reads);
         bool isRoleNews = ready.SoftState is not null;
         Snapshot? install = ready.Install;
-        _core.Advance();
+        core.Advance();
         if (install is not null)
         {
             await _snapshots.InstallAsync(install);
-            _requests.Skipped(_parts.Machine.Applied.Index);
+            _requests.Skipped(parts.Machine.Applied.Index);
         }
 
-        _requests.Reached(_parts.Machine.Applied.Index);
-        _requests.Watch(_core.Role == Role.Leader);
+        _requests.Reached(parts.Machine.Applied.Index);
+        _requests.Watch(core.Role == Role.Leader);
         PublishStatus();
         if (isRoleNews)
         {
@@ -138,72 +136,34 @@ internal sealed class HostLoop
     {
         for (int i = 0; i < messages.Count; i++)
         {
-            _parts.Transport.Send(messages[i]);
+            parts.Transport.Send(messages[i]);
         }
     }
 
     private void TellRole()
     {
-        RaftStatus status = _parts.Status;
-        _parts.Log.RoleChanged(status);
+        parts.Log.RoleChanged(parts.Status);
         try
         {
-            _roleChanged(status);
+            roleChanged();
         }
         catch (Exception fault)
         {
-            _parts.Log.WatcherFailed(fault); // An observer's fault is no reason to stop taking part.
-        }
-    }
-
-    private void PublishStatus()
-    {
-        ImmutableArray<FollowerStatus> followers = [];
-        if (_core.Role == Role.Leader)
-        {
-            ImmutableArray<FollowerStatus>.Builder builder = ImmutableArray.CreateBuilder<FollowerStatus>(_core.Members.Count);
-            AddFollowers(builder, _core.Members.Voters);
-            AddFollowers(builder, _core.Members.Learners);
-            followers = builder.ToImmutable();
-        }
-
-        _parts.Status = new RaftStatus(
-            _core.Id,
-            _core.Role,
-            _core.Leader,
-            _core.Term,
-            _core.Last,
-            _core.Committed,
-            _parts.Machine.Applied.Index,
-            _core.Members,
-            followers,
-            _parts.Store.Loss);
-        _parts.Applied.Reached(_parts.Machine.Applied.Index); // After the status, so that a woken waiter sees the index there, too.
-    }
-
-    private void AddFollowers(ImmutableArray<FollowerStatus>.Builder into, ImmutableArray<NodeId> nodes)
-    {
-        foreach (NodeId node in nodes)
-        {
-            if (_core.ProgressOf(node) is { } progress)
-            {
-                into.Add(new FollowerStatus(node, progress.State, progress.Matched));
-            }
+            parts.Log.WatcherFailed(fault); // An observer's fault is no reason to stop taking part.
         }
     }
 
     private async ValueTask CloseAsync()
     {
-        _parts.Inbox.Close();
+        parts.Inbox.Close();
         await _snapshots.CloseAsync();
-        while (_parts.Inbox.TryTake(out HostRequest? request))
+        while (parts.Inbox.TryTake(out HostRequest? request))
         {
             request.Stopped();
         }
 
         _requests.Close();
-        _parts.Applied.Close();
-        RaftStatus last = _parts.Status;
-        _parts.Status = last with { Role = Role.Follower, Leader = NodeId.None, Followers = [] };
+        parts.Applied.Close();
+        parts.Status = parts.Status with { Role = Role.Follower, Leader = NodeId.None, Followers = [] };
     }
 }

@@ -15,10 +15,7 @@ internal sealed class Inbox
     private readonly Channel<HostRequest> _requests =
         Channel.CreateBounded<HostRequest>(new BoundedChannelOptions(Limits.RaftRequestsMax) { SingleReader = true });
 
-    // One place: however many signals come, the loop wakes once and then looks at everything.
-    private readonly Channel<bool> _signal =
-        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { SingleReader = true, FullMode = BoundedChannelFullMode.DropWrite });
-
+    private readonly WakeSignal _signal = new(); // However often it is raised, the loop wakes once and then looks at everything.
     private readonly Lock _gate = new();
     private readonly HashSet<NodeId> _unreachable = [];
     private long _messageBytes;
@@ -84,7 +81,7 @@ internal sealed class Inbox
     }
 
     /// <summary>Lets the loop look again.</summary>
-    public void Wake() => _ = _signal.Writer.TryWrite(true);
+    public void Wake() => _signal.Raise();
 
     /// <summary>The loop is to end; requests that wait in vain from now on say so.</summary>
     public void Close()
@@ -96,7 +93,7 @@ internal sealed class Inbox
     }
 
     /// <summary>Completes when something may have come.</summary>
-    public async ValueTask WaitAsync() => _ = await _signal.Reader.ReadAsync();
+    public ValueTask WaitAsync() => _signal.WaitAsync();
 
     /// <summary>The next message.</summary>
     public bool TryTake([NotNullWhen(true)] out Message? message)
@@ -121,11 +118,6 @@ internal sealed class Inbox
     {
         lock (_gate)
         {
-            if (_unreachable.Count == 0)
-            {
-                return [];
-            }
-
             NodeId[] nodes = [.. _unreachable];
             _unreachable.Clear();
             return nodes;
@@ -134,19 +126,8 @@ internal sealed class Inbox
 
     private static long BytesOf(Message message) => message switch
     {
-        AppendRequest append => Limits.LogEntryOverheadBytes + SumOf(append.Entries),
+        AppendRequest append => Limits.LogEntryOverheadBytes + append.Entries.Sum(entry => (long)entry.Bytes),
         SnapshotChunk chunk => Limits.LogEntryOverheadBytes + chunk.Data.Length,
         _ => Limits.LogEntryOverheadBytes,
     };
-
-    private static long SumOf(IReadOnlyList<LogEntry> entries)
-    {
-        long bytes = 0;
-        for (int i = 0; i < entries.Count; i++)
-        {
-            bytes += entries[i].Bytes;
-        }
-
-        return bytes;
-    }
 }

@@ -3,9 +3,8 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>Passes callers' requests to the core, tracks the pending ones, and answers them. Belongs to the loop.</summary>
 internal sealed class PendingRequests(HostContext parts, RaftNode core)
 {
-    private readonly PendingProposals<AppendingRequest> _proposals = new();
-    private readonly PendingReads<ReadBarrierRequest> _reads = new();
-    private readonly List<AppendingRequest> _expired = [];
+    private readonly PendingProposals<HostRequest> _proposals = new();
+    private readonly PendingReads<HostRequest> _reads = new();
     private long _ticks;
     private bool _wasLeader;
 
@@ -14,46 +13,43 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     {
         switch (request)
         {
-            case AppendingRequest appending:
-                Append(appending);
-                break;
-            case ReadBarrierRequest read:
-                Ask(read);
+            case ReadBarrierRequest:
+                Ask(request);
                 break;
             case TransferRequest transfer:
-                transfer.Answer(core.TransferLeadership(transfer.To) switch
-                {
-                    TransferOutcome.Begun => TransferAnswer.Begun,
-                    TransferOutcome.NotLeader => TransferAnswer.NotLeader,
-                    _ => TransferAnswer.Invalid,
-                });
+                request.Answer(new RaftAnswer(EndOf(core.TransferLeadership(transfer.To))));
+                break;
+            case ProposeRequest propose when propose.Command.Length > parts.Store.EntryBytesMax:
+                End(request, RaftEnd.TooLarge);
+                break;
+            case ProposeRequest or MembershipRequest when _proposals.Count >= Limits.ProposalsPendingMax:
+                End(request, RaftEnd.Busy);
+                break;
+            case MembershipRequest membership:
+                Track(request, core.ProposeMembership(membership.Change));
                 break;
             default:
-                throw new InvalidOperationException($"Unknown request type {request.GetType().Name}.");
+                Track(request, core.Propose(((ProposeRequest)request).Command));
+                break;
         }
     }
 
-    /// <summary>Ends the proposals whose fate <paramref name="committed"/> decides. <paramref name="answers"/>: the machine's, one for each command, in order.</summary>
-    public void Applied(IReadOnlyList<LogEntry> committed, ReadOnlySpan<object?> answers)
+    /// <summary>The entry at <paramref name="committed"/> was applied, with the machine's <paramref name="answer"/>: ends the proposals whose fate that decides.</summary>
+    public void Applied(LogPosition committed, object? answer)
     {
-        int command = 0;
-        for (int i = 0; i < committed.Count; i++)
+        foreach ((HostRequest proposal, LogPosition position) in _proposals.TakeThrough(committed.Index))
         {
-            LogEntry entry = committed[i];
-            object? answer = entry.IsCommand ? answers[command++] : null;
-            while (_proposals.TryEnd(entry.Position, out AppendingRequest? ended, out bool isCommitted))
-            {
-                End(ended!, isCommitted ? ProposalEnd.Applied : ProposalEnd.Replaced, entry.Position, isCommitted ? answer : null);
-            }
+            bool isCommitted = position == committed;
+            End(proposal, isCommitted ? RaftEnd.Done : RaftEnd.Replaced, committed, isCommitted ? answer : null);
         }
     }
 
-    /// <summary>A snapshot through <paramref name="through"/> was installed: the outcome of the proposals that it covers is unknown.</summary>
+    /// <summary>The entries through <paramref name="through"/> will not be seen here, as after a snapshot was installed: the outcome of their proposals is unknown.</summary>
     public void Skipped(LogIndex through)
     {
-        while (_proposals.TryEndHidden(through, out AppendingRequest? ended))
+        foreach ((HostRequest proposal, _) in _proposals.TakeThrough(through))
         {
-            End(ended!, ProposalEnd.Unknown, LogPosition.Zero);
+            End(proposal, RaftEnd.Unknown);
         }
     }
 
@@ -62,16 +58,16 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     {
         for (int i = 0; i < results.Count; i++)
         {
-            _reads.Concluded(results[i])?.Answer(new ReadAnswer(ReadEnd.NotLeader, LogIndex.Zero, core.Leader));
+            _reads.Concluded(results[i])?.Answer(new RaftAnswer(RaftEnd.NotLeader, Leader: core.Leader));
         }
     }
 
     /// <summary>Everything through <paramref name="applied"/> is applied: ends the reads that waited for it.</summary>
     public void Reached(LogIndex applied)
     {
-        while (_reads.TryEnd(applied, out ReadBarrierRequest? read))
+        foreach (HostRequest read in _reads.TakeThrough(applied))
         {
-            read!.Answer(new ReadAnswer(ReadEnd.Confirmed, applied, core.Leader));
+            read.Answer(new RaftAnswer(RaftEnd.Done, new LogPosition(applied, Term.Zero), core.Leader));
         }
     }
 
@@ -87,80 +83,62 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     }
 
     /// <summary>A tick has passed: proposals that were waited for too long end as unknown.</summary>
-    public void Tick()
-    {
-        _ticks++;
-        _proposals.Expire(_ticks, _expired);
-        foreach (AppendingRequest expired in _expired)
-        {
-            End(expired, ProposalEnd.Unknown, LogPosition.Zero);
-        }
-
-        _expired.Clear();
-    }
+    public void Tick() => Array.ForEach(_proposals.Expire(++_ticks), expired => End(expired, RaftEnd.Unknown));
 
     /// <summary>The host stops: ends all pending requests.</summary>
     public void Close()
     {
-        while (_proposals.TryEndAny(out AppendingRequest? proposal))
+        Skipped(new LogIndex(long.MaxValue));
+        foreach (HostRequest read in _reads.All)
         {
-            End(proposal!, ProposalEnd.Unknown, LogPosition.Zero);
-        }
-
-        while (_reads.TryEndAny(out ReadBarrierRequest? read))
-        {
-            read!.Stopped();
+            read.Stopped();
         }
     }
 
-    private void Append(AppendingRequest request)
+    private void Track(HostRequest request, ProposalResult result)
     {
-        if (_proposals.Count >= Limits.ProposalsPendingMax || request.Bytes > parts.Store.EntryBytesMax)
-        {
-            End(request, request.Bytes > parts.Store.EntryBytesMax ? ProposalEnd.TooLarge : ProposalEnd.Busy, LogPosition.Zero);
-            return;
-        }
-
-        ProposalResult result = request.AppendTo(core);
         if (result.Outcome == ProposalOutcome.Appended)
         {
             _proposals.Add(result.Position, request);
             return;
         }
 
-        End(request, EndOf(result.Outcome), LogPosition.Zero);
+        End(request, EndOf(result.Outcome));
     }
 
-    private void Ask(ReadBarrierRequest read)
+    private void Ask(HostRequest read)
     {
         ReadRequest name = _reads.NextName();
-        switch (core.ReadIndex(name))
+        ReadOutcome outcome = core.ReadIndex(name);
+        if (outcome == ReadOutcome.Asked)
         {
-            case ReadOutcome.Asked:
-                _reads.Add(name, read);
-                break;
-            case ReadOutcome.NotLeader:
-                read.Answer(new ReadAnswer(ReadEnd.NotLeader, LogIndex.Zero, core.Leader));
-                break;
-            default:
-                read.Answer(new ReadAnswer(ReadEnd.Busy, LogIndex.Zero, core.Leader));
-                break;
+            _reads.Add(name, read);
+            return;
         }
+
+        read.Answer(new RaftAnswer(outcome == ReadOutcome.NotLeader ? RaftEnd.NotLeader : RaftEnd.Busy, Leader: core.Leader));
     }
 
-    private void End(AppendingRequest request, ProposalEnd end, LogPosition position, object? answer = null)
+    private void End(HostRequest proposal, RaftEnd end, LogPosition position = default, object? answer = null)
     {
         parts.Meter.Proposed(end);
-        request.End(end, position, core.Leader, answer);
+        proposal.Answer(new RaftAnswer(end, position, core.Leader, answer));
     }
 
-    private static ProposalEnd EndOf(ProposalOutcome outcome) => outcome switch
+    private static RaftEnd EndOf(TransferOutcome outcome) => outcome switch
     {
-        ProposalOutcome.NotLeader => ProposalEnd.NotLeader,
-        ProposalOutcome.TooLarge => ProposalEnd.TooLarge,
-        ProposalOutcome.ChangePending => ProposalEnd.ChangePending,
-        ProposalOutcome.Invalid => ProposalEnd.Invalid,
-        ProposalOutcome.NotCaughtUp => ProposalEnd.NotCaughtUp,
-        _ => ProposalEnd.Busy,
+        TransferOutcome.Begun => RaftEnd.Done,
+        TransferOutcome.NotLeader => RaftEnd.NotLeader,
+        _ => RaftEnd.Invalid,
+    };
+
+    private static RaftEnd EndOf(ProposalOutcome outcome) => outcome switch
+    {
+        ProposalOutcome.NotLeader => RaftEnd.NotLeader,
+        ProposalOutcome.TooLarge => RaftEnd.TooLarge,
+        ProposalOutcome.ChangePending => RaftEnd.ChangePending,
+        ProposalOutcome.Invalid => RaftEnd.Invalid,
+        ProposalOutcome.NotCaughtUp => RaftEnd.NotCaughtUp,
+        _ => RaftEnd.Busy,
     };
 }

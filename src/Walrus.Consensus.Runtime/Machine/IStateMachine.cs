@@ -9,10 +9,12 @@ namespace Walrus.Consensus.Runtime;
 public interface IStateMachine
 {
     /// <summary>
-    /// Applies committed commands in order, each once in the life of this object; after a restart those behind the newest snapshot come again. <paramref name="answers"/> is
-    /// as long as <paramref name="commands"/> and holds nulls: a command's proposer on this node gets what is put in its place.
+    /// Applies a committed command, and returns what its proposer on this node gets. Commands come in order, each once in the life of this object; after a restart those
+    /// behind the newest snapshot come again.
     /// </summary>
-    void Apply(ReadOnlySpan<CommittedCommand> commands, Span<object?> answers);
+    /// <param name="position">Its place in the log; rises from command to command, not always by one.</param>
+    /// <param name="command">What was proposed. Stays valid and unchanged.</param>
+    object? Apply(LogPosition position, ReadOnlyMemory<byte> command);
 
     /// <summary>
     /// Writes the whole state, at most <see cref="Limits.SnapshotBytesMax"/> bytes. Equal states should give equal bytes. Runs between two batches of
@@ -26,11 +28,6 @@ public interface IStateMachine
     /// </summary>
     void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot);
 }
-
-/// <summary>A command that is committed.</summary>
-/// <param name="Position">Its place in the log; rises from command to command, not always by one.</param>
-/// <param name="Data">What was proposed. Stays valid and unchanged.</param>
-public readonly record struct CommittedCommand(LogPosition Position, ReadOnlyMemory<byte> Data);
 
 /// <summary>The state machine threw, so this node can no longer tell what its state is: the host stops. <see cref="Exception.InnerException"/> is the cause.</summary>
 public sealed class MachineFailedException(string during, Exception cause)

@@ -1,19 +1,27 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>What a caller asks of the host's loop. Completed exactly once, by the loop or by the caller when the loop has stopped.</summary>
-internal abstract class HostRequest
-{
-    /// <summary>The host has stopped, and has done nothing about this.</summary>
-    public abstract void Stopped();
-}
-
-/// <summary>A request with an answer.</summary>
-internal abstract class HostRequest<TAnswer> : HostRequest
+/// <summary>What a caller asks of the host's loop. Answered exactly once, by the loop or by the caller when the loop has stopped.</summary>
+internal abstract record HostRequest
 {
     // Continuations are callers' code and must not run in the loop.
-    private readonly TaskCompletionSource<TAnswer> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<RaftAnswer> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public Task<TAnswer> Answered => _answer.Task;
+    public Task<RaftAnswer> Answered => _answer.Task;
 
-    public void Answer(TAnswer answer) => _answer.TrySetResult(answer);
+    public void Answer(RaftAnswer answer) => _answer.TrySetResult(answer);
+
+    /// <summary>The host has stopped, and has done nothing about this.</summary>
+    public void Stopped() => Answer(new RaftAnswer(RaftEnd.Stopped));
 }
+
+/// <summary>A command.</summary>
+internal sealed record ProposeRequest(ReadOnlyMemory<byte> Command) : HostRequest;
+
+/// <summary>A membership change.</summary>
+internal sealed record MembershipRequest(MembershipChange Change) : HostRequest;
+
+/// <summary>A linearizable read barrier.</summary>
+internal sealed record ReadBarrierRequest : HostRequest;
+
+/// <summary>Leadership is to go to another node.</summary>
+internal sealed record TransferRequest(NodeId To) : HostRequest;

@@ -23,6 +23,9 @@ public sealed class MemberSet : IEquatable<MemberSet>
     /// <summary>The learners by id.</summary>
     public ImmutableArray<NodeId> Learners { get; }
 
+    /// <summary>The voters, then the learners.</summary>
+    public ImmutableArray<NodeId> All => Voters.AddRange(Learners);
+
     /// <summary>Voters and learners together.</summary>
     public int Count => Voters.Length + Learners.Length;
 

@@ -53,15 +53,12 @@ internal sealed class MapMachine : IStateMachine
     /// <summary>A command that sets a name's value if it has the expected one, and answers whether it had.</summary>
     public static byte[] CompareAndSet(string name, long expected, long value) => Encoding.ASCII.GetBytes($"cas {name} {value} {expected}");
 
-    public void Apply(ReadOnlySpan<CommittedCommand> commands, Span<object?> answers)
+    public object? Apply(LogPosition position, ReadOnlyMemory<byte> command)
     {
         ThrowIfFailing();
         lock (_gate)
         {
-            for (int i = 0; i < commands.Length; i++)
-            {
-                answers[i] = Apply(Encoding.ASCII.GetString(commands[i].Data.Span));
-            }
+            return Apply(Encoding.ASCII.GetString(command.Span));
         }
     }
 

@@ -64,15 +64,15 @@ public sealed class DiskFaultTests
         node.Files.Fail(new FaultPlan(InjectedFault.DiskFull, 1, Persistent: true, call => call.Kind is IoKind.Create or IoKind.Allocate));
         for (int value = 2; node.IsUp; value++)
         {
-            Task<ProposalAnswer> proposal = node.Host!.ProposeAsync(MapMachine.Put("x" + new string('y', 10_000), value)).AsTask();
-            ProposalAnswer answer = await proposal.Within();
-            if (answer.End == ProposalEnd.Applied)
+            Task<RaftAnswer> proposal = node.Host!.ProposeAsync(MapMachine.Put("x" + new string('y', 10_000), value)).AsTask();
+            RaftAnswer answer = await proposal.Within();
+            if (answer.End == RaftEnd.Done)
             {
                 cluster.Acknowledged.Add($"put x{new string('y', 10_000)} {value}");
             }
             else
             {
-                answer.End.ShouldBe(ProposalEnd.Unknown);
+                answer.End.ShouldBe(RaftEnd.Unknown);
                 await node.Host.Stopped.Within();
             }
         }
@@ -100,8 +100,8 @@ public sealed class DiskFaultTests
         for (int value = 0; value < 12 && node.IsUp; value++)
         {
             byte[] command = MapMachine.Put("x", value);
-            ProposalAnswer answer = await node.Host!.ProposeAsync(command).Within();
-            if (answer.End == ProposalEnd.Applied)
+            RaftAnswer answer = await node.Host!.ProposeAsync(command).Within();
+            if (answer.End == RaftEnd.Done)
             {
                 cluster.Acknowledged.Add($"put x {value}");
             }

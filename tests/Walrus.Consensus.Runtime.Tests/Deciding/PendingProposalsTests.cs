@@ -6,7 +6,7 @@ public sealed class PendingProposalsTests
     private readonly List<string> _expired = [];
 
     [Fact]
-    public void TryEnd_TheVeryPosition_IsCommitted()
+    public void TakeThrough_TheVeryPosition_IsCommitted()
     {
         _pending.Add(At(4, 2), "a");
         _pending.Add(At(5, 2), "b");
@@ -17,14 +17,14 @@ public sealed class PendingProposalsTests
     }
 
     [Fact]
-    public void TryEnd_AnotherEntryInItsPlace_IsLost()
+    public void TakeThrough_AnotherEntryInItsPlace_IsLost()
     {
         _pending.Add(At(4, 2), "a");
         Ends(At(4, 3)).ShouldBe(["a lost"]);
     }
 
     [Fact]
-    public void TryEnd_ElectedAgainWithTwoAtOneIndex_TellsThemApart()
+    public void TakeThrough_ElectedAgainWithTwoAtOneIndex_TellsThemApart()
     {
         _pending.Add(At(4, 2), "old");
         _pending.Add(At(5, 2), "older still waiting");
@@ -35,18 +35,12 @@ public sealed class PendingProposalsTests
     }
 
     [Fact]
-    public void TryEndHidden_SnapshotPastThem_EndsOnlyThose()
+    public void TakeThrough_SnapshotPastThem_EndsOnlyThose()
     {
         _pending.Add(At(4, 2), "a");
         _pending.Add(At(5, 2), "b");
         _pending.Add(At(6, 2), "c");
-        List<string> hidden = [];
-        while (_pending.TryEndHidden(new LogIndex(5), out string? proposal))
-        {
-            hidden.Add(proposal!);
-        }
-
-        hidden.ShouldBe(["a", "b"]);
+        _pending.TakeThrough(new LogIndex(5)).Select(hidden => hidden.Proposal).ToArray().ShouldBe(["a", "b"]);
         _pending.Count.ShouldBe(1);
     }
 
@@ -58,11 +52,11 @@ public sealed class PendingProposalsTests
         _pending.Add(At(5, 4), "between");
         _pending.LeadershipLost(20);
         _pending.Add(At(6, 6), "after");
-        _pending.Expire(9, _expired);
+        _expired.AddRange(_pending.Expire(9));
         _expired.ShouldBeEmpty();
-        _pending.Expire(10, _expired);
+        _expired.AddRange(_pending.Expire(10));
         _expired.ShouldBe(["before"]);
-        _pending.Expire(1_000, _expired);
+        _expired.AddRange(_pending.Expire(1_000));
         _expired.ShouldBe(["before", "between"]);
         Ends(At(6, 6)).ShouldBe(["after committed"]);
     }
@@ -71,30 +65,21 @@ public sealed class PendingProposalsTests
     public void Expire_WhileLeading_NeverEndsAnything()
     {
         _pending.Add(At(4, 2), "a");
-        _pending.Expire(long.MaxValue, _expired);
+        _expired.AddRange(_pending.Expire(long.MaxValue));
         _expired.ShouldBeEmpty();
     }
 
     [Fact]
-    public void TryEndAny_GivesEachOnce()
+    public void TakeThrough_Everything_GivesEachOnce()
     {
         _pending.Add(At(4, 2), "a");
         _pending.Add(At(5, 2), "b");
-        _pending.TryEndAny(out _).ShouldBeTrue();
-        _pending.TryEndAny(out _).ShouldBeTrue();
-        _pending.TryEndAny(out _).ShouldBeFalse();
+        _pending.TakeThrough(new LogIndex(long.MaxValue)).ToArray().ShouldBe([("a", At(4, 2)), ("b", At(5, 2))]);
+        _pending.TakeThrough(new LogIndex(long.MaxValue)).ShouldBeEmpty();
     }
 
     private static LogPosition At(long index, long term) => new(new LogIndex(index), new Term(term));
 
-    private List<string> Ends(LogPosition committed)
-    {
-        List<string> ends = [];
-        while (_pending.TryEnd(committed, out string? proposal, out bool isCommitted))
-        {
-            ends.Add($"{proposal} {(isCommitted ? "committed" : "lost")}");
-        }
-
-        return ends;
-    }
+    private List<string> Ends(LogPosition committed) =>
+        [.. _pending.TakeThrough(committed.Index).Select(ended => $"{ended.Proposal} {(ended.Position == committed ? "committed" : "lost")}")];
 }

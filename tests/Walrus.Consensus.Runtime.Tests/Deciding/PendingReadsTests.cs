@@ -9,10 +9,9 @@ public sealed class PendingReadsTests
     {
         ReadRequest name = Ask("a");
         _reads.Concluded(new ReadResult(name, IsConfirmed: true, new LogIndex(7))).ShouldBeNull();
-        _reads.TryEnd(new LogIndex(6), out _).ShouldBeFalse();
-        _reads.TryEnd(new LogIndex(7), out string? read).ShouldBeTrue();
-        read.ShouldBe("a");
-        _reads.Count.ShouldBe(0);
+        _reads.TakeThrough(new LogIndex(6)).ShouldBeEmpty();
+        _reads.TakeThrough(new LogIndex(7)).ToArray().ShouldBe(["a"]);
+        _reads.All.ShouldBeEmpty();
     }
 
     [Fact]
@@ -22,27 +21,22 @@ public sealed class PendingReadsTests
     public void Read_NotKnown_SaysNothing() => _reads.Concluded(new ReadResult(new ReadRequest(99), IsConfirmed: true, default)).ShouldBeNull();
 
     [Fact]
-    public void TryEnd_SeveralIndexes_EndsThoseThatAreReached()
+    public void TakeThrough_SeveralIndexes_EndsThoseThatAreReached()
     {
         foreach ((string read, int index) in new[] { ("late", 9), ("early", 3), ("middle", 5) })
         {
             _reads.Concluded(new ReadResult(Ask(read), IsConfirmed: true, new LogIndex(index)));
         }
 
-        _reads.TryEnd(new LogIndex(5), out string? first).ShouldBeTrue();
-        _reads.TryEnd(new LogIndex(5), out string? second).ShouldBeTrue();
-        _reads.TryEnd(new LogIndex(5), out _).ShouldBeFalse();
-        (first, second).ShouldBe(("early", "middle"));
+        _reads.TakeThrough(new LogIndex(5)).ToArray().ShouldBe(["early", "middle"]);
     }
 
     [Fact]
-    public void TryEndAny_GivesConfirmedAndAskedOnes()
+    public void All_GivesConfirmedAndAskedOnes()
     {
         _reads.Concluded(new ReadResult(Ask("a"), IsConfirmed: true, new LogIndex(7)));
         Ask("b");
-        _reads.TryEndAny(out _).ShouldBeTrue();
-        _reads.TryEndAny(out _).ShouldBeTrue();
-        _reads.TryEndAny(out _).ShouldBeFalse();
+        _reads.All.ShouldBe(["a", "b"]);
     }
 
     private ReadRequest Ask(string read)

@@ -6,7 +6,7 @@ namespace Walrus.Consensus.Runtime.Tests.Forwarding;
 /// <summary>The bytes between a proposer and a leader.</summary>
 public sealed class ForwardFormatTests
 {
-    private static readonly ForwardAnswer Done = new(ForwardEnd.Done, new LogPosition(new LogIndex(1_234), new Term(7)), new NodeId(2));
+    private static readonly RaftAnswer Done = new(RaftEnd.Done, new LogPosition(new LogIndex(1_234), new Term(7)), new NodeId(2));
     private static readonly byte[] Command = "put x 1"u8.ToArray();
 
     [Fact]
@@ -18,7 +18,7 @@ public sealed class ForwardFormatTests
         written.ShouldBe(golden);
         ForwardFormat.TryReadRequest(golden.AsMemory(0, 8), out ReadOnlyMemory<byte> command).ShouldBeTrue();
         command.ToArray().ShouldBe(Command);
-        ForwardFormat.TryReadAnswer(golden.AsSpan(9), out ForwardAnswer answer, out ReadOnlySpan<byte> machine).ShouldBeTrue();
+        ForwardFormat.TryReadAnswer(golden.AsSpan(9), out RaftAnswer answer, out ReadOnlySpan<byte> machine).ShouldBeTrue();
         answer.ShouldBe(Done);
         machine.ToArray().ShouldBe([42]);
     }
@@ -26,11 +26,11 @@ public sealed class ForwardFormatTests
     [Fact]
     public void Answer_AnyThatANodeGives_ComesBackEqual() => Prop.ForAll<int, int, byte[]>((end, index, bytes) =>
     {
-        ForwardEnd drawn = (ForwardEnd)Math.Abs(end % 7);
-        byte[] machine = drawn == ForwardEnd.Done ? bytes : [];
-        ForwardAnswer answer = new(drawn, new LogPosition(new LogIndex(1 + Math.Abs((long)index)), new Term(3)), new NodeId(Math.Abs((long)index) % 5));
+        RaftEnd drawn = (RaftEnd)Math.Abs(end % 7);
+        byte[] machine = drawn == RaftEnd.Done ? bytes : [];
+        RaftAnswer answer = new(drawn, new LogPosition(new LogIndex(1 + Math.Abs((long)index)), new Term(3)), new NodeId(Math.Abs((long)index) % 5));
         byte[] written = [.. ForwardFormat.WriteAnswerHead(answer), .. machine];
-        ForwardFormat.TryReadAnswer(written, out ForwardAnswer read, out ReadOnlySpan<byte> rest).ShouldBeTrue();
+        ForwardFormat.TryReadAnswer(written, out RaftAnswer read, out ReadOnlySpan<byte> rest).ShouldBeTrue();
         read.ShouldBe(answer);
         rest.ToArray().ShouldBe(machine);
     }).ShouldHold();
@@ -38,8 +38,8 @@ public sealed class ForwardFormatTests
     [Fact]
     public void Answer_AnyBytes_NeverThrows() => Prop.ForAll<byte[]>(bytes =>
     {
-        ForwardFormat.TryReadAnswer([1, .. bytes, .. new byte[ForwardFormat.AnswerHeadBytes]], out ForwardAnswer answer, out _);
-        Enum.IsDefined(answer.End).ShouldBe(answer.End <= ForwardEnd.Unknown);
+        bool isRead = ForwardFormat.TryReadAnswer([1, .. bytes, .. new byte[ForwardFormat.AnswerHeadBytes]], out RaftAnswer answer, out _);
+        (isRead && answer.End > RaftEnd.Unknown).ShouldBeFalse();
     }).ShouldHold();
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class ForwardFormatTests
         Refuses(good, at: 19, value: 0xff, "a negative term");
         Refuses(good, at: 27, value: 0xff, "a negative node");
         Refuses(ForwardFormat.WriteAnswerHead(Done with { Position = LogPosition.Zero }), at: 0, value: 1, "done at no place");
-        ForwardFormat.TryReadAnswer([.. ForwardFormat.WriteAnswerHead(Done with { End = ForwardEnd.Busy }), 1], out _, out _).ShouldBeFalse("busy, with a machine's answer");
+        ForwardFormat.TryReadAnswer([.. ForwardFormat.WriteAnswerHead(Done with { End = RaftEnd.Busy }), 1], out _, out _).ShouldBeFalse("busy, with a machine's answer");
         ForwardFormat.TryReadAnswer([.. good, .. new byte[Limits.ForwardAnswerBytesMax]], out _, out _).ShouldBeTrue();
         ForwardFormat.TryReadAnswer([.. good, .. new byte[Limits.ForwardAnswerBytesMax + 1]], out _, out _).ShouldBeFalse();
     }

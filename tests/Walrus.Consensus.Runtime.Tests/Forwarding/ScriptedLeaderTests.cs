@@ -21,7 +21,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     {
         RaftClient client = await StartAsync((node, _) => NotLeader(named: node == Node(2) ? Node(3) : Node(2)));
         using CancellationTokenSource bound = new();
-        Task<ProposalAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
+        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
         await UntilAsync(() => _asked.Count >= Limits.ForwardHopsMax + 1);
         await _solo!.Time.WaitForArmedAsync(2).Within(); // The ticks' and the pause's.
         _asked.ShouldBe([Node(2), Node(3), Node(2), Node(3)]);
@@ -35,27 +35,27 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     public async Task Leader_ThatIsBusyAndThenDone_IsAskedAgainAndItsIndexWaitedFor()
     {
         RaftClient client = await StartAsync((_, count) => count <= 2
-            ? Reply(new ForwardAnswer(count == 1 ? ForwardEnd.Busy : ForwardEnd.Replaced, Leader: Node(2)))
-            : Reply(new ForwardAnswer(ForwardEnd.Done, new LogPosition(new LogIndex(1), new Term(1)), Node(2)), [1]));
-        Task<ProposalAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
+            ? Reply(new RaftAnswer(count == 1 ? RaftEnd.Busy : RaftEnd.Replaced, Leader: Node(2)))
+            : Reply(new RaftAnswer(RaftEnd.Done, new LogPosition(new LogIndex(1), new Term(1)), Node(2)), [1]));
+        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 3, advances: true);
         await _solo!.Host.SettleAsync();
         proposal.IsCompleted.ShouldBeFalse("it is not applied here");
         LogEntry entry = new(new LogIndex(1), new Term(1), EntryKind.Command, MapMachine.Put("x", 1));
         _solo.Host.Receive(new AppendRequest(Node(2), Node(1), new Term(1), LogPosition.Zero, [entry], entry.Index)).ShouldBeTrue();
-        ProposalAnswer answer = await proposal.Within();
-        (answer.End, answer.Answer).ShouldBe((ProposalEnd.Applied, true));
+        RaftAnswer answer = await proposal.Within();
+        (answer.End, answer.Answer).ShouldBe((RaftEnd.Done, true));
         _solo.Machine["x"].ShouldBe(1);
     }
 
     [Fact]
     public async Task Leader_ThatIsDoneWhileThisNodeStops_LeavesTheProposalUnknown()
     {
-        RaftClient client = await StartAsync((_, _) => Reply(new ForwardAnswer(ForwardEnd.Done, new LogPosition(new LogIndex(9), new Term(1)), Node(2)), [1]));
-        Task<ProposalAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
+        RaftClient client = await StartAsync((_, _) => Reply(new RaftAnswer(RaftEnd.Done, new LogPosition(new LogIndex(9), new Term(1)), Node(2)), [1]));
+        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 1);
         await _solo!.DisposeAsync();
-        (await proposal.Within()).End.ShouldBe(ProposalEnd.Unknown);
+        (await proposal.Within()).End.ShouldBe(RaftEnd.Unknown);
     }
 
     [Fact]
@@ -63,14 +63,14 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     {
         ManualTime wire = new();
         RaftClient client = await StartAsync(
-            (_, count) => count <= 2 ? null : Reply(new ForwardAnswer(ForwardEnd.Stopped)), Limits.PeerSweepInterval, wire);
-        Task<ProposalAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
+            (_, count) => count <= 2 ? null : Reply(new RaftAnswer(RaftEnd.Stopped)), Limits.PeerSweepInterval, wire);
+        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 1);
         wire.Advance(2 * Limits.PeerSweepIntervalMax);
-        (await proposal.Within()).End.ShouldBe(ProposalEnd.Unknown);
+        (await proposal.Within()).End.ShouldBe(RaftEnd.Unknown);
         _asked.Count.ShouldBe(1);
         using CancellationTokenSource bound = new();
-        Task<ReadAnswer> read = client.ReadIndexAsync(bound.Token).AsTask();
+        Task<RaftAnswer> read = client.ReadIndexAsync(bound.Token).AsTask();
         await UntilAsync(() => _asked.Count == 2);
         wire.Advance(2 * Limits.PeerSweepIntervalMax);
         await UntilAsync(() => _asked.Count >= 3, advances: true);
@@ -86,11 +86,11 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     {
         RaftClient client = await StartAsync((_, _) => PeerReply.Refuse(new RefusalCode((ushort)code), "no"));
         using CancellationTokenSource bound = new();
-        Task<ProposalAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
+        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
         await UntilAsync(() => _asked.Count >= (isUnknown ? 1 : 2), advances: true);
         if (isUnknown)
         {
-            (await proposal.Within()).End.ShouldBe(ProposalEnd.Unknown);
+            (await proposal.Within()).End.ShouldBe(RaftEnd.Unknown);
             _asked.Count.ShouldBe(1);
         }
 
@@ -100,14 +100,14 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Leader_WithoutALink_IsLookedForAgainWhenAnotherLeads()
     {
-        RaftClient client = await StartAsync((node, _) => Reply(new ForwardAnswer(ForwardEnd.TooLarge, Leader: node)));
+        RaftClient client = await StartAsync((node, _) => Reply(new RaftAnswer(RaftEnd.TooLarge, Leader: node)));
         _networks[0].RemovePeer(Node(2)).ShouldBeTrue();
-        Task<ProposalAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
+        Task<RaftAnswer> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await _solo!.Host.SettleAsync();
         _solo.Host.Receive(new Heartbeat(Node(3), Node(1), new Term(2), LogIndex.Zero, 0)).ShouldBeTrue();
 
         // No time passes: the news wakes it.
-        (await proposal.Within()).End.ShouldBe(ProposalEnd.TooLarge);
+        (await proposal.Within()).End.ShouldBe(RaftEnd.TooLarge);
         _asked.ShouldBe([Node(3)]);
     }
 
@@ -140,9 +140,9 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _over.Dispose();
 
-    private static PeerReply? NotLeader(NodeId named) => Reply(new ForwardAnswer(ForwardEnd.NotLeader, Leader: named));
+    private static PeerReply? NotLeader(NodeId named) => Reply(new RaftAnswer(RaftEnd.NotLeader, Leader: named));
 
-    private static PeerReply? Reply(ForwardAnswer answer, byte[]? machine = null) =>
+    private static PeerReply? Reply(RaftAnswer answer, byte[]? machine = null) =>
         PeerReply.Answer(new PeerPayload(ForwardFormat.WriteAnswerHead(answer), machine));
 
     /// <summary>Node 1 follows node 2; nodes 2 and 3 answer as <paramref name="script"/> says, which gets who is asked and the how many-th question that is; null is no answer.

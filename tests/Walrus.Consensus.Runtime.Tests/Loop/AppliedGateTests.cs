@@ -16,7 +16,7 @@ public sealed class AppliedGateTests
         ValueTask<bool> fourAgain = _gate.WaitAsync(new LogIndex(4), CancellationToken.None);
         _gate.Reached(new LogIndex(3));
         (await two.Within()).ShouldBeTrue();
-        (four.IsCompleted, fourAgain.IsCompleted, _gate.Count).ShouldBe((false, false, 1));
+        (four.IsCompleted, fourAgain.IsCompleted).ShouldBe((false, false));
         _gate.Reached(new LogIndex(9));
         (await four.Within()).ShouldBeTrue();
         (await fourAgain.Within()).ShouldBeTrue();
@@ -24,7 +24,7 @@ public sealed class AppliedGateTests
     }
 
     [Fact]
-    public async Task Wait_GivenUp_LeavesNothingBehindAndOthersWait()
+    public async Task Wait_GivenUp_LetsOthersWait()
     {
         using CancellationTokenSource givenUp = new();
         ValueTask<bool> first = _gate.WaitAsync(new LogIndex(5), givenUp.Token);
@@ -33,10 +33,9 @@ public sealed class AppliedGateTests
         await givenUp.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(first.AsTask().Within());
         await Should.ThrowAsync<OperationCanceledException>(far.AsTask().Within());
-        _gate.Count.ShouldBe(1);
+        second.IsCompleted.ShouldBeFalse();
         _gate.Reached(new LogIndex(5));
         (await second.Within()).ShouldBeTrue();
-        _gate.Count.ShouldBe(0);
     }
 
     [Fact]

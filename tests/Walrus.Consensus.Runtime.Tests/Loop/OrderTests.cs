@@ -31,14 +31,14 @@ public sealed class OrderTests
         await solo.UntilAsync(() => solo.Host.Status.Applied.Value == 1, "the first commit");
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
-        Task<ProposalAnswer> proposal = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
+        Task<RaftAnswer> proposal = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         await solo.Store.Held.Task.Within();
         solo.Sent.OfType<AppendRequest>().ShouldContain(append => append.To == Node(2) && append.Entries.Any(entry => entry.Kind == EntryKind.Command));
         proposal.IsCompleted.ShouldBeFalse();
         solo.Store.Hold = null;
         hold.SetResult();
         solo.Host.Receive(new AppendReply(Node(2), Node(1), solo.Host.Status.Term, new LogIndex(2), IsRejected: false, LogPosition.Zero)).ShouldBeTrue();
-        (await proposal.Within()).End.ShouldBe(ProposalEnd.Applied);
+        (await proposal.Within()).End.ShouldBe(RaftEnd.Done);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class OrderTests
     {
         List<RaftStatus> told = [];
         await using SoloHost solo = await StartAsync(3);
-        solo.Host.RoleChanged += (_, change) => told.Add(change.Status);
+        solo.Host.RoleChanged += (_, _) => told.Add(solo.Host.Status);
         solo.Host.RoleChanged += (_, _) => throw new InvalidOperationException("a watcher's mistake");
         await ProposalTests.ElectAsync(solo);
         await solo.Host.SettleAsync();

@@ -10,11 +10,10 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartLeaderAsync();
         (await solo.Host.ProposeAsync(MapMachine.Put("x", 5)).Within()).Answer.ShouldBe(0L);
-        ProposalAnswer answer = await solo.Host.ProposeAsync(MapMachine.CompareAndSet("x", 5, 6)).Within();
-        answer.End.ShouldBe(ProposalEnd.Applied);
+        RaftAnswer answer = await solo.Host.ProposeAsync(MapMachine.CompareAndSet("x", 5, 6)).Within();
+        answer.End.ShouldBe(RaftEnd.Done);
         answer.Answer.ShouldBe(true);
         answer.Position.Term.ShouldBe(solo.Host.Status.Term);
-        answer.IsRejected.ShouldBeFalse();
         solo.Machine["x"].ShouldBe(6);
     }
 
@@ -24,10 +23,10 @@ public sealed class ProposalTests
         await using SoloHost solo = await StartLeaderAsync();
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
-        Task<ProposalAnswer> first = solo.Host.ProposeAsync(MapMachine.Put("x", 0)).AsTask();
+        Task<RaftAnswer> first = solo.Host.ProposeAsync(MapMachine.Put("x", 0)).AsTask();
         await solo.Store.Held.Task.Within();
         int before = solo.Store.Persisted.Count;
-        Task<ProposalAnswer>[] rest = [.. Enumerable.Range(1, 100).Select(value => solo.Host.ProposeAsync(MapMachine.Put("x", value)).AsTask())];
+        Task<RaftAnswer>[] rest = [.. Enumerable.Range(1, 100).Select(value => solo.Host.ProposeAsync(MapMachine.Put("x", value)).AsTask())];
         solo.Store.Hold = null;
         hold.SetResult();
         await first.Within();
@@ -40,21 +39,21 @@ public sealed class ProposalTests
     public async Task Propose_OnAFollower_NamesTheLeader()
     {
         await using SoloHost solo = await StartAsync(3);
-        (await solo.Host.ProposeAsync(new byte[1]).Within()).ShouldBe(new ProposalAnswer(ProposalEnd.NotLeader, LogPosition.Zero, NodeId.None));
+        (await solo.Host.ProposeAsync(new byte[1]).Within()).ShouldBe(new RaftAnswer(RaftEnd.NotLeader, LogPosition.Zero, NodeId.None));
         solo.Host.Receive(new Heartbeat(Node(2), Node(1), new Term(1), LogIndex.Zero, 0)).ShouldBeTrue();
         await solo.UntilAsync(() => solo.Host.Status.Leader == Node(2), "following");
-        ProposalAnswer answer = await solo.Host.ProposeAsync(new byte[1]).Within();
-        (answer.End, answer.Leader, answer.IsRejected).ShouldBe((ProposalEnd.NotLeader, Node(2), true));
+        RaftAnswer answer = await solo.Host.ProposeAsync(new byte[1]).Within();
+        (answer.End, answer.Leader).ShouldBe((RaftEnd.NotLeader, Node(2)));
     }
 
     [Fact]
     public async Task Propose_TooLargeForTheCoreOrTheStore_IsRefused()
     {
         await using SoloHost solo = await StartLeaderAsync();
-        (await solo.Host.ProposeAsync(new byte[Limits.ProposalBytesMax + 1]).Within()).End.ShouldBe(ProposalEnd.TooLarge);
+        (await solo.Host.ProposeAsync(new byte[Limits.ProposalBytesMax + 1]).Within()).End.ShouldBe(RaftEnd.TooLarge);
         await using SoloHost tight = await LeaderWithSmallEntriesAsync();
-        (await tight.Host.ProposeAsync(new byte[101]).Within()).End.ShouldBe(ProposalEnd.TooLarge);
-        (await tight.Host.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(ProposalEnd.Applied);
+        (await tight.Host.ProposeAsync(new byte[101]).Within()).End.ShouldBe(RaftEnd.TooLarge);
+        (await tight.Host.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(RaftEnd.Done);
     }
 
     [Fact]
@@ -62,12 +61,11 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartAsync(3, (_, options) => options with { Raft = options.Raft with { UncommittedBytes = 100 } });
         await ElectAsync(solo);
-        Task<ProposalAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
-        (await solo.Host.ProposeAsync(new byte[200]).Within()).End.ShouldBe(ProposalEnd.Busy);
+        Task<RaftAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
+        (await solo.Host.ProposeAsync(new byte[200]).Within()).End.ShouldBe(RaftEnd.Busy);
         waiting.IsCompleted.ShouldBeFalse();
         await solo.UntilAsync(() => waiting.IsCompleted, "the end of a proposal that nobody acknowledges");
-        (await waiting).End.ShouldBe(ProposalEnd.Unknown);
-        (await waiting).IsRejected.ShouldBeFalse();
+        (await waiting).End.ShouldBe(RaftEnd.Unknown);
     }
 
     [Fact]
@@ -75,13 +73,13 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartAsync(3);
         await ElectAsync(solo);
-        List<Task<ProposalAnswer>> proposals = [];
+        List<Task<RaftAnswer>> proposals = [];
         for (int i = 0; i <= Limits.ProposalsPendingMax; i++)
         {
             proposals.Add(solo.Host.ProposeAsync(ReadOnlyMemory<byte>.Empty).AsTask());
         }
 
-        (await proposals[^1].Within()).End.ShouldBe(ProposalEnd.Busy);
+        (await proposals[^1].Within()).End.ShouldBe(RaftEnd.Busy);
         proposals[0].IsCompleted.ShouldBeFalse();
     }
 
@@ -90,7 +88,7 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartAsync(3);
         await ElectAsync(solo);
-        Task<ProposalAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
+        Task<RaftAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         await solo.Host.SettleAsync();
         Term term = new(solo.Host.Status.Term.Value + 1);
         LogEntry[] others =
@@ -99,8 +97,8 @@ public sealed class ProposalTests
             new LogEntry(new LogIndex(2), term, EntryKind.NoOp, default),
         ];
         solo.Host.Receive(new AppendRequest(Node(2), Node(1), term, LogPosition.Zero, others, new LogIndex(2))).ShouldBeTrue();
-        ProposalAnswer answer = await waiting.Within();
-        (answer.End, answer.Leader, answer.IsRejected).ShouldBe((ProposalEnd.Replaced, Node(2), true));
+        RaftAnswer answer = await waiting.Within();
+        (answer.End, answer.Leader).ShouldBe((RaftEnd.Replaced, Node(2)));
         solo.Machine.History.ShouldBeEmpty();
     }
 
@@ -109,12 +107,12 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartAsync(3);
         await ElectAsync(solo);
-        Task<ProposalAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
+        Task<RaftAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         await solo.Host.SettleAsync();
         Term term = new(solo.Host.Status.Term.Value + 1);
         Snapshot snapshot = new(new LogPosition(new LogIndex(50), term), MemberSet.OfVoters(Node(1), Node(2), Node(3)), 0, Crc32C.Compute([]));
         solo.Host.Receive(new SnapshotChunk(Node(2), Node(1), term, snapshot, 0, default)).ShouldBeTrue();
-        (await waiting.Within()).End.ShouldBe(ProposalEnd.Unknown);
+        (await waiting.Within()).End.ShouldBe(RaftEnd.Unknown);
         solo.Machine.Restores.ShouldBe(1);
     }
 
@@ -125,7 +123,7 @@ public sealed class ProposalTests
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;
         using CancellationTokenSource cancel = new();
-        Task<ProposalAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1), cancel.Token).AsTask();
+        Task<RaftAnswer> waiting = solo.Host.ProposeAsync(MapMachine.Put("x", 1), cancel.Token).AsTask();
         await solo.Store.Held.Task.Within();
         await cancel.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => waiting.Within());
@@ -138,14 +136,14 @@ public sealed class ProposalTests
     public async Task ChangeMembership_SenselessOrTooEarly_SaysSo()
     {
         await using SoloHost solo = await StartLeaderAsync();
-        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.Promote, Node(7))).Within()).End.ShouldBe(ProposalEnd.Invalid);
-        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(2))).Within()).End.ShouldBe(ProposalEnd.Applied);
+        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.Promote, Node(7))).Within()).End.ShouldBe(RaftEnd.Invalid);
+        (await solo.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(2))).Within()).End.ShouldBe(RaftEnd.Done);
         solo.Host.Status.Members.IsLearner(Node(2)).ShouldBeTrue();
         await using SoloHost three = await StartAsync(3);
         await ElectAsync(three);
-        (await three.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(4))).Within()).End.ShouldBe(ProposalEnd.ChangePending);
-        (await three.Host.TransferLeadershipAsync(Node(9)).Within()).ShouldBe(TransferAnswer.Invalid);
-        (await three.Host.TransferLeadershipAsync(Node(2)).Within()).ShouldBe(TransferAnswer.Begun);
+        (await three.Host.ChangeMembershipAsync(new MembershipChange(MembershipChangeKind.AddLearner, Node(4))).Within()).End.ShouldBe(RaftEnd.ChangePending);
+        (await three.Host.TransferLeadershipAsync(Node(9)).Within()).End.ShouldBe(RaftEnd.Invalid);
+        (await three.Host.TransferLeadershipAsync(Node(2)).Within()).End.ShouldBe(RaftEnd.Done);
     }
 
     [Fact]
@@ -153,15 +151,15 @@ public sealed class ProposalTests
     {
         await using SoloHost solo = await StartLeaderAsync();
         await solo.Host.ProposeAsync(MapMachine.Put("x", 1)).Within();
-        ReadAnswer answer = await solo.Host.ReadIndexAsync().Within();
-        answer.End.ShouldBe(ReadEnd.Confirmed);
-        answer.Index.ShouldBe(solo.Host.Status.Applied);
+        RaftAnswer answer = await solo.Host.ReadIndexAsync().Within();
+        answer.End.ShouldBe(RaftEnd.Done);
+        answer.Position.Index.ShouldBe(solo.Host.Status.Applied);
         await using SoloHost three = await StartAsync(3);
-        (await three.Host.ReadIndexAsync().Within()).End.ShouldBe(ReadEnd.NotLeader);
+        (await three.Host.ReadIndexAsync().Within()).End.ShouldBe(RaftEnd.NotLeader);
         await ElectAsync(three);
-        Task<ReadAnswer> read = three.Host.ReadIndexAsync().AsTask();
+        Task<RaftAnswer> read = three.Host.ReadIndexAsync().AsTask();
         await three.UntilAsync(() => read.IsCompleted, "a read that nobody confirms");
-        (await read).End.ShouldBe(ReadEnd.NotLeader);
+        (await read).End.ShouldBe(RaftEnd.NotLeader);
     }
 
     /// <summary>Makes node 1 of three the leader, by a vote of node 2.</summary>

@@ -60,7 +60,7 @@ public sealed class SnapshotTests
     {
         for (int value = 0; value < count; value++)
         {
-            (await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Within()).End.ShouldBe(ProposalEnd.Applied);
+            (await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Within()).End.ShouldBe(RaftEnd.Done);
         }
     }
 }

@@ -19,12 +19,12 @@ public sealed class SharedEngineTests
         await UntilLeaderAsync(first, time);
         AlreadyClaimedException refusal = await Should.ThrowAsync<AlreadyClaimedException>(() => StartAsync(engine, time, RaftStart.Resume));
         refusal.Message.ShouldContain("in use by another owner in this process");
-        (await first.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(ProposalEnd.Applied);
+        (await first.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(RaftEnd.Done);
         await first.DisposeAsync();
         await using RaftHost second = await StartAsync(engine, time, RaftStart.Resume);
         await first.DisposeAsync();
         await UntilLeaderAsync(second, time);
-        (await second.ProposeAsync(MapMachine.Put("x", 2)).Within()).End.ShouldBe(ProposalEnd.Applied);
+        (await second.ProposeAsync(MapMachine.Put("x", 2)).Within()).End.ShouldBe(RaftEnd.Done);
         await Should.ThrowAsync<AlreadyClaimedException>(() => StartAsync(engine, time, RaftStart.Resume));
     }
 
@@ -60,7 +60,7 @@ public sealed class SharedEngineTests
         await using RaftHost host = await StartAsync(engine, time, RaftStart.Found);
         await UntilLeaderAsync(host, time);
         await engine.SetValueAsync(StoreNames.State, new byte[] { 1 });
-        (await host.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(ProposalEnd.Unknown);
+        (await host.ProposeAsync(MapMachine.Put("x", 1)).Within()).End.ShouldBe(RaftEnd.Unknown);
         Exception cause = (await host.Stopped.Within())!;
         cause.ShouldBeOfType<BrokenInvariantException>().Message.ShouldContain("an engine can have only one Raft host");
     }

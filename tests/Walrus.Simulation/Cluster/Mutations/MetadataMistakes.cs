@@ -14,20 +14,8 @@ internal sealed class ForgetsACommand : Mistake
     {
         private const int Every = 23;
 
-        public void Apply(ReadOnlySpan<CommittedCommand> commands, Span<object?> answers)
-        {
-            for (int i = 0; i < commands.Length; i++)
-            {
-                if (commands[i].Position.Index.Value % Every == 0 && commands[i].Position.Index.Value > Every)
-                {
-                    answers[i] = new MetadataResult(MetadataOutcome.Done);
-                }
-                else
-                {
-                    right.Apply(commands[i..(i + 1)], answers[i..(i + 1)]);
-                }
-            }
-        }
+        public object? Apply(LogPosition position, ReadOnlyMemory<byte> command) =>
+            position.Index.Value % Every == 0 && position.Index.Value > Every ? new MetadataResult(MetadataOutcome.Done) : right.Apply(position, command);
 
         public void TakeSnapshot(IBufferWriter<byte> into) => right.TakeSnapshot(into);
 
@@ -42,7 +30,7 @@ internal sealed class IgnoresSnapshots : Mistake
 
     private sealed class Front(IStateMachine right) : IStateMachine
     {
-        public void Apply(ReadOnlySpan<CommittedCommand> commands, Span<object?> answers) => right.Apply(commands, answers);
+        public object? Apply(LogPosition position, ReadOnlyMemory<byte> command) => right.Apply(position, command);
 
         public void TakeSnapshot(IBufferWriter<byte> into) => right.TakeSnapshot(into);
 
