@@ -35,13 +35,10 @@ public sealed class MemberSet : IEquatable<MemberSet>
     /// </summary>
     public static MemberSet? TryCreate(IEnumerable<NodeId> voters, IEnumerable<NodeId> learners)
     {
-        ImmutableArray<NodeId> sortedVoters = [.. voters.Order()];
-        ImmutableArray<NodeId> sortedLearners = [.. learners.Order()];
-        bool isSound = sortedVoters.Length <= Limits.VotersMax
-            && sortedVoters.Length + sortedLearners.Length <= Limits.MembersMax
-            && IsStrictlyAscending(sortedVoters) && IsStrictlyAscending(sortedLearners)
-            && !sortedVoters.Any(voter => sortedLearners.BinarySearch(voter) >= 0);
-        return isSound ? new MemberSet(sortedVoters, sortedLearners) : null;
+        MemberSet members = new([.. voters.Order()], [.. learners.Order()]);
+        bool isSound = members.Voters.Length <= Limits.VotersMax && members.Count <= Limits.MembersMax
+            && members.All.Where(node => node.Value > 0).Distinct().Count() == members.Count;
+        return isSound ? members : null;
     }
 
     /// <summary>The voters of a new cluster.</summary>
@@ -70,20 +67,4 @@ public sealed class MemberSet : IEquatable<MemberSet>
 
     /// <summary>As transcripts write it: voters, then learners behind a plus sign.</summary>
     public override string ToString() => Learners.IsEmpty ? $"{{{string.Join(' ', Voters)}}}" : $"{{{string.Join(' ', Voters)} + {string.Join(' ', Learners)}}}";
-
-    private static bool IsStrictlyAscending(ImmutableArray<NodeId> sorted)
-    {
-        NodeId before = NodeId.None;
-        foreach (NodeId node in sorted)
-        {
-            if (node <= before)
-            {
-                return false;
-            }
-
-            before = node;
-        }
-
-        return true;
-    }
 }

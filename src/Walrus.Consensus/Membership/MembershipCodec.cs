@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Consensus;
@@ -24,14 +22,13 @@ public static class MembershipCodec
     public static byte[] Encode(MemberSet members)
     {
         byte[] bytes = new byte[EncodedBytes(members)];
-        bytes[0] = Version;
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(1), (ushort)members.Voters.Length);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(3), (ushort)members.Learners.Length);
-        int at = HeaderBytes;
-        foreach (NodeId node in members.Voters.AddRange(members.Learners))
+        SpanWriter writer = new(bytes);
+        writer.Byte(Version);
+        writer.UInt16((ushort)members.Voters.Length);
+        writer.UInt16((ushort)members.Learners.Length);
+        foreach (NodeId node in members.All)
         {
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(at), node.Value);
-            at += sizeof(long);
+            writer.Int64(node.Value);
         }
 
         return bytes;
@@ -41,30 +38,22 @@ public static class MembershipCodec
     public static bool TryDecode(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out MemberSet? members)
     {
         members = null;
-        if (bytes.Length < HeaderBytes || bytes[0] != Version)
+        SpanReader reader = new(bytes);
+        byte version = reader.Byte();
+        int voters = reader.UInt16();
+        int count = voters + reader.UInt16();
+        if (version != Version || voters == 0 || reader.Remaining != count * sizeof(long))
         {
             return false;
         }
 
-        int voters = BinaryPrimitives.ReadUInt16LittleEndian(bytes[1..]);
-        int learners = BinaryPrimitives.ReadUInt16LittleEndian(bytes[3..]);
-        if (voters == 0 || bytes.Length != HeaderBytes + ((voters + learners) * sizeof(long)))
-        {
-            return false;
-        }
-
-        members = MemberSet.TryCreate(Nodes(bytes[HeaderBytes..], voters), Nodes(bytes[(HeaderBytes + (voters * sizeof(long)))..], learners));
-        return members is not null;
-    }
-
-    private static ImmutableArray<NodeId> Nodes(ReadOnlySpan<byte> bytes, int count)
-    {
-        ImmutableArray<NodeId>.Builder nodes = ImmutableArray.CreateBuilder<NodeId>(count);
+        NodeId[] nodes = new NodeId[count];
         for (int i = 0; i < count; i++)
         {
-            nodes.Add(new NodeId(BinaryPrimitives.ReadInt64LittleEndian(bytes[(i * sizeof(long))..])));
+            nodes[i] = new NodeId(reader.Int64());
         }
 
-        return nodes.MoveToImmutable();
+        members = MemberSet.TryCreate(nodes[..voters], nodes[voters..]);
+        return members is not null;
     }
 }

@@ -29,7 +29,7 @@ internal sealed class ProgressTable(NodeContext parts)
     {
         MemberSet members = parts.Members;
         _others.RemoveAll(progress => !members.Contains(progress.Id));
-        foreach (NodeId node in members.Voters.AddRange(members.Learners))
+        foreach (NodeId node in members.All)
         {
             if (node != parts.Id && Find(node) is null)
             {

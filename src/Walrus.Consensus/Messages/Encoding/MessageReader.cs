@@ -33,15 +33,9 @@ public static class MessageReader
 
         byte flags = reader.Byte();
         bool isPlain = reader.Byte() == 0 && (flags & ~FlagsOf(kind)) == 0;
-        Envelope envelope = new(new NodeId(reader.Int64()), new NodeId(reader.Int64()), new Term(reader.Int64()), flags);
-        Message? read = isPlain ? ReadBody(kind, envelope, ref reader) : null;
-        if (read is null || !reader.IsComplete)
-        {
-            return MessageReadOutcome.Malformed;
-        }
-
-        message = read;
-        return MessageReadOutcome.Read;
+        Message? read = isPlain ? ReadBody(kind, flags, ref reader) : null;
+        message = reader.IsComplete ? read : null;
+        return message is null ? MessageReadOutcome.Malformed : MessageReadOutcome.Read;
     }
 
     private static int FlagsOf(MessageKind kind) => kind switch
@@ -52,25 +46,29 @@ public static class MessageReader
         _ => 0,
     };
 
-    private static Message? ReadBody(MessageKind kind, Envelope envelope, ref SpanReader reader)
+    private static Message? ReadBody(MessageKind kind, byte flags, ref SpanReader reader)
     {
-        (NodeId from, NodeId to, Term term, _) = envelope;
+        NodeId from = new(reader.Int64());
+        NodeId to = new(reader.Int64());
+        Term term = new(reader.Int64());
         return kind switch
         {
             MessageKind.VoteRequest =>
-                new VoteRequest(from, to, term, reader.Position(), envelope.Has(MessageFormat.IsPreVote), envelope.Has(MessageFormat.IsTransfer)),
-            MessageKind.VoteReply => new VoteReply(from, to, term, envelope.Has(MessageFormat.IsPreVote), envelope.Has(MessageFormat.IsGranted)),
-            MessageKind.AppendRequest => ReadAppend(envelope, ref reader),
-            MessageKind.AppendReply => new AppendReply(from, to, term, reader.Index(), envelope.Has(MessageFormat.IsRejected), reader.Position()),
+                new VoteRequest(from, to, term, reader.Position(), Has(MessageFormat.IsPreVote), Has(MessageFormat.IsTransfer)),
+            MessageKind.VoteReply => new VoteReply(from, to, term, Has(MessageFormat.IsPreVote), Has(MessageFormat.IsGranted)),
+            MessageKind.AppendRequest => ReadAppend(from, to, term, ref reader),
+            MessageKind.AppendReply => new AppendReply(from, to, term, reader.Index(), Has(MessageFormat.IsRejected), reader.Position()),
             MessageKind.Heartbeat => new Heartbeat(from, to, term, reader.Index(), reader.Int64()),
             MessageKind.HeartbeatReply => new HeartbeatReply(from, to, term, reader.Int64()),
-            MessageKind.SnapshotChunk => ReadChunk(envelope, ref reader),
+            MessageKind.SnapshotChunk => new SnapshotChunk(from, to, term, reader.Snapshot(), reader.Int64(), reader.Bytes(reader.Int32()).ToArray()),
             MessageKind.SnapshotReply => new SnapshotReply(from, to, term, reader.Position(), reader.Int64()),
             _ => new TimeoutNow(from, to, term),
         };
+
+        bool Has(byte flag) => (flags & flag) != 0;
     }
 
-    private static AppendRequest? ReadAppend(Envelope envelope, ref SpanReader reader)
+    private static AppendRequest? ReadAppend(NodeId from, NodeId to, Term leaders, ref SpanReader reader)
     {
         LogPosition previous = reader.Position();
         LogIndex committed = reader.Index();
@@ -103,29 +101,6 @@ public static class MessageReader
             at += bytes.Length;
         }
 
-        return new AppendRequest(envelope.From, envelope.To, envelope.Term, previous, entries, committed);
-    }
-
-    private static SnapshotChunk? ReadChunk(Envelope envelope, ref SpanReader reader)
-    {
-        LogPosition position = reader.Position();
-        long bytes = reader.Int64();
-        uint checksum = reader.UInt32();
-        if (!MembershipCodec.TryDecode(reader.Bytes(reader.UInt16()), out MemberSet? members))
-        {
-            return null;
-        }
-
-        long at = reader.Int64();
-        ReadOnlySpan<byte> data = reader.Bytes(reader.Int32());
-        return reader.IsFailed
-            ? null
-            : new SnapshotChunk(envelope.From, envelope.To, envelope.Term, new Snapshot(position, members, bytes, checksum), at, data.ToArray());
-    }
-
-    /// <summary>What every message begins with.</summary>
-    private readonly record struct Envelope(NodeId From, NodeId To, Term Term, byte Flags)
-    {
-        public bool Has(byte flag) => (Flags & flag) != 0;
+        return new AppendRequest(from, to, leaders, previous, entries, committed);
     }
 }

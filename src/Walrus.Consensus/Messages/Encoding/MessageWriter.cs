@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Walrus.Consensus;
 
 /// <summary>
@@ -22,20 +20,17 @@ public static class MessageWriter
         _ => throw new ArgumentException($"{message.GetType().Name} is not a Raft message.", nameof(message)),
     };
 
-    /// <summary>Writes <paramref name="message"/>; its indexes must be those that a core gives: entries follow the previous one without gaps.</summary>
-    public static void Write(Message message, IBufferWriter<byte> into)
-    {
-        int bytes = Bytes(message);
-        into.Advance(Write(message, into.GetSpan(bytes)[..bytes]));
-    }
-
-    /// <summary>Writes <paramref name="message"/> to the beginning of <paramref name="into"/>, which has room for <see cref="Bytes"/>; returns how many were written.</summary>
+    /// <summary>
+    /// Writes <paramref name="message"/> to the beginning of <paramref name="into"/>, which has room for <see cref="Bytes"/>; returns how many were written. Its indexes must be
+    /// those that a core gives: entries follow the previous one without gaps.
+    /// </summary>
     public static int Write(Message message, Span<byte> into)
     {
+        (MessageKind kind, int flags) = HeadOf(message);
         SpanWriter writer = new(into);
         writer.Byte(MessageFormat.Version);
-        writer.Byte((byte)KindOf(message));
-        writer.Byte(FlagsOf(message));
+        writer.Byte((byte)kind);
+        writer.Byte((byte)flags);
         writer.Byte(0);
         writer.Int64(message.From.Value);
         writer.Int64(message.To.Value);
@@ -66,7 +61,10 @@ public static class MessageWriter
                 writer.Int64(reply.Round);
                 break;
             case SnapshotChunk chunk:
-                WriteChunk(chunk, ref writer);
+                writer.Snapshot(chunk.Snapshot);
+                writer.Int64(chunk.Position);
+                writer.Int32(chunk.Data.Length);
+                writer.Bytes(chunk.Data.Span);
                 break;
             case SnapshotReply reply:
                 writer.Position(reply.Snapshot);
@@ -90,19 +88,6 @@ public static class MessageWriter
         }
     }
 
-    private static void WriteChunk(SnapshotChunk chunk, ref SpanWriter writer)
-    {
-        byte[] members = MembershipCodec.Encode(chunk.Snapshot.Members);
-        writer.Position(chunk.Snapshot.Position);
-        writer.Int64(chunk.Snapshot.Bytes);
-        writer.UInt32(chunk.Snapshot.Checksum);
-        writer.UInt16((ushort)members.Length);
-        writer.Bytes(members);
-        writer.Int64(chunk.Position);
-        writer.Int32(chunk.Data.Length);
-        writer.Bytes(chunk.Data.Span);
-    }
-
     private static int EntriesBytes(IReadOnlyList<LogEntry> entries)
     {
         int bytes = 0;
@@ -114,28 +99,17 @@ public static class MessageWriter
         return bytes;
     }
 
-    private static MessageKind KindOf(Message message) => message switch
+    private static (MessageKind Kind, int Flags) HeadOf(Message message) => message switch
     {
-        VoteRequest => MessageKind.VoteRequest,
-        VoteReply => MessageKind.VoteReply,
-        AppendRequest => MessageKind.AppendRequest,
-        AppendReply => MessageKind.AppendReply,
-        Heartbeat => MessageKind.Heartbeat,
-        HeartbeatReply => MessageKind.HeartbeatReply,
-        SnapshotChunk => MessageKind.SnapshotChunk,
-        SnapshotReply => MessageKind.SnapshotReply,
-        TimeoutNow => MessageKind.TimeoutNow,
+        VoteRequest request => (MessageKind.VoteRequest, (request.IsPreVote ? MessageFormat.IsPreVote : 0) | (request.IsTransfer ? MessageFormat.IsTransfer : 0)),
+        VoteReply reply => (MessageKind.VoteReply, (reply.IsPreVote ? MessageFormat.IsPreVote : 0) | (reply.IsGranted ? MessageFormat.IsGranted : 0)),
+        AppendRequest => (MessageKind.AppendRequest, 0),
+        AppendReply reply => (MessageKind.AppendReply, reply.IsRejected ? MessageFormat.IsRejected : 0),
+        Heartbeat => (MessageKind.Heartbeat, 0),
+        HeartbeatReply => (MessageKind.HeartbeatReply, 0),
+        SnapshotChunk => (MessageKind.SnapshotChunk, 0),
+        SnapshotReply => (MessageKind.SnapshotReply, 0),
+        TimeoutNow => (MessageKind.TimeoutNow, 0),
         _ => throw new ArgumentException($"{message.GetType().Name} is not a Raft message.", nameof(message)),
     };
-
-    private static byte FlagsOf(Message message) => message switch
-    {
-        VoteRequest request => Flags((request.IsPreVote, MessageFormat.IsPreVote), (request.IsTransfer, MessageFormat.IsTransfer)),
-        VoteReply reply => Flags((reply.IsPreVote, MessageFormat.IsPreVote), (reply.IsGranted, MessageFormat.IsGranted)),
-        AppendReply reply => Flags((reply.IsRejected, MessageFormat.IsRejected), default),
-        _ => 0,
-    };
-
-    private static byte Flags((bool IsSet, byte Flag) one, (bool IsSet, byte Flag) other) =>
-        (byte)((one.IsSet ? one.Flag : 0) | (other.IsSet ? other.Flag : 0));
 }
