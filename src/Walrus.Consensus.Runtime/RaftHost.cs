@@ -22,10 +22,10 @@ public sealed class RaftHost : IAsyncDisposable
         _parts = parts;
         HostLoop loop = new(parts, core, () => RoleChanged?.Invoke(this, EventArgs.Empty));
         loop.PublishStatus();
-        parts.Log.Started(parts.Status);
+        parts.Log.Started(core.Id, core.Term, core.Last, core.Members);
         if (parts.Store.Loss is { } loss)
         {
-            parts.Log.Lost(loss);
+            parts.Log.Lost(core.Id, loss);
         }
 
         _loop = BackgroundWork.Start(loop.RunAsync);
@@ -130,7 +130,7 @@ public sealed class RaftHost : IAsyncDisposable
     internal void ReportUnreadable(NodeId from, string reason)
     {
         _parts.Meter.Unreadable();
-        _parts.Log.Unreadable(from, reason);
+        _parts.Log.Unreadable(Status.Id, from, reason);
     }
 
     /// <summary>Ends what is being written, answers all pending requests, and stops. Does not throw what <see cref="Stopped"/> says.</summary>

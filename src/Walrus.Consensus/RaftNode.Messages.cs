@@ -51,12 +51,10 @@ public sealed partial class RaftNode
             case VoteReply reply:
                 OnVoteReply(reply);
                 return StepOutcome.Taken;
-            case AppendReply reply:
-                return OnLeadersReply(_leadership?.OnReply(reply));
-            case HeartbeatReply reply:
-                return OnLeadersReply(_leadership?.OnReply(reply));
-            case SnapshotReply reply:
-                return OnLeadersReply(_leadership?.OnReply(reply));
+            case AppendReply or HeartbeatReply or SnapshotReply:
+                bool? isMember = _leadership?.OnReply(message);
+                StepDownIfRemoved();
+                return isMember == false ? StepOutcome.UnknownSender : StepOutcome.Taken;
             case TimeoutNow:
                 OnTimeoutNow();
                 return StepOutcome.Taken;
@@ -90,12 +88,6 @@ public sealed partial class RaftNode
             AppendRequest append => _appends.OnAppend(append),
             _ => _appends.OnHeartbeat((Heartbeat)message),
         };
-    }
-
-    private StepOutcome OnLeadersReply(bool? isMember)
-    {
-        StepDownIfRemoved();
-        return isMember == false ? StepOutcome.UnknownSender : StepOutcome.Taken;
     }
 
     /// <summary>An old leader, or a candidate whose term fell behind while it was away, learns of the newer term and stops.</summary>

@@ -36,7 +36,7 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
         catch (Exception fault)
         {
             cause = fault;
-            parts.Log.Failed(fault);
+            parts.Log.Failed(fault, core.Id, fault.Message);
         }
 
         await CloseAsync();
@@ -93,7 +93,7 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
         parts.Meter.Stepped(outcome);
         if (outcome is StepOutcome.Malformed or StepOutcome.Contradiction)
         {
-            parts.Log.Rejected(message, outcome);
+            parts.Log.Rejected(core.Id, message, outcome);
         }
     }
 
@@ -142,14 +142,14 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
 
     private void TellRole()
     {
-        parts.Log.RoleChanged(parts.Status);
+        parts.Log.RoleChanged(core.Id, core.Role, core.Leader, core.Term);
         try
         {
             roleChanged();
         }
         catch (Exception fault)
         {
-            parts.Log.WatcherFailed(fault); // An observer's fault is no reason to stop taking part.
+            parts.Log.WatcherFailed(fault, core.Id); // An observer's fault is no reason to stop taking part.
         }
     }
 

@@ -37,12 +37,12 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
             parts.Machine.Restore(snapshot.Position, right);
             _lastTried = snapshot.Position.Index;
             parts.Meter.Snapshotted("installed");
-            parts.Log.SnapshotInstalled(snapshot);
+            parts.Log.SnapshotInstalled(core.Id, snapshot.Position, snapshot.Bytes);
         }
         else
         {
             parts.Meter.Snapshotted("damaged");
-            parts.Log.SnapshotDamaged(snapshot);
+            parts.Log.SnapshotDamaged(core.Id, snapshot.Position);
         }
 
         core.ReportSnapshot(snapshot, bytes is not null);
@@ -105,7 +105,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
         }
 
         parts.Meter.Snapshotted("taken");
-        parts.Log.SnapshotKept(written.Snapshot);
+        parts.Log.SnapshotKept(core.Id, written.Snapshot.Position, written.Snapshot.Bytes);
         LogIndex through = parts.Options.Snapshots.CompactThrough(written.Snapshot.Position.Index, parts.Store.Base.Index);
         if (through > parts.Store.Base.Index && core.Compact(through))
         {
@@ -116,6 +116,6 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
     private void Failed(string reason)
     {
         parts.Meter.Snapshotted("failed");
-        parts.Log.SnapshotFailed(reason);
+        parts.Log.SnapshotFailed(core.Id, reason);
     }
 }

@@ -17,7 +17,7 @@ public interface IStateMachine
     object? Apply(LogPosition position, ReadOnlyMemory<byte> command);
 
     /// <summary>
-    /// Writes the whole state, at most <see cref="Limits.SnapshotBytesMax"/> bytes. Equal states should give equal bytes. Runs between two batches of
+    /// Writes the whole state, at most <see cref="Limits.SnapshotBytesMax"/> bytes. Equal states should give equal bytes. Runs between two
     /// commands, which wait meanwhile.
     /// </summary>
     void TakeSnapshot(IBufferWriter<byte> into);

@@ -46,7 +46,7 @@ internal sealed partial class EngineStore
             default:
                 if (facts.State is { } other)
                 {
-                    new RuntimeLog(options.Logging.CreateLogger(RuntimeLog.Category), node).TookOver(other.Node);
+                    new RuntimeLog(options.Logging.CreateLogger(RuntimeLog.Category)).TookOver(node, other.Node);
                 }
 
                 MemberSet founders = options.Start == RaftStart.Found ? options.InitialMembers : MemberSet.Empty;
@@ -71,22 +71,18 @@ internal sealed partial class EngineStore
 
     private static StoreFacts Survey(LogEngine engine)
     {
-        ImmutableArray<FoundTopic>.Builder topics = ImmutableArray.CreateBuilder<FoundTopic>();
-        foreach (Topic topic in engine.EnumerateTopics().Where(topic => StoreNames.TryParse(topic.Name, out _, out _)).OrderBy(topic => topic.Name.Value, StringComparer.Ordinal))
-        {
-            _ = StoreNames.TryParse(topic.Name, out StoreTopicKind kind, out long number);
-            topics.Add(new FoundTopic(kind, number, topic.Partitions[0].Start, topic.Partitions[0].End));
-        }
-
         ReadOnlyMemory<byte> value = engine.FindValue(StoreNames.State) ?? default; // An empty value is none.
         return new StoreFacts
         {
             Store = engine.StoreId,
             HasState = !value.IsEmpty,
             State = StateValueCodec.TryDecode(value.Span, out StateValue? state) ? state : null,
-            Topics = topics.ToImmutable(),
+            Topics = [.. engine.EnumerateTopics().Select(Found).OfType<FoundTopic>().OrderBy(topic => StoreNames.Of(topic.Kind, topic.Number).Value, StringComparer.Ordinal)],
         };
     }
+
+    private static FoundTopic? Found(Topic topic) =>
+        StoreNames.TryParse(topic.Name, out StoreTopicKind kind, out long number) ? new FoundTopic(kind, number, topic.Partitions[0].Start, topic.Partitions[0].End) : null;
 
     /// <summary>The term stays, where it can be read: so that old leaders are still known to be old. The vote and the founders' right to begin do not.</summary>
     private static StateValue LostState(StoreFacts facts, NodeId node, string loss) => new()

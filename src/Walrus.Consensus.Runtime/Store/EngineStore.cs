@@ -202,13 +202,8 @@ internal sealed partial class EngineStore : IRaftStore
 
     private Term TermAt(LogIndex index)
     {
-        if (_recent.TryGetTerm(index, out Term term))
-        {
-            return term;
-        }
-
         List<LogEntry> entry = [];
-        _log.Read(index, index, 1, entry);
+        Read(index, index, 1, entry);
         return entry[0].Term;
     }
 

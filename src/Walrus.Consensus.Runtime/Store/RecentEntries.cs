@@ -59,14 +59,6 @@ internal sealed class RecentEntries(long bytesMax)
         return true;
     }
 
-    /// <summary>The term of an entry; false when it is not here.</summary>
-    public bool TryGetTerm(LogIndex index, out Term term)
-    {
-        bool isHere = _entries.Count > _from && index >= _entries[_from].Index && index <= _entries[^1].Index;
-        term = isHere ? _entries[_from + (int)(index - _entries[_from].Index)].Term : Term.Zero;
-        return isHere;
-    }
-
     private void Truncate(LogIndex first)
     {
         while (_entries.Count > _from && _entries[^1].Index >= first)

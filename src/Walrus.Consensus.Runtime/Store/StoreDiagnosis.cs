@@ -65,8 +65,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
 
     private static StoreDiagnosis? LossOfLog(StoreFacts facts, StateValue state)
     {
-        FoundTopic? log = Find(facts, StoreTopicKind.Log, state.Log);
-        if (log is not { } found)
+        if (Find(facts, StoreTopicKind.Log, state.Log) is not { } found)
         {
             return Lost("Its Raft log is missing.");
         }
@@ -92,18 +91,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
         return Find(facts, StoreTopicKind.Snapshot, snapshot.Number) is null ? Lost($"Its snapshot at {snapshot.Snapshot.Position} is missing.") : null;
     }
 
-    private static FoundTopic? Find(StoreFacts facts, StoreTopicKind kind, long number)
-    {
-        foreach (FoundTopic topic in facts.Topics)
-        {
-            if (topic.Kind == kind && topic.Number == number)
-            {
-                return topic;
-            }
-        }
-
-        return null;
-    }
+    private static FoundTopic? Find(StoreFacts facts, StoreTopicKind kind, long number) => facts.Topics.FirstOrDefault(topic => topic.Kind == kind && topic.Number == number);
 
     private static StoreDiagnosis Lost(string what) => new(StoreVerdict.Lost, what);
 }
@@ -113,7 +101,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
 /// <param name="Number">Its number.</param>
 /// <param name="Start">Its first offset.</param>
 /// <param name="End">Past its last.</param>
-internal readonly record struct FoundTopic(StoreTopicKind Kind, long Number, Offset Start, Offset End)
+internal sealed record FoundTopic(StoreTopicKind Kind, long Number, Offset Start, Offset End)
 {
     public bool IsEmpty => End <= Start;
 }

@@ -4,60 +4,48 @@ namespace Walrus.Consensus;
 /// The whole log as the core sees it: what is durable (read through <see cref="ILogReader"/>), what is not yet, what is committed and what was handed
 /// over. Always Base &lt;= Applied &lt;= Committed &lt;= Last and Base &lt;= Stable &lt;= Last.
 /// </summary>
-internal sealed class RaftLog
+/// <remarks>It begins as what <paramref name="reader"/> holds, whose entries have been read into <paramref name="terms"/> and <paramref name="memberships"/>.</remarks>
+internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHistory memberships, LogIndex committed)
 {
-    private readonly ILogReader _reader;
-    private readonly TermRuns _terms;
-    private readonly UnstableTail _tail;
-
-    /// <summary>The log that <paramref name="reader"/> holds; its entries' terms and memberships have been read into the other two.</summary>
-    public RaftLog(ILogReader reader, TermRuns terms, MembershipHistory memberships, LogIndex committed)
-    {
-        _reader = reader;
-        _terms = terms;
-        _tail = new UnstableTail(terms.Last.Index);
-        Memberships = memberships;
-        Committed = committed;
-        Applied = reader.Snapshot?.Position.Index ?? terms.Base.Index;
-    }
+    private readonly UnstableTail _tail = new(terms.Last.Index);
 
     /// <summary>The memberships that the log holds.</summary>
-    public MembershipHistory Memberships { get; }
+    public MembershipHistory Memberships => memberships;
 
     /// <summary>The end of the log, durable or not.</summary>
-    public LogPosition Last => _terms.Last;
+    public LogPosition Last => terms.Last;
 
     /// <summary>Where the log was compacted.</summary>
-    public LogPosition Base => _terms.Base;
+    public LogPosition Base => terms.Base;
 
     /// <summary>The last durable entry.</summary>
     public LogIndex Stable => _tail.Stable;
 
     /// <summary>The last entry known to be committed. Never goes back.</summary>
-    public LogIndex Committed { get; private set; }
+    public LogIndex Committed { get; private set; } = committed;
 
     /// <summary>The last entry handed over to be applied. Never goes back.</summary>
-    public LogIndex Applied { get; private set; }
+    public LogIndex Applied { get; private set; } = reader.Snapshot?.Position.Index ?? terms.Base.Index;
 
     /// <summary>The entries that the next <see cref="Ready"/> makes durable.</summary>
     public IReadOnlyList<LogEntry> Unstable => _tail.Entries;
 
     /// <summary>The snapshot to send to followers that need compacted entries.</summary>
-    public Snapshot? Snapshot => _reader.Snapshot;
+    public Snapshot? Snapshot => reader.Snapshot;
 
     /// <inheritdoc cref="TermRuns.TryGet"/>
-    public bool TryGetTerm(LogIndex index, out Term term) => _terms.TryGet(index, out term);
+    public bool TryGetTerm(LogIndex index, out Term term) => terms.TryGet(index, out term);
 
     /// <inheritdoc cref="TermRuns.LastAtMost"/>
-    public LogPosition LastAtMost(LogIndex index, Term term) => _terms.LastAtMost(index, term);
+    public LogPosition LastAtMost(LogIndex index, Term term) => terms.LastAtMost(index, term);
 
     /// <summary>True when this log holds that very entry.</summary>
-    public bool Holds(LogPosition position) => _terms.TryGet(position.Index, out Term term) && term == position.Term;
+    public bool Holds(LogPosition position) => terms.TryGet(position.Index, out Term term) && term == position.Term;
 
     /// <summary>Adds an entry at the end; a membership is in force at once.</summary>
     public void Append(LogEntry entry)
     {
-        _terms.Add(entry.Position);
+        terms.Add(entry.Position);
         _tail.Add(entry);
         if (entry.Kind == EntryKind.Membership)
         {
@@ -71,7 +59,7 @@ internal sealed class RaftLog
     public void Truncate(LogIndex first, bool rollsBackMembership)
     {
         Invariant.Holds(first > Committed, "a committed entry is never truncated");
-        _terms.Truncate(first);
+        terms.Truncate(first);
         _tail.Truncate(first);
         if (rollsBackMembership)
         {
@@ -99,7 +87,7 @@ internal sealed class RaftLog
     /// <summary>The owner drops the entries up to <paramref name="through"/>.</summary>
     public void Compact(LogIndex through)
     {
-        _terms.Compact(through);
+        terms.Compact(through);
         Memberships.Compact(through);
     }
 
@@ -107,7 +95,7 @@ internal sealed class RaftLog
     public void Install(Snapshot snapshot)
     {
         LogIndex index = snapshot.Position.Index;
-        _terms.Reset(snapshot.Position);
+        terms.Reset(snapshot.Position);
         _tail.Reset(index);
         Memberships.Reset(index, snapshot.Members);
         Committed = index;
@@ -122,7 +110,7 @@ internal sealed class RaftLog
         if (from <= _tail.Stable && from <= through)
         {
             LogIndex stable = LogIndex.Min(through, _tail.Stable);
-            _reader.Read(from, stable, bytesMax, into);
+            reader.Read(from, stable, bytesMax, into);
             for (int i = before; i < into.Count; i++)
             {
                 Invariant.Holds(into[i].Index == from, "the log reader returns the entries that were asked for");
@@ -146,6 +134,6 @@ internal sealed class RaftLog
     public byte[]? ReadSnapshot(Snapshot snapshot, long position, int bytesMax)
     {
         byte[] bytes = new byte[Math.Min(bytesMax, snapshot.Bytes - position)];
-        return _reader.ReadSnapshot(snapshot, position, bytes) == bytes.Length ? bytes : null;
+        return reader.ReadSnapshot(snapshot, position, bytes) == bytes.Length ? bytes : null;
     }
 }

@@ -14,9 +14,6 @@ internal sealed class SnapshotReceiver(NodeContext parts)
     /// <summary>The complete snapshot that the owner is to install, or is installing.</summary>
     public Snapshot? Installing { get; private set; }
 
-    /// <summary>True when there is something for the next <see cref="Ready"/>.</summary>
-    public bool HasWork => _writes.Count > 0 || (Installing is not null && !_isHandedOver);
-
     /// <summary>Takes a piece from the leader, and says which one comes next.</summary>
     public StepOutcome OnChunk(SnapshotChunk chunk)
     {

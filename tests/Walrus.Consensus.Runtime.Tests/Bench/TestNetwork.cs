@@ -47,7 +47,7 @@ internal sealed class TestNetwork
         }
 
         ArrayBufferWriter<byte> bytes = new();
-        MessageWriter.Write(message, bytes);
+        bytes.Advance(MessageWriter.Write(message, bytes.GetSpan(MessageWriter.Bytes(message))));
         if (MessageReader.TryRead(bytes.WrittenSpan, out Message? read) != MessageReadOutcome.Read)
         {
             _violations.Enqueue($"unreadable: {message}");

@@ -31,8 +31,9 @@ public sealed class RecentEntriesTests
 
         if (whole.Count > 0 && steps[^1].Count % 7 > 0)
         {
-            recent.TryGetTerm(whole[^1].Index, out Term last).ShouldBeTrue();
-            last.ShouldBe(whole[^1].Term);
+            List<LogEntry> last = [];
+            recent.TryRead(whole[^1].Index, whole[^1].Index, 1, last).ShouldBeTrue();
+            last.ShouldHaveSingleItem().Term.ShouldBe(whole[^1].Term);
         }
     }).ShouldHold();
 
@@ -41,8 +42,8 @@ public sealed class RecentEntriesTests
     {
         RecentEntries recent = new(1);
         recent.Add([new LogEntry(new LogIndex(1), new Term(1), EntryKind.NoOp, default), new LogEntry(new LogIndex(2), new Term(1), EntryKind.NoOp, default)]);
-        recent.TryGetTerm(new LogIndex(1), out _).ShouldBeFalse();
-        recent.TryGetTerm(new LogIndex(2), out _).ShouldBeTrue();
+        recent.TryRead(new LogIndex(1), new LogIndex(1), 1, []).ShouldBeFalse();
+        recent.TryRead(new LogIndex(2), new LogIndex(2), 1, []).ShouldBeTrue();
         Limits.RecentEntriesBytesMax.ShouldBeGreaterThan(Limits.ApplyBytesDefault, "what was just committed is served from memory");
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using FsCheck;
 using FsCheck.Fluent;
 using Walrus.Testing;
@@ -133,10 +132,9 @@ public sealed class MessageFormatTests
 
     private static byte[] Encode(Message message)
     {
-        ArrayBufferWriter<byte> into = new();
-        MessageWriter.Write(message, into);
-        into.WrittenCount.ShouldBe(MessageWriter.Bytes(message));
-        return into.WrittenSpan.ToArray();
+        byte[] into = new byte[MessageWriter.Bytes(message)];
+        MessageWriter.Write(message, into).ShouldBe(into.Length);
+        return into;
     }
 
     private static MessageReadOutcome Changed(byte[] bytes, int at, byte value)
