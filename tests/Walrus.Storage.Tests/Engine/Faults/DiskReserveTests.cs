@@ -106,7 +106,9 @@ public sealed class DiskReserveTests
                 () =>
                 {
                     next.Time.Advance(Limits.RoomRetryDelay);
-                    return next.Disk.List(TendedStore.Root + "/journal").Count <= FilesMax;
+
+                    // The spare is no file of the ring. The store makes one when packing has left room for it.
+                    return next.Disk.List(TendedStore.Root + "/journal").Count(name => JournalFileName.TryParse(name, out _)) <= FilesMax;
                 },
                 "the file more is given back");
         }
