@@ -90,10 +90,13 @@ internal sealed class BatchJoiner : IDisposable
         long nextDelta = 0;
         for (int i = 0; i < header.Count; i++)
         {
-            if (!TryMove(ref rest, ref writer, ref nextDelta, timeShift, offsetShift))
+            if (!RawEntry.TryTake(ref rest, out RawEntry entry) || entry.OffsetDelta < nextDelta || entry.OffsetDelta >= int.MaxValue
+                || !entry.TryWrite(ref writer, timeShift, offsetShift))
             {
                 return false;
             }
+
+            nextDelta = entry.OffsetDelta + 1;
         }
 
         if (!rest.IsEmpty || nextDelta != header.Span)
@@ -109,42 +112,6 @@ internal sealed class BatchJoiner : IDisposable
             LastOffsetDelta = offsetShift + header.LastOffsetDelta,
             MaxTimestamp = header.MaxTimestamp > _header.MaxTimestamp ? header.MaxTimestamp : _header.MaxTimestamp,
         };
-        return true;
-    }
-
-    /// <summary>Writes the next entry of <paramref name="rest"/> for its new place; false when it does not parse or does not fit.</summary>
-    private static bool TryMove(ref ReadOnlySpan<byte> rest, ref SpanWriter writer, ref long nextDelta, long timeShift, int offsetShift)
-    {
-        if (!VarInt.TryRead(rest, out long length, out int lengthBytes) || length < 1 || length > rest.Length - lengthBytes)
-        {
-            return false;
-        }
-
-        ReadOnlySpan<byte> entry = rest.Slice(lengthBytes, (int)length);
-        rest = rest[(lengthBytes + (int)length)..];
-        if (!VarInt.TryRead(entry[1..], out long time, out int timeBytes)
-            || !VarInt.TryRead(entry[(1 + timeBytes)..], out long offset, out int offsetBytes)
-            || offset < nextDelta
-            || offset >= int.MaxValue)
-        {
-            return false;
-        }
-
-        nextDelta = offset + 1;
-        ReadOnlySpan<byte> fields = entry[(1 + timeBytes + offsetBytes)..];
-        long newTime = unchecked(time + timeShift);
-        long newOffset = offset + offsetShift;
-        long body = 1L + VarInt.Length(newTime) + VarInt.Length(newOffset) + fields.Length;
-        if (VarInt.Length(body) + body > writer.Rest.Length)
-        {
-            return false;
-        }
-
-        writer.VarInt(body);
-        writer.Byte(entry[0]);
-        writer.VarInt(newTime);
-        writer.VarInt(newOffset);
-        writer.Bytes(fields);
         return true;
     }
 

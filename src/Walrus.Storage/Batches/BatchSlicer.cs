@@ -27,7 +27,7 @@ internal static class BatchSlicer
         BatchHeader taken = header with { Count = 0, MaxTimestamp = new EntryTimestamp(long.MinValue) };
         while (reader.MoveNext() && reader.Current.Offset < to)
         {
-            if (!TryTake(ref rest, out Parts entry))
+            if (!RawEntry.TryTake(ref rest, out RawEntry entry))
             {
                 return null;
             }
@@ -48,11 +48,7 @@ internal static class BatchSlicer
             };
 
             // No longer than it was: the distance only gets smaller.
-            writer.VarInt(1L + VarInt.Length(entry.Time) + VarInt.Length(taken.LastOffsetDelta) + entry.Fields.Length);
-            writer.Byte(entry.Attributes);
-            writer.VarInt(entry.Time);
-            writer.VarInt(taken.LastOffsetDelta);
-            writer.Bytes(entry.Fields);
+            _ = entry.TryWrite(ref writer, timeShift: 0, header.BaseOffset - first);
         }
 
         return taken.Count > 0 && !reader.IsMalformed ? Seal(slice[..(BatchHeader.Bytes + writer.Written)], taken, taken.BaseOffset - header.BaseOffset) : null;
@@ -63,34 +59,5 @@ internal static class BatchSlicer
         int sequence = header.BaseSequence < 0 ? header.BaseSequence : (new SequenceNumber(header.BaseSequence) + (int)skipped).Value;
         (header with { BaseSequence = sequence }).Seal(sealedSlice);
         return sealedSlice;
-    }
-
-    private static bool TryTake(ref ReadOnlySpan<byte> rest, out Parts entry)
-    {
-        entry = default;
-        if (!VarInt.TryRead(rest, out long length, out int lengthBytes))
-        {
-            return false;
-        }
-
-        // The reader, which goes before, has checked that all of this fits.
-        ReadOnlySpan<byte> body = rest.Slice(lengthBytes, (int)length);
-        rest = rest[(lengthBytes + (int)length)..];
-        if (!VarInt.TryRead(body[1..], out long time, out int timeBytes) || !VarInt.TryRead(body[(1 + timeBytes)..], out _, out int offsetBytes))
-        {
-            return false;
-        }
-
-        entry = new Parts(body[0], time, body[(1 + timeBytes + offsetBytes)..]);
-        return true;
-    }
-
-    private readonly ref struct Parts(byte attributes, long time, ReadOnlySpan<byte> fields)
-    {
-        public byte Attributes { get; } = attributes;
-
-        public long Time { get; } = time;
-
-        public ReadOnlySpan<byte> Fields { get; } = fields;
     }
 }

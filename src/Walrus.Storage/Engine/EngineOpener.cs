@@ -7,9 +7,6 @@ using Walrus.Storage.Files;
 using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
-using Walrus.Storage.Packing;
-using Walrus.Storage.Packing.Merging;
-using Walrus.Storage.Packing.Retention;
 using Walrus.Storage.Packs;
 using Walrus.Storage.Recovery;
 using Walrus.Storage.Telemetry;
@@ -48,27 +45,28 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         {
             RecoveryOutcome outcome = new StoreRecovery(files, _folders, newIdentity).Run();
             EngineParts parts = Assemble(outcome, directoryLock);
+            EngineContext context = parts.Context;
             try
             {
-                new StoreRestore(outcome.Store, _folders, parts.Shelf, parts.Services).Run();
-                Begin(outcome, parts);
+                new StoreRestore(outcome.Store, _folders, context).Run();
+                Begin(outcome, context);
             }
             catch
             {
-                parts.Discard();
+                parts.Dispose();
                 throw;
             }
 
             RecoveryReport report = Report(outcome, options.Time.GetElapsedTime(started));
             StorageActivities.Tag(activity, report);
-            parts.Events.OpenedWith(report);
-            EngineGauges.Register(parts.Meter.Instruments, parts);
-            parts.Meter.Recovered(report);
-            parts.Log.Opened(_folders.Root, outcome.Store.Topics.Count, report);
-            parts.Log.BackendReplaced(parts.Ring.Backend);
-            if (parts.Services.Times.Clock is { IsDoubted: true } clock)
+            context.Events.OpenedWith(report);
+            EngineGauges.Register(context.Meter.Instruments, context);
+            context.Meter.Recovered(report);
+            context.Log.Opened(_folders.Root, outcome.Store.Topics.Count, report);
+            context.Log.BackendReplaced(context.Ring.Backend);
+            if (context.Times.Clock is { IsDoubted: true } clock)
             {
-                parts.Log.ClockDoubted(clock.Gap);
+                context.Log.ClockDoubted(clock.Gap);
             }
 
             parts.Start(options.Faults);
@@ -91,16 +89,9 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
     {
         long started = options.Time.GetTimestamp();
         RecoveryOutcome outcome = new StoreRecovery(files, _folders, newIdentity).Run();
-        EngineParts parts = Assemble(outcome, outcome.Scan);
-        try
-        {
-            new StoreRestore(outcome.Store, _folders, parts.Shelf, parts.Services).Run();
-            return Report(outcome, options.Time.GetElapsedTime(started));
-        }
-        finally
-        {
-            parts.Discard();
-        }
+        using EngineParts parts = Assemble(outcome, outcome.Scan);
+        new StoreRestore(outcome.Store, _folders, parts.Context).Run();
+        return Report(outcome, options.Time.GetElapsedTime(started));
     }
 
     private void CheckOptions()
@@ -145,80 +136,32 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         var meter = new StorageMeter(_folders.Root);
         var log = new StorageLog(options.Logging.CreateLogger<LogEngine>());
         var flusher = new Flusher(writer, health, meter, time, events);
-        var budget = new StagingBudget();
-        var committer = new Committer(writer, flusher, health, budget, _workers);
-        var direct = new DirectAppend(committer, writer, flusher, new StageDrainer(writer, health), meter, new BatchBuilder(ArrayPool<byte>.Shared));
+        var committer = new Committer(writer, flusher, health, _workers);
         var codecs = new Codecs();
-        PackEncoding encoding = Encode(codecs, log, ring, writer);
-        var shelf = new PackSet(files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number)));
-        var reserve = new DiskReserve(files, _folders.Root, DiskReserve.BytesFor(options.JournalFileBytes, options.JournalFilesMax), () => ring.BytesToCome);
-        var history = new HistoryWriter(new Packer(encoding, catalog, shelf, meter), new FileKeeper(files, catalog, shelf, flusher), catalog, TermsFor(writer, ring, reserve));
-        var merger = new PackMerger(encoding, catalog, shelf, committer);
-        var tender = new StoreMaintenance(catalog, shelf, merger, files, Tending(new TenderServices(health, time, log, meter, events)
+        var context = new EngineContext
         {
-            Clock = times.Clock,
-            OldestWalked = () => writer.OldestWalked,
-            IsPackingBehind = () => ring.FullCount > 1,
-            IsOutOfRoom = () => committer.IsOutOfRoom,
-            Reserve = reserve,
-        }));
-        return new EngineParts
-        {
+            Time = time,
+            Workers = _workers,
             Health = health,
-            Services = new PartitionServices
-            {
-                Committer = committer,
-                Batches = new StagedBatch.Services(flusher, budget, meter, time, options.Fsync.IsEach, times, direct),
-                Times = times,
-                Health = health,
-                Reserve = reserve,
-                Catalog = catalog,
-                EntryCache = new EntryCache(),
-                ReadAhead = new PackReadAhead(files.WantsReadAhead(_folders.Root)),
-                Decompressor = new BatchDecompressor(codecs),
-                Events = events,
-                Salt = outcome.Identity.Salt,
-                Consistency = options.Consistency,
-                Time = time,
-                Level = () => writer.Level,
-                RecordBytesMax = writer.RecordBytesMax,
-                AfterTrim = tender.Notice,
-                AfterRetentionSet = tender.RetentionChanged,
-            },
-            Writer = writer,
-            Ring = ring,
-            Stage = stage,
-            Flusher = flusher,
-            Keeper = new JournalArchiver(
-                ring, writer, committer, history, pack => new PublishPackCommand(pack.Body, catalog, flushes: !pack.IsKept),
-                new KeeperServices(health, time, log, events) { AfterPack = tender.Notice, Flusher = flusher, Reserve = reserve, Workers = _workers }),
-            History = history,
-            Codecs = codecs,
-            Shelf = shelf,
-            Tender = tender,
-            Interval = new IntervalFlusher(flusher, writer, committer, options.Fsync.Interval, time),
+            Events = events,
             Meter = meter,
             Log = log,
-            DirectoryLock = directoryLock,
+            Ring = ring,
+            Writer = writer,
+            Flusher = flusher,
+            Committer = committer,
+            Reserve = new DiskReserve(files, _folders.Root, DiskReserve.BytesFor(options.JournalFileBytes, options.JournalFilesMax), () => ring.BytesToCome),
+            Catalog = catalog,
+            Packs = new PackSet(files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number))),
+            Decompressor = new BatchDecompressor(codecs),
+            ReadAhead = new PackReadAhead(files.WantsReadAhead(_folders.Root)),
+            Times = times,
+            Consistency = options.Consistency,
+            FlushesEach = options.Fsync.IsEach,
+            Direct = options.Fsync.IsEach ? null : new DirectAppend(committer, writer, flusher, new StageDrainer(writer, health), meter, new BatchBuilder(ArrayPool<byte>.Shared)),
         };
+        return new EngineParts(context, options, files, Encode(codecs, log, ring, writer)) { Stage = stage, Codecs = codecs, DirectoryLock = directoryLock };
     }
-
-    /// <summary>With what the options say.</summary>
-    private TenderServices Tending(TenderServices services) => services with
-    {
-        Bounds = options.Merging,
-        Compresses = options.PackCompression != PackCompression.None,
-        Workers = _workers,
-        RetentionInterval = options.RetentionInterval,
-        BytesPerSecond = options.BackgroundBytesPerSecond,
-    };
-
-    /// <summary>Under which terms full journal files are kept as they are.</summary>
-    private HistoryTerms TermsFor(JournalWriter writer, JournalRing ring, DiskReserve reserve) => new(
-        MayKeep: () => !options.Fsync.IsEach && writer.Level >= StoreLevels.KeptFiles && reserve.Refusal is null,
-        IsLate: () => ring.FullCount >= options.JournalFilesMax - 1,
-        Compresses: options.PackCompression != PackCompression.None,
-        options.Keeping);
 
     /// <summary>The level to go on at, given that of the store; null when it is new.</summary>
     private FormatLevel LevelFor(FormatLevel? stored)
@@ -268,7 +211,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
     /// <summary>
     /// Begins the new generation in a file outside the chain, flushes it, and only then frees the files that nothing needs any more.
     /// </summary>
-    private void Begin(RecoveryOutcome outcome, EngineParts parts)
+    private void Begin(RecoveryOutcome outcome, EngineContext context)
     {
         IReadOnlyList<JournalFile> walked = outcome.Replay?.Files ?? [];
         var inChain = walked.Select(file => file.File).ToHashSet();
@@ -276,24 +219,24 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         // Of those that were cut off the newest is used first: were its header still there when an older one has gone, and this opening interrupted, the next one would miss a file between them.
         foreach (ScannedFile file in outcome.Scan.JournalFiles.Where(file => !inChain.Contains(file.File)).OrderByDescending(static file => file.Header.Generation))
         {
-            parts.Ring.AddFree(file.File);
+            context.Ring.AddFree(file.File);
         }
 
-        parts.Ring.AddUnfinished(outcome.Scan.Unfinished);
+        context.Ring.AddUnfinished(outcome.Scan.Unfinished);
 
         // The previous process may have died before its new or removed file names were durable, and the file in use now may be one of them.
         FlushOwnName();
         files.FlushDirectory(_folders.Root);
         files.FlushDirectory(_folders.Journal);
-        Invariant.Holds(parts.Ring.TryPrepare(beyondMax: true), "the ring may grow by one at open");
+        Invariant.Holds(context.Ring.TryPrepare(beyondMax: true), "the ring may grow by one at open");
         // What recovery read it has flushed: the new generation says so, as evidence for the next recovery.
-        parts.Writer.FlushedTo = outcome.End;
+        context.Writer.FlushedTo = outcome.End;
         Generation oldest = walked.Count > 0 ? walked[0].Generation : outcome.Next;
-        parts.Writer.StartGeneration(parts.Ring.TakePrepared()!, outcome.Next, outcome.End, oldest);
-        parts.Flusher.Flush();
+        context.Writer.StartGeneration(context.Ring.TakePrepared()!, outcome.Next, outcome.End, oldest);
+        context.Flusher.Flush();
         foreach (JournalFile file in walked)
         {
-            parts.Ring.AddFull(file);
+            context.Ring.AddFull(file);
         }
 
         DeleteUnpublished(outcome);

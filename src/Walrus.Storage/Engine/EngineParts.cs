@@ -1,79 +1,78 @@
 using Walrus.Storage.Batches;
+using Walrus.Storage.Files;
 using Walrus.Storage.Journal;
 using Walrus.Storage.Packing;
+using Walrus.Storage.Packing.Merging;
 using Walrus.Storage.Packing.Retention;
 using Walrus.Storage.Packs;
-using Walrus.Storage.Telemetry;
 using Walrus.Storage.Topics;
 
 namespace Walrus.Storage;
 
 /// <summary>The running parts of one engine, and the order in which they stop.</summary>
-internal sealed class EngineParts
+internal sealed class EngineParts : IDisposable
 {
+    private readonly HistoryWriter _history;
+    private readonly JournalArchiver _archiver;
+    private readonly StoreMaintenance _maintenance;
+    private readonly IntervalFlusher _interval;
     private PlaceWatch? _place;
 
-    public required EngineHealth Health { get; init; }
+    public EngineParts(EngineContext context, LogOptions options, IFileSystem files, PackEncoding encoding)
+    {
+        bool compresses = options.PackCompression != PackCompression.None;
+        var packer = new Packer(encoding, context.Catalog, context.Packs, context.Meter);
+        var keeper = new FileKeeper(files, context.Catalog, context.Packs, context.Flusher);
+        var merger = new PackMerger(encoding, context.Catalog, context.Packs, context.Committer);
+        Context = context;
+        _history = new HistoryWriter(context, packer, keeper, options.Keeping, compresses);
+        _maintenance = new StoreMaintenance(context, merger, files, new MaintenanceOptions(options.Merging, compresses, options.RetentionInterval, options.BackgroundBytesPerSecond));
+        _archiver = new JournalArchiver(context, _history);
+        _interval = new IntervalFlusher(context.Flusher, context.Writer, context.Committer, options.Fsync.Interval, context.Time);
+    }
 
-    public required PartitionServices Services { get; init; }
-
-    public required JournalWriter Writer { get; init; }
-
-    public required JournalRing Ring { get; init; }
+    public EngineContext Context { get; }
 
     public required JournalStage Stage { get; init; }
 
-    public required Flusher Flusher { get; init; }
-
-    public required JournalArchiver Keeper { get; init; }
-
-    public required HistoryWriter History { get; init; }
-
     public required Codecs Codecs { get; init; }
-
-    public required PackSet Shelf { get; init; }
-
-    public required StoreMaintenance Tender { get; init; }
-
-    public required IntervalFlusher Interval { get; init; }
-
-    public required StorageMeter Meter { get; init; }
-
-    public required StorageLog Log { get; init; }
-
-    public EngineEvents Events => Services.Events;
 
     public required IDisposable DirectoryLock { get; init; }
 
     /// <summary>Starts the threads.</summary>
     public void Start(DiskFaults? faults = null)
     {
-        Health.OnFailed = OnFailed;
-        Services.Committer.AfterGroup = AfterGroup;
-        Services.Committer.Start();
-        Writer.Writes.OnLacking = Keeper.RoomLacks;
-        Keeper.Start();
+        Context.Health.OnFailed = OnFailed;
+        Context.AfterHistoryChanged = _maintenance.Notice;
+        Context.AfterRetentionSet = _maintenance.RetentionChanged;
+        Context.Committer.AfterGroup = AfterGroup;
+        Context.Committer.Start();
+        Context.Writer.Writes.OnLacking = _archiver.RoomLacks;
+        _archiver.Start();
         if (faults is not null)
         {
-            faults.Changed += (_, _) => Keeper.RoomLacks(); // Nothing else would have it look before the journal goes on to its next file.
+            faults.Changed += (_, _) => _archiver.RoomLacks(); // Nothing else would have it look before the journal goes on to its next file.
         }
 
-        Keeper.Notice(isStarved: false);
-        Tender.Start();
-        _place = PlaceWatch.Begin(DirectoryLock, Health);
+        _archiver.Notice(isStarved: false);
+        _maintenance.Start();
+        _place = PlaceWatch.Begin(DirectoryLock, Context.Health);
     }
 
-    /// <summary>Lets go of what was never started.</summary>
-    public void Discard()
+    /// <summary>Closes the files; the threads have stopped, or were never started. The directory stays locked.</summary>
+    public void Dispose()
     {
-        Keeper.Dispose();
-        Interval.Dispose();
-        Tender.Dispose();
-        Shelf.Dispose();
+        _place?.Dispose();
+        Context.Committer.Dispose();
+        _archiver.Dispose();
+        _interval.Dispose();
+        _maintenance.Dispose();
+        Context.Packs.Dispose();
         Codecs.Dispose();
-        Ring.Dispose();
+        Context.Writer.Close();
+        Context.Ring.Dispose();
         Stage.Dispose();
-        Meter.Dispose();
+        Context.Meter.Dispose();
     }
 
     /// <summary>Finishes what is staged, packs what is left, flushes, and closes all files. The directory is free afterwards.</summary>
@@ -82,30 +81,21 @@ internal sealed class EngineParts
         try
         {
             await StopThreadsAsync();
-            if (Health.Failure is null)
+            if (Context.Health.Failure is null)
             {
                 PackAndFlush();
             }
         }
         catch (StorageException fault)
         {
-            Log.NotPacked(fault.Message);
+            Context.Log.NotPacked(fault.Message);
         }
         finally
         {
-            _place?.Dispose();
             EndWaits(new EngineClosedException());
-            Services.Committer.Dispose();
-            Keeper.Dispose();
-            Tender.Dispose();
-            Shelf.Dispose();
-            Codecs.Dispose();
-            Writer.Close();
-            Ring.Dispose();
-            Stage.Dispose();
-            Meter.Dispose();
+            Dispose();
             DirectoryLock.Dispose();
-            Events.End();
+            Context.Events.End();
         }
     }
 
@@ -115,62 +105,57 @@ internal sealed class EngineParts
     /// </summary>
     private async Task StopThreadsAsync()
     {
-        foreach (Cursor cursor in Services.Catalog.Topics.SelectMany(topic => topic.Partitions).SelectMany(log => log.Cursors))
+        foreach (Cursor cursor in Context.Catalog.Topics.SelectMany(topic => topic.Partitions).SelectMany(log => log.Cursors))
         {
             cursor.RecordPosition();
         }
 
-        Tender.Stop();
+        _maintenance.Stop();
         JournalCommand barrier = JournalCommand.Flush();
-        Services.Committer.Submit(barrier, mayRunHere: false);
+        Context.Committer.Submit(barrier, mayRunHere: false);
         await barrier.Done.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-        Keeper.Stop();
-        Services.Committer.RoomChanged(new EngineClosedException());
-        Services.Committer.Stop();
-        Interval.Dispose();
+        _archiver.Stop();
+        Context.Committer.RoomChanged(new EngineClosedException());
+        Context.Committer.Stop();
+        _interval.Dispose();
     }
 
     private void AfterGroup(bool isStarved)
     {
-        Keeper.Notice(isStarved);
-        if (Flusher.UnflushedBytes > Writer.UnflushedBytesMax / 2)
+        _archiver.Notice(isStarved);
+        if (Context.Flusher.UnflushedBytes > Context.Writer.UnflushedBytesMax / 2)
         {
-            Interval.FlushSoon();
+            _interval.RunSoon();
         }
     }
 
     /// <summary>All other writers have stopped: this thread has the committer's role.</summary>
     private void PackAndFlush()
     {
-        Flusher.Flush();
-        while (Ring.OldestFull is { } full)
+        Context.Flusher.Flush();
+        while (Context.Ring.OldestFull is { } full)
         {
-            if (Publish(History.Write(full, static () => { })) is { IsKept: true })
-            {
-                Ring.Keep(full);
-                continue;
-            }
-
-            Ring.Release(full);
-            Events.Watched?.Raise(full.Reclaimed());
+            _history.Retire(full, Publish(_history.Write(full, static () => { })));
         }
 
-        _ = Publish(History.WriteLast(Writer.Current));
-        Writer.AppendFlushMark(Format.RecordKind.Closed);
-        Writer.WriteOut();
-        Flusher.Flush();
+        if (Publish(_history.WriteLast(Context.Writer.Current)) is { } last)
+        {
+            _history.Adopt(last);
+        }
+
+        Context.Writer.AppendFlushMark(Format.RecordKind.Closed);
+        Context.Writer.WriteOut();
+        Context.Flusher.Flush();
     }
 
     private WrittenPack? Publish(WrittenPack? written)
     {
         if (written is { } pack)
         {
-            var publication = new PublishPackCommand(pack.Body, Services.Catalog, flushes: false);
-            Invariant.Holds(publication.TryWrite(Writer), "the reserve holds the publications of all files");
-            Writer.WriteOut();
-            Flusher.Flush();
-            pack.MoveLayouts();
-            Events.Watched?.Raise(pack.Published());
+            var publication = new PublishPackCommand(pack.Body, Context.Catalog, flushes: false);
+            Invariant.Holds(publication.TryWrite(Context.Writer), "the reserve holds the publications of all files");
+            Context.Writer.WriteOut();
+            Context.Flusher.Flush();
         }
 
         return written;
@@ -179,15 +164,15 @@ internal sealed class EngineParts
     /// <summary>Wakes all waiters: ends will not move any more, and the ring will not get room.</summary>
     private void OnFailed(StorageException cause)
     {
-        Log.Failed(cause);
-        Events.Watched?.Raise(new EngineEvent.Failed(cause));
+        Context.Log.Failed(cause);
+        Context.Events.Watched?.Raise(new EngineEvent.Failed(cause));
         EndWaits(new EngineFailedException(cause));
-        Services.Committer.RoomChanged(noRoomBecause: null);
+        Context.Committer.RoomChanged(noRoomBecause: null);
     }
 
     private void EndWaits(StorageException ended)
     {
-        foreach (PartitionLog log in Services.Catalog.Partitions)
+        foreach (PartitionLog log in Context.Catalog.Partitions)
         {
             log.Index.Written.End(ended);
             log.Index.Flushed.End(ended);

@@ -9,10 +9,10 @@ public sealed partial class LogEngine
     /// Chosen at random when the store was created, and recorded in all its files. A store made by <c>repair</c> has a different id, which tells its owner that data may be
     /// missing.
     /// </summary>
-    public Guid StoreId => _parts.Writer.Store.Id;
+    public Guid StoreId => _context.Writer.Store.Id;
 
     /// <summary>The store's format level: every build that knows this level can read it.</summary>
-    public FormatLevel Level => _parts.Writer.Level;
+    public FormatLevel Level => _context.Writer.Level;
 
     /// <summary>
     /// Raises the store to a level, durably whatever the fsync schedule, or does nothing when it is there already. There is no way back: builds that do not know the level refuse the store from
@@ -27,5 +27,5 @@ public sealed partial class LogEngine
     }
 
     /// <summary>Bytes of the largest batch that this store takes, overhead included: <see cref="Limits.BatchBytesMax"/>, or half a journal file if that is less.</summary>
-    public int BatchBytesMax => Math.Min(Limits.BatchBytesMax, _parts.Writer.RecordBytesMax);
+    public int BatchBytesMax => Math.Min(Limits.BatchBytesMax, _context.Writer.RecordBytesMax);
 }

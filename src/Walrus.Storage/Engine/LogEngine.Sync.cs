@@ -28,7 +28,7 @@ public sealed partial class LogEngine
     public Topic CreateTopic(TopicName name, int partitions = 1)
     {
         CheckTopic(name, partitions);
-        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, partitions, Offset.Zero, _parts.Services));
+        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, partitions, Offset.Zero, _context));
     }
 
     /// <summary>As <see cref="CreateTopicAsync(TopicName, Offset, bool, CancellationToken)"/>, blocking.</summary>
@@ -38,12 +38,12 @@ public sealed partial class LogEngine
     public Topic CreateTopic(TopicName name, Offset start, bool isEssential = false)
     {
         CheckTopic(name, start);
-        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, 1, start, _parts.Services, isEssential));
+        return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, 1, start, _context, isEssential));
     }
 
     /// <summary>As <see cref="DeleteTopicAsync"/>, blocking.</summary>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
-    public bool DeleteTopic(TopicName name) => Run(new DeleteTopicCommand(name, _parts.Services));
+    public bool DeleteTopic(TopicName name) => Run(new DeleteTopicCommand(name, _context));
 
     /// <summary>As <see cref="SetRetentionAsync"/>, blocking.</summary>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
@@ -51,7 +51,7 @@ public sealed partial class LogEngine
     {
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(retention);
-        _ = Run(new SetRetentionCommand(topic, retention, _parts.Services));
+        _ = Run(new SetRetentionCommand(topic, retention, _context));
     }
 
     /// <summary>As <see cref="FlushAsync"/>, blocking.</summary>
@@ -97,7 +97,7 @@ public sealed partial class LogEngine
     /// <summary>On the thread pool from the first step: the thread that waits for it may be the one that its continuations would want.</summary>
     private void BeginClosing()
     {
-        if (_parts.Health.Close())
+        if (_context.Health.Close())
         {
             _ = Task.Run(CloseAsync);
         }
@@ -105,7 +105,7 @@ public sealed partial class LogEngine
 
     private T Run<T>(JournalCommand<T> work)
     {
-        _parts.Health.ThrowIfNotWritable();
-        return _parts.Services.Committer.Run(work);
+        _context.Health.ThrowIfNotWritable();
+        return _context.Committer.Run(work);
     }
 }

@@ -6,13 +6,13 @@ namespace Walrus.Storage;
 public sealed partial class LogEngine
 {
     /// <summary>All durable values. A snapshot; see <see cref="FindValue"/>.</summary>
-    public IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> Values => _parts.Services.Catalog.Values.All;
+    public IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> Values => _context.Catalog.Values.All;
 
     /// <summary>
     /// The value's latest contents in the journal, or null when it has none; durable once the call that set it has completed. After opening, the last acknowledged contents
     /// or those of a later call.
     /// </summary>
-    public ReadOnlyMemory<byte>? FindValue(ValueName name) => _parts.Services.Catalog.Values.Find(name);
+    public ReadOnlyMemory<byte>? FindValue(ValueName name) => _context.Catalog.Values.Find(name);
 
     /// <summary>
     /// Sets a durable value, or removes it when <paramref name="value"/> is empty; completes when that is on the disk, whatever the fsync schedule. The last call wins. The
@@ -47,14 +47,14 @@ public sealed partial class LogEngine
     /// <see cref="Limits.FlushGroupBytesMax"/>, or the journal moves to its next file among them). Use the asynchronous forms and await their tasks after the scope. Do not
     /// block inside it: the engine stalls until <see cref="Limits.WriteGroupPatience"/> expires, and the group ends.
     /// </summary>
-    public WriteGroup BeginGroup() => new(_parts.Services.Committer.Together);
+    public WriteGroup BeginGroup() => new(_context.Committer.Together);
 
     private SetValueCommand NewSetValue(ValueName name, ReadOnlySpan<byte> value, Durability durability)
     {
         ArgumentException.ThrowIfNullOrEmpty(name.Value, nameof(name));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, Limits.ValueBytesMax, nameof(value));
         return Enum.IsDefined(durability)
-            ? new SetValueCommand(name, value.ToArray(), durability, _parts.Services.Catalog)
+            ? new SetValueCommand(name, value.ToArray(), durability, _context.Catalog)
             : throw new ArgumentOutOfRangeException(nameof(durability), durability, "There is no such durability.");
     }
 }

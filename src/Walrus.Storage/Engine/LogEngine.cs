@@ -14,10 +14,12 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 {
     private readonly TaskCompletionSource<bool> _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly EngineParts _parts;
+    private readonly EngineContext _context;
 
     internal LogEngine(EngineParts parts, RecoveryReport recovery)
     {
         _parts = parts;
+        _context = parts.Context;
         Recovery = recovery;
     }
 
@@ -25,35 +27,35 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public RecoveryReport Recovery { get; }
 
     /// <summary>How the journal is written and read: what <see cref="LogOptions.Backend"/> asked for, or the next best that works here.</summary>
-    public JournalBackend Backend => _parts.Ring.Backend.Backend;
+    public JournalBackend Backend => _context.Ring.Backend.Backend;
 
     /// <summary>Whether the engine writes.</summary>
-    public EngineState State => _parts.Health.State;
+    public EngineState State => _context.Health.State;
 
     /// <summary>The first cause of a failure; null while there is none.</summary>
-    public StorageException? Failure => _parts.Health.Failure;
+    public StorageException? Failure => _context.Health.Failure;
 
     /// <summary>Completes when the engine fails, with the first cause; never when it does not. The host has to act on it.</summary>
-    public Task<StorageException> Failed => _parts.Health.Failed;
+    public Task<StorageException> Failed => _context.Health.Failed;
 
     /// <summary>Whether entries are refused because the disk is full, or nearly full. Clears by itself when there is space.</summary>
-    public bool IsDiskFull => _parts.Services.Reserve.Refusal is not null;
+    public bool IsDiskFull => _context.Reserve.Refusal is not null;
 
     /// <summary><see cref="IsDiskFull"/> has changed. Raised on a thread of the engine: handlers must return quickly.</summary>
     public event EventHandler? DiskFullChanged
     {
-        add => _parts.Services.Reserve.Changed += value;
-        remove => _parts.Services.Reserve.Changed -= value;
+        add => _context.Reserve.Changed += value;
+        remove => _context.Reserve.Changed -= value;
     }
 
     /// <summary>True while retention by age is suspended, because the machine's clock was far ahead at the start.</summary>
-    internal bool DoubtsClock => _parts.Services.Times.Clock.IsDoubted;
+    internal bool DoubtsClock => _context.Times.Clock.IsDoubted;
 
     /// <summary>All topics, ordered by name. A snapshot.</summary>
-    public IReadOnlyList<Topic> Topics => _parts.Services.Catalog.Topics;
+    public IReadOnlyList<Topic> Topics => _context.Catalog.Topics;
 
     /// <summary>All topics, unordered and without a copy, for very large stores. A topic created or deleted meanwhile may or may not be included.</summary>
-    public IEnumerable<Topic> EnumerateTopics() => _parts.Services.Catalog.Unordered;
+    public IEnumerable<Topic> EnumerateTopics() => _context.Catalog.Unordered;
 
     /// <summary>Opens the store in a directory, or makes one there, after recovery.</summary>
     /// <exception cref="DirectoryInUseException">Another engine has it open.</exception>
@@ -79,7 +81,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
             return existing;
         }
 
-        return await RunAsync(new CreateTopicCommand(name, partitions, Offset.Zero, _parts.Services), cancellationToken);
+        return await RunAsync(new CreateTopicCommand(name, partitions, Offset.Zero, _context), cancellationToken);
     }
 
     /// <summary>
@@ -95,7 +97,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         CheckTopic(name, start);
         return FindTopic(name) is { IsDurable: true } existing
             ? existing
-            : await RunAsync(new CreateTopicCommand(name, 1, start, _parts.Services, isEssential), cancellationToken);
+            : await RunAsync(new CreateTopicCommand(name, 1, start, _context, isEssential), cancellationToken);
     }
 
     /// <summary>
@@ -104,7 +106,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// </summary>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public ValueTask<bool> DeleteTopicAsync(TopicName name, CancellationToken cancellationToken = default) =>
-        RunAsync(new DeleteTopicCommand(name, _parts.Services), cancellationToken);
+        RunAsync(new DeleteTopicCommand(name, _context), cancellationToken);
 
     /// <summary>Changes the topic's retention, durably whatever the fsync schedule; it is applied at the next check (<see cref="LogOptions.RetentionInterval"/>).</summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
@@ -113,11 +115,11 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     {
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(retention);
-        _ = await RunAsync(new SetRetentionCommand(topic, retention, _parts.Services), cancellationToken);
+        _ = await RunAsync(new SetRetentionCommand(topic, retention, _context), cancellationToken);
     }
 
     /// <summary>The topic, or null.</summary>
-    public Topic? FindTopic(TopicName name) => _parts.Services.Catalog.Find(name);
+    public Topic? FindTopic(TopicName name) => _context.Catalog.Find(name);
 
     /// <summary>On completion everything that was appended before the call is durable.</summary>
     /// <exception cref="FlushFailedException">It is not known what is; the engine has failed.</exception>
@@ -129,14 +131,14 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// it takes more from a connection.
     /// </summary>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken = default) =>
-        _parts.Services.Batches.Budget.WaitForRoomAsync(cancellationToken);
+        _context.Budget.WaitForRoomAsync(cancellationToken);
 
     /// <summary>
     /// The engine's events as they happen, from what opening did until the engine is closed. Any number of watchers may be active; each queues at most
     /// <see cref="Limits.EventsPerWatcherMax"/> events, and a slower one gets an <see cref="EngineEvent.EventsDropped"/>. Costs nothing without a watcher.
     /// </summary>
     /// <remarks>A watch begins with the first step of its enumeration.</remarks>
-    public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) => _parts.Events.WatchAsync(cancellationToken);
+    public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) => _context.Events.WatchAsync(cancellationToken);
 
     /// <summary>
     /// Clean shutdown: finishes what was staged, flushes, packs the journal, and releases the directory. Later appends fail. Never throws for a failed engine: what was
@@ -166,7 +168,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     private async ValueTask<T> RunAsync<T>(JournalCommand<T> work, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        _parts.Health.ThrowIfNotWritable();
-        return await _parts.Services.Committer.RunAsync(work, cancellationToken);
+        _context.Health.ThrowIfNotWritable();
+        return await _context.Committer.RunAsync(work, cancellationToken);
     }
 }

@@ -125,13 +125,21 @@ internal sealed class BatchBuilder : IDisposable
     /// <exception cref="InvalidOperationException">There is no entry.</exception>
     public Span<byte> Finish(Offset baseOffset, Generation generation, PartitionId partition, JournalPosition flushedTo, FrameSalt salt)
     {
+        ReadOnlySpan<byte> batch = Seal(baseOffset);
+        RecordFrame.Write(_buffer.AsSpan(0, RecordFrame.Bytes), batch, RecordKind.Batch, partition, generation, flushedTo, salt);
+        return _buffer.AsSpan(0, _end);
+    }
+
+    /// <summary>As <see cref="Finish"/>, for the batch without its frame.</summary>
+    /// <exception cref="InvalidOperationException">There is no entry.</exception>
+    public Span<byte> Seal(Offset baseOffset)
+    {
         if (Count == 0)
         {
             throw new InvalidOperationException("A batch has at least one entry.");
         }
 
-        Span<byte> record = _buffer.AsSpan(0, _end);
-        Span<byte> batch = record[RecordFrame.Bytes..];
+        Span<byte> batch = _buffer.AsSpan(RecordFrame.Bytes.._end);
         new BatchHeader
         {
             BaseOffset = baseOffset,
@@ -143,8 +151,7 @@ internal sealed class BatchBuilder : IDisposable
             BaseSequence = Producer?.First.Value ?? BatchHeader.NoProducer,
             Count = Count,
         }.Seal(batch);
-        RecordFrame.Write(record, RecordKind.Batch, partition, generation, flushedTo, salt);
-        return record;
+        return batch;
     }
 
     /// <summary>Where the batch stands now, for <see cref="RollBack"/>.</summary>

@@ -23,7 +23,7 @@ internal sealed partial class Committer
         _group.Clear();
         _lastTime = Stopwatch.GetElapsedTime(since);
         _isGroupRunning = false;
-        _budget.SignalRoom();
+        Budget.SignalRoom();
         AfterGroup?.Invoke(_isStarved);
     }
 
@@ -31,9 +31,9 @@ internal sealed partial class Committer
     private void Gather()
     {
         long since = Stopwatch.GetTimestamp();
-        if (_commitDelay.Begin(_lastWaiters, _lastBytes, _lastTime, _budget.Bytes))
+        if (_commitDelay.Begin(_lastWaiters, _lastBytes, _lastTime, Budget.Bytes))
         {
-            while (!_hasUrgent && !_stopping && _commitDelay.ShouldWait(_budget.Bytes, Stopwatch.GetElapsedTime(since)))
+            while (!_hasUrgent && !_stopping && _commitDelay.ShouldWait(Budget.Bytes, Stopwatch.GetElapsedTime(since)))
             {
                 _ = Thread.Yield();
             }

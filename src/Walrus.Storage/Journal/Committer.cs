@@ -16,7 +16,6 @@ internal sealed partial class Committer : IDisposable
     private readonly JournalWriter _writer;
     private readonly Flusher _flusher;
     private readonly EngineHealth _health;
-    private readonly StagingBudget _budget;
     private readonly Lock _role = new();
     private readonly Lock _queueGate = new();
     private readonly Lock _together = new();
@@ -40,14 +39,16 @@ internal sealed partial class Committer : IDisposable
     private volatile bool _isStarved;
     private volatile StorageException? _noRoomBecause;
 
-    public Committer(JournalWriter writer, Flusher flusher, EngineHealth health, StagingBudget budget, EngineWorkers workers)
+    public Committer(JournalWriter writer, Flusher flusher, EngineHealth health, EngineWorkers workers)
     {
         _writer = writer;
         _flusher = flusher;
         _health = health;
-        _budget = budget;
         _worker = workers.Create("walrus-commit", Round);
     }
+
+    /// <summary>Bounds what waits here.</summary>
+    public StagingBudget Budget { get; } = new();
 
     /// <summary>Called under the role, after each group, with whether work had to stay for want of a file. Must not block.</summary>
     public Action<bool>? AfterGroup { get; set; }
@@ -84,7 +85,7 @@ internal sealed partial class Committer : IDisposable
         }
 
         work.Fail(new EngineClosedException());
-        _budget.SignalRoom();
+        Budget.SignalRoom();
     }
 
     /// <summary>Gets queued work done: by the committer's thread or, if <paramref name="mayRunHere"/> and the role is free, one group by this one.</summary>

@@ -1,19 +1,20 @@
+using Walrus.Storage.Workers;
+
 namespace Walrus.Storage.Journal;
 
 /// <summary>
 /// Flushes by the clock, and early when much is unflushed, so that no durable append waits behind a bulk load. Beside appends, on the thread pool; one flush at a time.
 /// </summary>
-internal sealed class IntervalFlusher : IDisposable
+internal sealed class IntervalFlusher : PoolJob, IDisposable
 {
     private readonly Flusher _flusher;
     private readonly JournalWriter _writer;
     private readonly Committer _committer;
     private readonly Lock _gate = new();
     private readonly ITimer? _timer;
-    private int _isQueued;
     private bool _isStopped;
 
-    /// <summary>With a null <paramref name="interval"/> only <see cref="FlushSoon"/> flushes.</summary>
+    /// <summary>With a null <paramref name="interval"/> only <see cref="PoolJob.RunSoon"/> flushes.</summary>
     public IntervalFlusher(Flusher flusher, JournalWriter writer, Committer committer, TimeSpan? interval, TimeProvider time)
     {
         _flusher = flusher;
@@ -21,16 +22,7 @@ internal sealed class IntervalFlusher : IDisposable
         _committer = committer;
         if (interval is { } period)
         {
-            _timer = time.CreateTimer(_ => FlushSoon(), null, period, period);
-        }
-    }
-
-    /// <summary>Queues a flush unless one is queued already.</summary>
-    public void FlushSoon()
-    {
-        if (Interlocked.Exchange(ref _isQueued, 1) == 0)
-        {
-            _ = ThreadPool.UnsafeQueueUserWorkItem(static self => self.Flush(), this, preferLocal: false);
+            _timer = time.CreateTimer(_ => RunSoon(), null, period, period);
         }
     }
 
@@ -44,9 +36,9 @@ internal sealed class IntervalFlusher : IDisposable
         }
     }
 
-    private void Flush()
+    /// <inheritdoc/>
+    protected override void Run()
     {
-        _ = Interlocked.Exchange(ref _isQueued, 0);
         lock (_gate)
         {
             if (_isStopped || _writer.End <= _writer.FlushedTo)

@@ -1,9 +1,12 @@
+using Walrus.Storage.Format;
+
 namespace Walrus.Storage.Journal;
 
 /// <summary>A queued change with one waiter that awaits its result: creating a topic, sealing a segment, publishing a pack, a flush. Rare, so it allocates.</summary>
 internal abstract class JournalCommand<T> : StagedWork
 {
     private readonly TaskCompletionSource<T> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private StorageException? _refusal;
 
     /// <summary>The outcome, once written and (if asked) flushed.</summary>
     public Task<T> Done => _done.Task;
@@ -17,24 +20,51 @@ internal abstract class JournalCommand<T> : StagedWork
     /// <summary>What <see cref="Done"/> completes with.</summary>
     protected abstract T Outcome { get; }
 
-    /// <summary>The caller's mistake, found when the work's turn came: set instead of writing anything.</summary>
-    protected StorageException? Refusal { get; set; }
+    /// <summary>Whether the command's record stands in the journal.</summary>
+    protected bool IsWritten { get; private set; }
 
     /// <inheritdoc/>
     public override void Complete(Durability reached)
     {
-        if (Refusal is { } refusal)
+        if (IsWritten)
         {
-            _ = _done.TrySetException(refusal);
+            AfterCommit();
         }
-        else
-        {
-            _ = _done.TrySetResult(Outcome);
-        }
+
+        _ = _refusal is null ? _done.TrySetResult(Outcome) : _done.TrySetException(_refusal);
     }
 
     /// <inheritdoc/>
     public override void Fail(StorageException cause) => _ = _done.TrySetException(cause);
+
+    /// <summary>The record is as durable as it has to be, and the caller does not know yet. Not called when no record was written.</summary>
+    protected virtual void AfterCommit()
+    {
+    }
+
+    /// <summary>Ends the command without a record, for a mistake of its caller that shows when its turn comes. True, as the result of <see cref="StagedWork.TryWrite"/>.</summary>
+    protected bool Refuse(StorageException reason)
+    {
+        _refusal = reason;
+        return true;
+    }
+
+    /// <summary>Makes room for the command's record; false when the journal has none now. A command that frees space may use the reserve for that.</summary>
+    protected bool TryReserve(JournalWriter writer, int bodyBytes) =>
+        writer.TryReserve(RecordFrame.Bytes + bodyBytes, FreesSpace ? JournalReserve.Freeing : JournalReserve.None);
+
+    /// <summary>Writes the command's record; false when the journal has no room now, which cannot be after <see cref="TryReserve"/>.</summary>
+    protected bool TryAppend<TBody>(JournalWriter writer, RecordKind kind, PartitionId partition, in TBody body)
+        where TBody : struct, IRecordBody<TBody>
+    {
+        if (TryReserve(writer, body.Bytes))
+        {
+            writer.AppendControl(kind, partition, body);
+            IsWritten = true;
+        }
+
+        return IsWritten;
+    }
 }
 
 /// <summary>A command that is only its write, which is false while the journal has no room.</summary>

@@ -53,9 +53,6 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         set => Volatile.Write(ref _wasCut, value);
     }
 
-    /// <summary>Says that this use of the file has ended.</summary>
-    public EngineEvent Reclaimed() => new EngineEvent.JournalFileReclaimed((long)Generation.Value, File.Path);
-
     /// <summary>Recovery found that the records end here already. Before anyone else sees the file.</summary>
     public void EndAt(int position)
     {

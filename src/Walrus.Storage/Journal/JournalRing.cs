@@ -100,6 +100,9 @@ internal sealed class JournalRing : IDisposable
         }
     }
 
+    /// <summary>Whether appends wait for a file of the ring, or are about to.</summary>
+    public bool IsLate => FullCount >= _filesMax - 1;
+
     /// <summary>Takes the prepared file for use; null when there is none yet.</summary>
     public IJournalFile? TakePrepared()
     {

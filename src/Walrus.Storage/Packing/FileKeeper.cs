@@ -28,7 +28,7 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
             _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);
             var header = new PackHeader(shelf.Identity, catalog.TakePack(), file.Generation) { KeptFile = number };
             (PackPublishedBody body, PackReader reader) = shelf.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs));
-            return new WrittenPack(body, file, runs, reader, shelf);
+            return new WrittenPack(body, runs, reader);
         }
         catch (StorageException)
         {

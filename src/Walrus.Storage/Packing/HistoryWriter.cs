@@ -5,17 +5,22 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing;
 
 /// <summary>Makes history of full journal files: keeps a file as it is where that is good history already (<see cref="HistoryPolicy"/>), else writes its entries into a pack.</summary>
-internal sealed class HistoryWriter(Packer packer, FileKeeper keeper, StoreCatalog catalog, HistoryTerms terms)
+internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKeeper keeper, HistoryBounds bounds, bool compresses)
 {
+    /// <summary>
+    /// Where each append is flushed, recycled files take three times as many, and nothing is kept. Nor is it while the disk is nearly full: packing frees a file, keeping takes a new one.
+    /// </summary>
+    private bool MayKeep => !context.FlushesEach && context.Writer.Level >= StoreLevels.KeptFiles && context.Reserve.Refusal is null;
+
     /// <summary>
     /// Writes what stands for <paramref name="file"/> from its publication on, durable but not yet published. Null when no entry lies there.
     /// </summary>
     /// <inheritdoc cref="Packer.Write"/>
     public WrittenPack? Write(JournalFile file, Action rest)
     {
-        (PartitionLog Log, JournalRun Run)[] runs = [.. Packer.RunsIn(file, catalog)];
+        (PartitionLog Log, JournalRun Run)[] runs = [.. Packer.RunsIn(file, context.Catalog)];
         return runs.Length == 0 ? null
-            : terms.MayKeep() && HistoryPolicy.Keeps(FactsOf(file, runs), terms.Bounds) ? keeper.Write(file, runs)
+            : MayKeep && HistoryPolicy.Keeps(FactsOf(file, runs), bounds) ? keeper.Write(file, runs)
             : packer.Write(file, runs, rest);
     }
 
@@ -23,8 +28,39 @@ internal sealed class HistoryWriter(Packer packer, FileKeeper keeper, StoreCatal
     /// <inheritdoc cref="Packer.Write"/>
     public WrittenPack? WriteLast(JournalFile file)
     {
-        (PartitionLog Log, JournalRun Run)[] runs = [.. Packer.RunsIn(file, catalog)];
+        (PartitionLog Log, JournalRun Run)[] runs = [.. Packer.RunsIn(file, context.Catalog)];
         return runs.Length == 0 ? null : packer.Write(file, runs, static () => { });
+    }
+
+    /// <summary>The publication of <paramref name="pack"/> is durable: readers find its entries there from now on.</summary>
+    public void Adopt(WrittenPack pack)
+    {
+        foreach ((PartitionLog log, _) in pack.Runs)
+        {
+            int row = pack.Reader.FindRow(log.Id) ?? throw new InvalidOperationException("A pack lacks a run that was just written.");
+            log.Index.Repack(pack.Body.Generation, new PackedRun(pack.Reader, row));
+        }
+
+        context.Packs.Add(pack.Reader);
+        context.Events.Watched?.Raise(new EngineEvent.PackPublished((long)pack.Body.Pack.Value, (long)pack.Body.Generation.Value, pack.Body.FileBytes));
+    }
+
+    /// <summary>Takes <paramref name="full"/> out of the journal, once <paramref name="pack"/> is published, or null because nothing in the file is needed.</summary>
+    public void Retire(JournalFile full, WrittenPack? pack)
+    {
+        if (pack is not null)
+        {
+            Adopt(pack);
+        }
+
+        if (pack is { IsKept: true })
+        {
+            context.Ring.Keep(full);
+            return;
+        }
+
+        context.Ring.Release(full);
+        context.Events.Watched?.Raise(new EngineEvent.JournalFileReclaimed((long)full.Generation.Value, full.File.Path));
     }
 
     private HistoryFacts FactsOf(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs)
@@ -45,15 +81,6 @@ internal sealed class HistoryWriter(Packer packer, FileKeeper keeper, StoreCatal
             batches += run.Slots.Length;
         }
 
-        return new HistoryFacts(file.File.Length, bytes, batches, stretches) { WasCut = file.WasCut, IsLate = terms.IsLate(), Compresses = terms.Compresses };
+        return new HistoryFacts(file.File.Length, bytes, batches, stretches) { WasCut = file.WasCut, IsLate = context.Ring.IsLate, Compresses = compresses };
     }
 }
-
-/// <summary>Under which terms journal files may be kept.</summary>
-/// <param name="MayKeep">
-/// Whether the store's formats and its fsync schedule allow it: where each append is flushed, recycled files take three times as many, and nothing is kept. Nor is it while the disk is nearly full: packing frees a file, keeping takes a new one.
-/// </param>
-/// <param name="IsLate">Whether appends wait for a file of the ring, or are about to.</param>
-/// <param name="Compresses">Whether packs are compressed.</param>
-/// <param name="Bounds">The sizes.</param>
-internal sealed record HistoryTerms(Func<bool> MayKeep, Func<bool> IsLate, bool Compresses, HistoryBounds Bounds);

@@ -1,5 +1,5 @@
 using Walrus.Storage.Journal;
-using Walrus.Storage.Telemetry;
+using Walrus.Storage.Topics;
 using Walrus.Storage.Workers;
 
 namespace Walrus.Storage.Packing;
@@ -10,12 +10,8 @@ namespace Walrus.Storage.Packing;
 /// </summary>
 internal sealed class JournalArchiver : IDisposable
 {
-    private readonly JournalRing _ring;
-    private readonly JournalWriter _writer;
-    private readonly Committer _committer;
+    private readonly EngineContext _context;
     private readonly HistoryWriter _history;
-    private readonly Func<WrittenPack, PublishPackCommand> _publication;
-    private readonly KeeperServices _services;
     private readonly EngineWorker _worker;
     private readonly ITimer _retry;
     private volatile bool _stopping;
@@ -24,19 +20,16 @@ internal sealed class JournalArchiver : IDisposable
     private bool _hasTime;
     private long _packedAt;
 
-    public JournalArchiver(
-        JournalRing ring, JournalWriter writer, Committer committer, HistoryWriter history, Func<WrittenPack, PublishPackCommand> publication, KeeperServices services)
+    public JournalArchiver(EngineContext context, HistoryWriter history)
     {
-        _ring = ring;
-        _writer = writer;
-        _committer = committer;
+        _context = context;
         _history = history;
-        _publication = publication;
-        _services = services;
-        _worker = services.Workers.Create("walrus-keeper", Round);
-        _packedAt = services.Time.GetTimestamp();
-        _retry = services.Time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _worker = context.Workers.Create("walrus-keeper", Round);
+        _packedAt = context.Time.GetTimestamp();
+        _retry = context.Time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
+
+    private JournalRing Ring => _context.Ring;
 
     public void Start()
     {
@@ -48,7 +41,7 @@ internal sealed class JournalArchiver : IDisposable
     /// <summary>After each group: wakes the keeper when there may be something to do. Cheap.</summary>
     public void Notice(bool isStarved)
     {
-        if (isStarved || _ring.FullCount > 0 || (_writer.IsNextWanted && !_ring.IsNextReady))
+        if (isStarved || Ring.FullCount > 0 || (_context.Writer.IsNextWanted && !Ring.IsNextReady))
         {
             _worker.Wake();
         }
@@ -93,14 +86,14 @@ internal sealed class JournalArchiver : IDisposable
         }
         catch (StorageException fault) when (fault.IsTransient)
         {
-            if (fault is not DiskFullException full || _services.Reserve.Met(full))
+            if (fault is not DiskFullException full || _context.Reserve.Met(full))
             {
-                _services.Log.RoomLacks(fault.Message);
+                _context.Log.RoomLacks(fault.Message);
             }
 
-            _services.Events.Watched?.Raise(new EngineEvent.RoomLacking(fault));
+            _context.Events.Watched?.Raise(new EngineEvent.RoomLacking(fault));
             _isRoomLacking = true;
-            _committer.RoomChanged(noRoomBecause: fault);
+            _context.Committer.RoomChanged(noRoomBecause: fault);
             _isPaused = true;
             _ = _retry.Change(Limits.RoomRetryDelay, Timeout.InfiniteTimeSpan);
         }
@@ -110,8 +103,8 @@ internal sealed class JournalArchiver : IDisposable
         }
         catch (Exception fault)
         {
-            _services.Health.Fail(fault as StorageException ?? new InternalFaultException(fault));
-            _committer.RoomChanged(noRoomBecause: null);
+            _context.Health.Fail(fault as StorageException ?? new InternalFaultException(fault));
+            _context.Committer.RoomChanged(noRoomBecause: null);
             return false;
         }
 
@@ -123,7 +116,7 @@ internal sealed class JournalArchiver : IDisposable
         while (!_stopping)
         {
             StorageException? noRoom = PrepareNext();
-            if (_ring.OldestFull is { } full)
+            if (Ring.OldestFull is { } full)
             {
                 // Also when there was no room for a file more: packing may free one.
                 Pack(full);
@@ -137,9 +130,9 @@ internal sealed class JournalArchiver : IDisposable
             }
 
             ClearRoomLack();
-            if (_services.Reserve.Refusal is null)
+            if (_context.Reserve.Refusal is null)
             {
-                _ring.KeepSpare();
+                Ring.KeepSpare();
             }
 
             return;
@@ -149,14 +142,14 @@ internal sealed class JournalArchiver : IDisposable
     /// <summary>Entries are refused before the volume is full, and taken again once there is space.</summary>
     private void LookForRoom()
     {
-        if (_services.Reserve.Look())
+        if (_context.Reserve.Look())
         {
-            _services.Log.RoomChanged(_services.Reserve.Refusal?.Message);
+            _context.Log.RoomChanged(_context.Reserve.Refusal?.Message);
         }
 
-        if (_services.Reserve.Refusal is { } refusal)
+        if (_context.Reserve.Refusal is { } refusal)
         {
-            _services.Events.Watched?.Raise(new EngineEvent.RoomLacking(refusal));
+            _context.Events.Watched?.Raise(new EngineEvent.RoomLacking(refusal));
             _ = _retry.Change(Limits.RoomRetryDelay, Timeout.InfiniteTimeSpan);
         }
     }
@@ -166,10 +159,10 @@ internal sealed class JournalArchiver : IDisposable
     {
         try
         {
-            if ((_writer.IsNextWanted || _committer.IsStarved) && !_ring.IsNextReady && _ring.TryPrepare())
+            if ((_context.Writer.IsNextWanted || _context.Committer.IsStarved) && !Ring.IsNextReady && Ring.TryPrepare())
             {
                 _isRoomLacking = false;
-                _committer.RoomChanged(noRoomBecause: null);
+                _context.Committer.RoomChanged(noRoomBecause: null);
             }
 
             return null;
@@ -186,7 +179,7 @@ internal sealed class JournalArchiver : IDisposable
         if (_isRoomLacking)
         {
             _isRoomLacking = false;
-            _committer.RoomChanged(noRoomBecause: null);
+            _context.Committer.RoomChanged(noRoomBecause: null);
         }
     }
 
@@ -195,8 +188,8 @@ internal sealed class JournalArchiver : IDisposable
     /// </summary>
     private void Rest()
     {
-        bool isNextLacking = _writer.IsNextWanted && !_ring.IsNextReady;
-        if (_hasTime && !isNextLacking && _ring.FullCount <= 1)
+        bool isNextLacking = _context.Writer.IsNextWanted && !Ring.IsNextReady;
+        if (_hasTime && !isNextLacking && Ring.FullCount <= 1)
         {
             _ = _worker.Pause(Limits.PackRest);
         }
@@ -205,9 +198,9 @@ internal sealed class JournalArchiver : IDisposable
     /// <summary>A file that took longer to fill than its pack takes with rests leaves time for them; under more load the pack is written at once.</summary>
     private bool HasTime()
     {
-        TimeSpan since = _services.Time.GetElapsedTime(_packedAt);
-        _packedAt = _services.Time.GetTimestamp();
-        return since > Limits.PackRest * (_ring.FileBytes / Limits.PackWriteBytes);
+        TimeSpan since = _context.Time.GetElapsedTime(_packedAt);
+        _packedAt = _context.Time.GetTimestamp();
+        return since > Limits.PackRest * (Ring.FileBytes / Limits.PackWriteBytes);
     }
 
     /// <summary>
@@ -215,58 +208,34 @@ internal sealed class JournalArchiver : IDisposable
     /// </summary>
     private void Publish(WrittenPack pack)
     {
-        PublishPackCommand publication = _publication(pack);
-        _committer.EnqueueUrgent(publication);
+        PublishPackCommand publication = new(pack.Body, _context.Catalog, flushes: !pack.IsKept);
+        _context.Committer.EnqueueUrgent(publication);
         _ = SyncWait.For(publication);
         if (!publication.NeedsFlush)
         {
-            _services.Flusher.Flush();
-            _committer.Submit(JournalCommand.FlushMark(), mayRunHere: false);
+            _context.Flusher.Flush();
+            _context.Committer.Submit(JournalCommand.FlushMark(), mayRunHere: false);
         }
     }
 
     private void Pack(JournalFile full)
     {
         _hasTime = HasTime();
-        if (_history.Write(full, Rest) is { } pack)
+        WrittenPack? pack = _history.Write(full, Rest);
+        if (pack is not null)
         {
             Publish(pack);
-            pack.MoveLayouts();
-            _services.Events.Watched?.Raise(pack.Published());
-            if (pack.IsKept)
-            {
-                _ring.Keep(full);
-                _services.AfterPack();
-                return;
-            }
         }
         else
         {
             // Nothing to pack, but what says so must be on disk before the file is reused: the checkpoint that replaces its other records, and a cut that
             // is in force already while its group is still being written. So the flush has its turn behind that group.
             JournalCommand flush = JournalCommand.Flush();
-            _committer.EnqueueUrgent(flush);
+            _context.Committer.EnqueueUrgent(flush);
             _ = SyncWait.For(flush);
         }
 
-        _ring.Release(full);
-        _services.Events.Watched?.Raise(full.Reclaimed());
-        _services.AfterPack();
+        _history.Retire(full, pack);
+        _context.AfterHistoryChanged?.Invoke();
     }
-}
-
-/// <summary>What the keeper needs besides its collaborators in the journal.</summary>
-internal sealed record KeeperServices(EngineHealth Health, TimeProvider Time, StorageLog Log, EngineEvents Events)
-{
-    /// <summary>Flushes the journal beside appends.</summary>
-    public required Flusher Flusher { get; init; }
-
-    /// <summary>What entries may not take of the volume.</summary>
-    public required DiskReserve Reserve { get; init; }
-
-    /// <summary>Where the keeper works.</summary>
-    public required EngineWorkers Workers { get; init; }
-
-    /// <summary>Called when a full file has become free. Must not block.</summary>
-    public required Action AfterPack { get; init; }
 }

@@ -8,7 +8,7 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing;
 
 /// <summary>
-/// Writes the entries of one full journal file into a pack, sorted by partition, and moves the partitions' layouts over to it. Checks every
+/// Writes the entries of one full journal file into a pack, sorted by partition. Checks every
 /// batch on the way: damage found here is reported, not copied.
 /// </summary>
 internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSet shelf, StorageMeter meter)
@@ -32,7 +32,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
             (PackPublishedBody body, PackReader reader) = shelf.Write(id, file.Generation, target => WriteFile(target, id, file, runs, rest));
             _ = activity?.SetTag("walrus.pack.bytes", body.FileBytes);
             meter.Packed(body.FileBytes, reader.Runs.Sum(run => run.PlainBytes));
-            return new WrittenPack(body, file, runs, reader, shelf);
+            return new WrittenPack(body, runs, reader);
         }
         catch (StorageException fault)
         {
@@ -100,23 +100,8 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 }
 
 /// <summary>A pack that is on disk, open, and waits to be published.</summary>
-internal sealed record WrittenPack(PackPublishedBody Body, JournalFile File, (PartitionLog Log, JournalRun Run)[] Runs, PackReader Reader, PackSet Shelf)
+internal sealed record WrittenPack(PackPublishedBody Body, (PartitionLog Log, JournalRun Run)[] Runs, PackReader Reader)
 {
     /// <summary>The journal file stays as it is, and the pack has only its indexes.</summary>
     public bool IsKept => Reader.IsKept;
-
-    /// <summary>Says that the pack is published.</summary>
-    public EngineEvent Published() => new EngineEvent.PackPublished((long)Body.Pack.Value, (long)Body.Generation.Value, Body.FileBytes);
-
-    /// <summary>The pack is published: readers find its entries there from now on.</summary>
-    public void MoveLayouts()
-    {
-        foreach ((PartitionLog log, _) in Runs)
-        {
-            int row = Reader.FindRow(log.Id) ?? throw new InvalidOperationException("A pack lacks a run that was just written.");
-            log.Index.Repack(File.Generation, new PackedRun(Reader, row));
-        }
-
-        Shelf.Add(Reader);
-    }
 }

@@ -119,23 +119,9 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
 
     private int FindStretch(PackIndexItem[] stretches, long position)
     {
-        int low = 0;
-        int high = stretches.Length;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (stretches[middle].End <= position)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low < stretches.Length && stretches[low].Position <= position
-            ? low
+        int found = Sorted.Find<PackIndexItem, long>(stretches, position, static (in stretch, at) => stretch.End <= at);
+        return found < stretches.Length && stretches[found].Position <= position
+            ? found
             : throw pack.Corrupt(0, $"the pack's indexes know no batch at byte {position} of the kept journal file");
     }
 

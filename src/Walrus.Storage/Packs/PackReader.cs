@@ -92,22 +92,8 @@ internal sealed class PackReader : IDisposable
     /// <summary>The row of the partition's run, or null when the pack has none.</summary>
     public int? FindRow(PartitionId partition)
     {
-        int low = 0;
-        int high = _runs.Length;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (_runs[middle].Partition < partition)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low < _runs.Length && _runs[low].Partition == partition ? low : null;
+        int found = Sorted.Find<PackRun, PartitionId>(_runs, partition, static (in run, id) => run.Partition < id);
+        return found < _runs.Length && _runs[found].Partition == partition ? found : null;
     }
 
     /// <summary>The partition's run, or null when the pack has none.</summary>

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Recovery;
 /// Builds the live topics of a recovered store and checks that each partition's runs, in packs and in the journal, join into one sequence
 /// from its start to its end: a missing pack or journal file shows here, whatever became of it.
 /// </summary>
-internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, PackSet shelf, PartitionServices services)
+internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, EngineContext context)
 {
     private readonly Dictionary<PartitionId, List<PackedRun>> _packed = [];
 
@@ -17,11 +17,11 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, P
     /// <exception cref="CheckpointTooLargeException">The journal files are configured too small for this store.</exception>
     public void Run()
     {
-        services.Catalog.RestoreCounters(store.NextPartition, store.NextPack);
+        context.Catalog.RestoreCounters(store.NextPartition, store.NextPack);
         foreach ((ValueName name, ReadOnlyMemory<byte> value) in store.Values)
         {
-            services.Catalog.TakeCheckpointRoom(CheckpointSize.OfValue(name, value.Length));
-            services.Catalog.Values.Set(name, value);
+            context.Catalog.TakeCheckpointRoom(CheckpointSize.OfValue(name, value.Length));
+            context.Catalog.Values.Set(name, value);
         }
 
         foreach (PackPublishedBody pack in store.Packs)
@@ -31,18 +31,18 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, P
 
         foreach (TopicCreatedBody created in store.Topics)
         {
-            services.Catalog.Add(Restore(created));
+            context.Catalog.Add(Restore(created));
         }
 
-        services.Catalog.CheckCheckpointRoom();
+        context.Catalog.CheckCheckpointRoom();
     }
 
     private void OpenPack(in PackPublishedBody pack)
     {
-        PackReader reader = shelf.Open(pack);
-        shelf.Add(reader);
-        services.Catalog.Add(pack);
-        services.Catalog.TakeCheckpointRoom(CheckpointSize.OfPack);
+        PackReader reader = context.Packs.Open(pack);
+        context.Packs.Add(reader);
+        context.Catalog.Add(pack);
+        context.Catalog.TakeCheckpointRoom(CheckpointSize.OfPack);
         for (int row = 0; row < reader.Runs.Count; row++)
         {
             PartitionId owner = reader.RunAt(row).Partition;
@@ -57,7 +57,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, P
 
     private Topic Restore(in TopicCreatedBody created)
     {
-        services.Catalog.TakeCheckpointRoom(CheckpointSize.OfTopic(created.Name, created.Partitions));
+        context.Catalog.TakeCheckpointRoom(CheckpointSize.OfTopic(created.Name, created.Partitions));
         var partitions = new PartitionLog[created.Partitions];
         for (int number = 0; number < partitions.Length; number++)
         {
@@ -65,20 +65,20 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, P
             RecoveredPartition recovered = store[id];
             var index = new PartitionIndex(id, recovered.Start, recovered.End, Layout(recovered))
             {
-                Times = recovered.Start == recovered.End ? services.Times.Began : recovered.Times.With(recovered.End, services.Times.Clock.Now),
-                TimedAt = services.Times.BeganAt,
+                Times = recovered.Start == recovered.End ? context.Times.Began : recovered.Times.With(recovered.End, context.Times.Clock.Now),
+                TimedAt = context.Times.BeganAt,
             };
             var chain = new SegmentChain(recovered.FirstSegment, recovered.FirstBase);
             foreach (Offset end in recovered.SealedEnds)
             {
-                services.Catalog.TakeCheckpointRoom(CheckpointSize.OfSegment);
+                context.Catalog.TakeCheckpointRoom(CheckpointSize.OfSegment);
                 chain.Seal(end);
             }
 
-            partitions[number] = new PartitionLog(created.Name, number, index, chain, services);
+            partitions[number] = new PartitionLog(created.Name, number, index, chain, context);
             foreach ((CursorName name, Offset position) in recovered.Cursors)
             {
-                services.Catalog.TakeCheckpointRoom(CheckpointSize.OfCursor(name));
+                context.Catalog.TakeCheckpointRoom(CheckpointSize.OfCursor(name));
                 partitions[number].RestoreCursor(name, position);
             }
         }

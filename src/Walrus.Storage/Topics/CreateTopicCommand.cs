@@ -4,10 +4,9 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>Makes a topic, or finds that it is there already. Always flushed: a topic that was acknowledged does not vanish.</summary>
-internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset start, PartitionServices services, bool isEssential = false) : JournalCommand<Topic>
+internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset start, EngineContext context, bool isEssential = false) : JournalCommand<Topic>
 {
     private Topic? _topic;
-    private bool _isNew;
 
     /// <inheritdoc/>
     protected override Topic Outcome => _topic!;
@@ -18,9 +17,9 @@ internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset 
         if (_topic is { } topic)
         {
             topic.IsDurable = true;
-            if (_isNew)
+            if (IsWritten)
             {
-                services.Events.Watched?.Raise(new EngineEvent.TopicCreated(name, topic.Partitions.Count));
+                context.Events.Watched?.Raise(new EngineEvent.TopicCreated(name, topic.Partitions.Count));
             }
         }
 
@@ -30,29 +29,33 @@ internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset 
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
     {
-        if (services.Catalog.Find(name) is { } existing)
+        if (context.Catalog.Find(name) is { } existing)
         {
             _topic = existing;
             return true;
         }
 
-        var body = new TopicCreatedBody(name, services.Catalog.NextPartition, partitions, start);
-        if (!writer.TryReserve(RecordFrame.Bytes + body.Bytes))
+        var body = new TopicCreatedBody(name, context.Catalog.NextPartition, partitions, start);
+        if (!TryReserve(writer, body.Bytes))
         {
             return false;
         }
 
-        if (!services.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfTopic(name, partitions), isEssential))
+        if (!context.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfTopic(name, partitions), isEssential))
         {
-            Refusal = new TooManyTopicsException(name);
-            return true;
+            return Refuse(new TooManyTopicsException(name));
         }
 
-        writer.AppendControl(RecordKind.TopicCreated, default, body);
-        _ = services.Catalog.TakePartitions(partitions);
-        _topic = TopicFactory.MakeNew(body, services);
-        services.Catalog.Add(_topic);
-        _isNew = true;
+        _ = TryAppend(writer, RecordKind.TopicCreated, default, body);
+        _ = context.Catalog.TakePartitions(partitions);
+        _topic = new Topic(name, [.. Enumerable.Range(0, partitions).Select(number => NewPartition(body.IdOf(number), number))]);
+        context.Catalog.Add(_topic);
         return true;
+    }
+
+    private PartitionLog NewPartition(PartitionId id, int number)
+    {
+        var index = new PartitionIndex(id, start, start, PartitionLayout.Empty) { Times = context.Times.Began, TimedAt = context.Times.BeganAt };
+        return new PartitionLog(name, number, index, new SegmentChain(SegmentNumber.First, start), context);
     }
 }

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Topics;
 /// Takes back a partition's entries at and beyond an offset. In force, for readers and for what is appended behind it, as soon as its record is written; always flushed. A
 /// crash before the flush may bring the entries back: the cut was not acknowledged yet.
 /// </summary>
-internal sealed class CutCommand(PartitionLog log, Offset end, PartitionServices services) : JournalCommand<CutResult>
+internal sealed class CutCommand(PartitionLog log, Offset end, EngineContext context) : JournalCommand<CutResult>
 {
     private readonly PartitionIndex _index = log.Index;
     private CutResult _result;
@@ -23,8 +23,7 @@ internal sealed class CutCommand(PartitionLog log, Offset end, PartitionServices
     {
         if (_index.IsDeleted)
         {
-            Refusal = new TopicDeletedException(log.Topic);
-            return true;
+            return Refuse(new TopicDeletedException(log.Topic));
         }
 
         _result = new CutResult(_index.Next, 0);
@@ -36,25 +35,21 @@ internal sealed class CutCommand(PartitionLog log, Offset end, PartitionServices
         Offset open = log.Chain.Open.Base;
         if (end < _index.RecordedStart || end < open)
         {
-            Refusal = end < _index.RecordedStart
+            return Refuse(end < _index.RecordedStart
                 ? new CutRefusedException(log.Topic, end, CutRefusal.BelowStart, _index.RecordedStart)
-                : new CutRefusedException(log.Topic, end, CutRefusal.SealedSegment, open);
-            return true;
+                : new CutRefusedException(log.Topic, end, CutRefusal.SealedSegment, open));
         }
 
         if (end > _index.RecordedStart && IsBehindHole(out StorageException? fault))
         {
-            Refusal = fault ?? new CutRefusedException(log.Topic, end, CutRefusal.Hole, Offset.Max(_index.RecordedStart, open));
-            return true;
+            return Refuse(fault ?? new CutRefusedException(log.Topic, end, CutRefusal.Hole, Offset.Max(_index.RecordedStart, open)));
         }
 
-        var body = new CutBody(end);
-        if (!writer.TryReserve(RecordFrame.Bytes + body.Bytes))
+        if (!TryAppend(writer, RecordKind.Cut, _index.Partition, new CutBody(end)))
         {
             return false;
         }
 
-        writer.AppendControl(RecordKind.Cut, _index.Partition, body);
         _result = new CutResult(end, _index.Next - end);
         _index.CutTo(end);
         foreach (Cursor cursor in log.Cursors)
@@ -111,22 +106,17 @@ internal sealed class CutCommand(PartitionLog log, Offset end, PartitionServices
     /// <inheritdoc/>
     public override void Publish()
     {
-        if (_result.Removed > 0)
+        if (IsWritten)
         {
             _index.Publish();
-            services.Batches.Flusher.Touch(_index);
+            context.Flusher.Touch(_index);
         }
     }
 
     /// <inheritdoc/>
-    public override void Complete(Durability reached)
+    protected override void AfterCommit()
     {
-        if (_result.Removed > 0)
-        {
-            services.AfterTrim();
-            services.Events.Watched?.Raise(new EngineEvent.Cut(log.Topic, log.Number, end, _result.Removed));
-        }
-
-        base.Complete(reached);
+        context.AfterHistoryChanged?.Invoke();
+        context.Events.Watched?.Raise(new EngineEvent.Cut(log.Topic, log.Number, end, _result.Removed));
     }
 }

@@ -133,7 +133,7 @@ internal sealed class DirectAppend(
 
         if (file.End - file.Written > Limits.JournalDrainBytes)
         {
-            drainer.DrainSoon();
+            drainer.RunSoon();
         }
     }
 }

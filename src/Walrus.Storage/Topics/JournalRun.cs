@@ -103,25 +103,7 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
     }
 
     /// <summary>The index of the batch that holds <paramref name="offset"/>, or of the first one after it; the count when there is none.</summary>
-    public static int Find(ReadOnlySpan<BatchSlot> slots, Offset offset)
-    {
-        int low = 0;
-        int high = slots.Length;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (slots[middle].Next <= offset)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low;
-    }
+    public static int Find(ReadOnlySpan<BatchSlot> slots, Offset offset) => Sorted.Find(slots, offset, static (in slot, at) => slot.Next <= at);
 }
 
 /// <summary>Where one batch lies in a journal file.</summary>

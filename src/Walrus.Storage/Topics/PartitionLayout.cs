@@ -88,22 +88,8 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     /// <summary>The run in a pack that answers for the offset <paramref name="from"/>; null when none does.</summary>
     public PackedRun? FindPacked(Offset from)
     {
-        int low = 0;
-        int high = Packed.Length;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (Packed[middle].Next <= from)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low < Packed.Length && Packed[low].First <= from ? Packed[low] : null;
+        int found = Sorted.Find(Packed.AsSpan(), from, static (in run, at) => run.Next <= at);
+        return found < Packed.Length && Packed[found].First <= from ? Packed[found] : null;
     }
 
     /// <summary>The run of that journal file, null when the partition has none there.</summary>

@@ -30,16 +30,16 @@ public sealed partial class PartitionLog
             throw new ArgumentException($"'{name}' is not a valid cursor name for an engine: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(name));
         }
 
-        if (_cursors.Count >= Limits.PartitionCursorsMax || !_services.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfCursor(name)))
+        if (_cursors.Count >= Limits.PartitionCursorsMax || !_context.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfCursor(name)))
         {
             throw new TooManyTopicsException(Topic);
         }
 
-        Cursor made = new(this, name, Start, _services.CursorVisibility, _services.Consistency);
+        Cursor made = new(this, name, Start, _context.CursorVisibility, _context.Consistency);
         Cursor kept = _cursors.GetOrAdd(name, made);
         if (!ReferenceEquals(kept, made))
         {
-            _services.Catalog.ReturnCheckpointRoom(CheckpointSize.OfCursor(name)); // Another caller was faster.
+            _context.Catalog.ReturnCheckpointRoom(CheckpointSize.OfCursor(name)); // Another caller was faster.
         }
 
         return kept;
@@ -55,7 +55,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        return await _services.Committer.RunAsync(new DeleteCursorCommand(this, name, _services), cancellationToken);
+        return await _context.Committer.RunAsync(new DeleteCursorCommand(this, name, _context), cancellationToken);
     }
 
     /// <summary>As <see cref="DeleteCursorAsync"/>, blocking.</summary>
@@ -63,7 +63,7 @@ public sealed partial class PartitionLog
     public bool DeleteCursor(CursorName name)
     {
         ThrowIfNotWritable();
-        return _services.Committer.Run(new DeleteCursorCommand(this, name, _services));
+        return _context.Committer.Run(new DeleteCursorCommand(this, name, _context));
     }
 
     internal Cursor? FindCursor(CursorName name) => _cursors.GetValueOrDefault(name);
@@ -73,5 +73,5 @@ public sealed partial class PartitionLog
 
     /// <summary>Puts back a cursor that recovery found.</summary>
     internal void RestoreCursor(CursorName name, Offset position) =>
-        _cursors[name] = new Cursor(this, name, position, _services.CursorVisibility, _services.Consistency);
+        _cursors[name] = new Cursor(this, name, position, _context.CursorVisibility, _context.Consistency);
 }

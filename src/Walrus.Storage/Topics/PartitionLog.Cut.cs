@@ -22,7 +22,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        return await _services.Committer.RunAsync(new CutCommand(this, end, _services), cancellationToken);
+        return await _context.Committer.RunAsync(new CutCommand(this, end, _context), cancellationToken);
     }
 
     /// <summary>As <see cref="CutAsync"/>, blocking.</summary>
@@ -33,6 +33,6 @@ public sealed partial class PartitionLog
     public CutResult Cut(Offset end)
     {
         ThrowIfNotWritable();
-        return _services.Committer.Run(new CutCommand(this, end, _services));
+        return _context.Committer.Run(new CutCommand(this, end, _context));
     }
 }

@@ -38,10 +38,7 @@ public sealed partial class PartitionLog
         Offset expected, ReadOnlySpan<byte> recordBatches, ReplicaOrigin origin, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        ValueTask<ReplicaAppendResult> task = HandOver(expected, recordBatches, origin, mayRunHere: !_services.Batches.FlushesEach);
-        return task.IsCompleted || !cancellationToken.CanBeCanceled
-            ? task
-            : new ValueTask<ReplicaAppendResult>(task.AsTask().WaitAsync(cancellationToken));
+        return Cancellable(HandOver(expected, recordBatches, origin, mayRunHere: !_context.FlushesEach), cancellationToken);
     }
 
     /// <summary>As <see cref="AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/>, blocking.</summary>
@@ -72,7 +69,7 @@ public sealed partial class PartitionLog
     public BatchReadResult ReadStoredBatches(Offset from, int bytesMax, Visibility visibility)
     {
         ThrowIfDeleted();
-        using ReadResult read = _reader.Read(from, bytesMax, visibility, mayBeCompressed: _services.Level() >= StoreLevels.Compression);
+        using ReadResult read = _reader.Read(from, bytesMax, visibility, mayBeCompressed: _context.Writer.Level >= StoreLevels.Compression);
         return BatchReadResult.Of(read, bytesMax);
     }
 
@@ -87,53 +84,53 @@ public sealed partial class PartitionLog
     public ValueTask<AppendResult> AppendAsync(in ReadyBatch batch)
     {
         ThrowIfNotAppendable();
-        return HandOver(_services.Level() < StoreLevels.Compression && BatchHeader.TryRead(batch.Bytes.Span, out BatchHeader header) && header.IsCompressed ? batch.In(Decompress(batch, header)) : batch);
+        return HandOver(_context.Writer.Level < StoreLevels.Compression && BatchHeader.TryRead(batch.Bytes.Span, out BatchHeader header) && header.IsCompressed ? batch.In(Decompress(batch, header)) : batch);
     }
 
     private byte[] Decompress(in ReadyBatch batch, in BatchHeader header)
     {
         using RecordBuffer plain = new();
-        Invariant.Holds(_services.Decompressor.TryDecompress(batch.Bytes.Span, header, plain) == DecompressFault.None, "a ready batch inflates");
+        Invariant.Holds(_context.Decompressor.TryDecompress(batch.Bytes.Span, header, plain) == DecompressFault.None, "a ready batch inflates");
         return plain.FirstBatch.ToArray();
     }
 
     private ValueTask<AppendResult> HandOver(in ReadyBatch batch)
     {
         int recordBytes = TakeRoom(RecordFrame.PaddedBytes(RecordFrame.Bytes + batch.Bytes.Length));
-        ReadyAppendWork work = _services.Batches.Ready.Take() ?? new ReadyAppendWork(_services.Batches);
+        ReadyAppendWork work = _context.FreeReadyAppends.Take() ?? new ReadyAppendWork(_context);
         work.Take(this, batch, recordBytes);
         ValueTask<AppendResult> task = work.Task; // Before it is added, as below.
-        _services.Committer.Submit(work, mayRunHere: !_services.Batches.FlushesEach);
+        _context.Committer.Submit(work, mayRunHere: !_context.FlushesEach);
         return task;
     }
 
     private ValueTask<ReplicaAppendResult> HandOver(Offset expected, ReadOnlySpan<byte> recordBatches, in ReplicaOrigin origin, bool mayRunHere)
     {
         ThrowIfNotAppendable();
-        FormatLevel level = _services.Level();
+        FormatLevel level = _context.Writer.Level;
         ReplicaRules rules = new(level >= StoreLevels.Holes, origin.MayLeaveOut, level >= StoreLevels.Compression);
-        if (ReplicaCheck.Fault(recordBatches, rules, origin.HasInflated ? null : _services.Decompressor, out int recordBytes, out int position) is { } reason)
+        if (ReplicaCheck.Fault(recordBatches, rules, origin.HasInflated ? null : _context.Decompressor, out int recordBytes, out int position) is { } reason)
         {
             throw new BatchRefusedException(Topic, position, reason);
         }
 
-        ReplicaAppendWork work = _services.Batches.Replicas.Take() ?? new ReplicaAppendWork(_services.Batches);
+        ReplicaAppendWork work = _context.FreeReplicaAppends.Take() ?? new ReplicaAppendWork(_context);
         work.Take(this, expected, recordBatches, TakeRoom(recordBytes), origin);
 
         // Before it is added: once it is, it may be done and used again at any moment.
         ValueTask<ReplicaAppendResult> task = work.Task;
-        _services.Committer.Submit(work, mayRunHere);
+        _context.Committer.Submit(work, mayRunHere);
         return task;
     }
 
     private int TakeRoom(int recordBytes)
     {
-        if (recordBytes > _services.RecordBytesMax)
+        if (recordBytes > _context.Writer.RecordBytesMax)
         {
-            throw new EntryTooLargeException("The size in bytes of batches that are appended at once", recordBytes, _services.RecordBytesMax);
+            throw new EntryTooLargeException("The size in bytes of batches that are appended at once", recordBytes, _context.Writer.RecordBytesMax);
         }
 
-        _services.Batches.Budget.Take(recordBytes);
+        _context.Budget.Take(recordBytes);
         return recordBytes;
     }
 }

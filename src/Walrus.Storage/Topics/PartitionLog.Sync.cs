@@ -11,7 +11,7 @@ public sealed partial class PartitionLog
     public SegmentSpan SealSegment(SegmentNumber expected)
     {
         ThrowIfNotWritable();
-        return _services.Committer.Run(new SealSegmentCommand(Topic, Number, Index, Chain, expected, _services));
+        return _context.Committer.Run(new SealSegmentCommand(this, expected, _context));
     }
 
     /// <summary>As <see cref="TrimAsync"/>, blocking.</summary>
@@ -20,21 +20,21 @@ public sealed partial class PartitionLog
     public Offset Trim(Offset start)
     {
         ThrowIfNotWritable();
-        return _services.Committer.Run(NewTrim(start));
+        return _context.Committer.Run(NewTrim(start));
     }
 
     /// <summary>Gives up what lies below <paramref name="start"/>, blocking, unless the partition was cut since it had <paramref name="cuts"/>.</summary>
     internal void Trim(Offset start, CutHistory cuts)
     {
         ThrowIfNotWritable();
-        _ = _services.Committer.Run(new TrimCommand(Topic, Number, Index, Chain, start, _services, cuts));
+        _ = _context.Committer.Run(new TrimCommand(this, start, _context, cuts));
     }
 
     private TrimCommand NewTrim(Offset start)
     {
         Offset end = End;
         return start <= end
-            ? new TrimCommand(Topic, Number, Index, Chain, start, _services)
+            ? new TrimCommand(this, start, _context)
             : throw new ArgumentOutOfRangeException(nameof(start), start, $"The partition ends at {end}.");
     }
 }

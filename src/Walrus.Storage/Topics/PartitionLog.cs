@@ -13,19 +13,18 @@ namespace Walrus.Storage;
 /// </summary>
 public sealed partial class PartitionLog
 {
-    private readonly Staging _staging;
     private readonly PartitionReader _reader;
-    private readonly PartitionServices _services;
+    private readonly EngineContext _context;
 
-    internal PartitionLog(TopicName topic, int number, PartitionIndex index, SegmentChain chain, PartitionServices services)
+    internal PartitionLog(TopicName topic, int number, PartitionIndex index, SegmentChain chain, EngineContext context)
     {
         Topic = topic;
         Number = number;
         Index = index;
         Chain = chain;
-        _services = services;
-        _staging = new Staging(topic, index, services.Committer, services.Batches, services.RecordBytesMax, services.Time);
-        _reader = new PartitionReader(index, topic, services.Salt, services.EntryCache, services.Decompressor, services.ReadAhead);
+        _context = context;
+        Staging = new Staging(this, context);
+        _reader = new PartitionReader(index, topic, context.Writer.Store.Salt, context.EntryCache, context.Decompressor, context.ReadAhead);
     }
 
     /// <summary>The topic that this is a partition of.</summary>
@@ -58,6 +57,8 @@ public sealed partial class PartitionLog
 
     internal SegmentChain Chain { get; }
 
+    internal Staging Staging { get; }
+
     /// <summary>
     /// Appends one entry. Its bytes are copied before this returns its task. Completes when the entry is as durable as the fsync schedule
     /// says. Cancelling stops only the wait: the entry may still land.
@@ -70,7 +71,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();
-        return Cancellable(_staging.Append(value, mayRunHere: !_services.Batches.FlushesEach), cancellationToken);
+        return Cancellable(Staging.Append(value, mayRunHere: !_context.FlushesEach), cancellationToken);
     }
 
     /// <summary>
@@ -87,7 +88,7 @@ public sealed partial class PartitionLog
 
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();
-        return Cancellable(_staging.Append(batch, producer: null, mayRunHere: !_services.Batches.FlushesEach), cancellationToken);
+        return Cancellable(Staging.Append(batch, producer: null, mayRunHere: !_context.FlushesEach), cancellationToken);
     }
 
     /// <summary>
@@ -97,8 +98,7 @@ public sealed partial class PartitionLog
     public AppendResult Append(ReadOnlySpan<byte> value)
     {
         ThrowIfNotAppendable();
-        ValueTask<AppendResult> task = _staging.Append(value, mayRunHere: true);
-        return task.IsCompleted ? task.GetAwaiter().GetResult() : task.AsTask().GetAwaiter().GetResult();
+        return SyncWait.For(Staging.Append(value, mayRunHere: true));
     }
 
     /// <summary>
@@ -116,10 +116,7 @@ public sealed partial class PartitionLog
     /// <summary>The entry at an offset; null when none is visible there.</summary>
     /// <exception cref="StoreCorruptException">What is stored there is damaged.</exception>
     /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
-    public Entry? ReadEntry(Offset at, Visibility visibility)
-    {
-        return ReadNext(at, visibility) is { } found && found.Offset == at ? found : null;
-    }
+    public Entry? ReadEntry(Offset at, Visibility visibility) => ReadNext(at, visibility) is { } found && found.Offset == at ? found : null;
 
     /// <summary>As <see cref="ReadEntry"/>, but of an offset that has no entry the next one.</summary>
     internal Entry? ReadNext(Offset at, Visibility visibility)
@@ -146,7 +143,7 @@ public sealed partial class PartitionLog
     public Offset FindYounger(TimeSpan age)
     {
         ThrowIfDeleted();
-        StoreClock clock = _services.Times.Clock;
+        StoreClock clock = _context.Times.Clock;
         if (clock.IsDoubted)
         {
             return Start;
@@ -179,7 +176,7 @@ public sealed partial class PartitionLog
     public IReadOnlyList<StoredAge> AgesOf(Offset from, Offset end)
     {
         ThrowIfDeleted();
-        StoreClock clock = _services.Times.Clock;
+        StoreClock clock = _context.Times.Clock;
         StoredTimes times = Index.Times.From(from);
         if (clock.IsDoubted)
         {
@@ -243,7 +240,7 @@ public sealed partial class PartitionLog
         ThrowIfDeleted();
 
         // After the task was taken: a failure from here on ends it.
-        _services.Health.ThrowIfFailed();
+        _context.Health.ThrowIfFailed();
         await next.WaitAsync(cancellationToken);
     }
 
@@ -255,7 +252,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        return await _services.Committer.RunAsync(new SealSegmentCommand(Topic, Number, Index, Chain, expected, _services), cancellationToken);
+        return await _context.Committer.RunAsync(new SealSegmentCommand(this, expected, _context), cancellationToken);
     }
 
     /// <summary>
@@ -268,14 +265,14 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotWritable();
-        return await _services.Committer.RunAsync(NewTrim(start), cancellationToken);
+        return await _context.Committer.RunAsync(NewTrim(start), cancellationToken);
     }
 
     internal Offset VisibleEnd(Visibility visibility) => Index.VisibleEnd(visibility);
 
     internal void ThrowIfNotWritable()
     {
-        _services.Health.ThrowIfNotWritable();
+        _context.Health.ThrowIfNotWritable();
         ThrowIfDeleted();
     }
 
@@ -284,7 +281,7 @@ public sealed partial class PartitionLog
         ThrowIfNotWritable();
         if (!UsesDiskReserve)
         {
-            _services.Reserve.ThrowIfShort();
+            _context.Reserve.ThrowIfShort();
         }
     }
 
@@ -296,16 +293,16 @@ public sealed partial class PartitionLog
         }
     }
 
-    internal CursorMoveWork NewCursorMove(Cursor cursor) => new(cursor, _services.Batches.Requests, _services.Batches.FlushesEach);
+    internal CursorMoveWork NewCursorMove(Cursor cursor) => new(cursor, _context.Requests, _context.FlushesEach);
 
-    internal void Add(StagedWork work) => _services.Committer.Add(work);
+    internal void Add(StagedWork work) => _context.Committer.Add(work);
 
-    internal void Kick() => Kick(mayRunHere: !_services.Batches.FlushesEach);
+    internal void Kick() => Kick(mayRunHere: !_context.FlushesEach);
 
-    internal void Kick(bool mayRunHere) => _services.Committer.Kick(mayRunHere);
+    internal void Kick(bool mayRunHere) => _context.Committer.Kick(mayRunHere);
 
-    internal static ValueTask<AppendResult> Cancellable(ValueTask<AppendResult> task, CancellationToken cancellationToken) =>
+    internal static ValueTask<T> Cancellable<T>(ValueTask<T> task, CancellationToken cancellationToken) =>
         task.IsCompleted || !cancellationToken.CanBeCanceled
             ? task
-            : new ValueTask<AppendResult>(task.AsTask().WaitAsync(cancellationToken));
+            : new ValueTask<T>(task.AsTask().WaitAsync(cancellationToken));
 }

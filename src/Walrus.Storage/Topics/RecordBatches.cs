@@ -25,14 +25,7 @@ public static class RecordBatches
         }
 
         _ = BatchHeader.TryRead(batches, out BatchHeader header);
-        Offset first = header.BaseOffset;
-        while (!batches.IsEmpty)
-        {
-            _ = BatchHeader.TryRead(batches, out header);
-            batches = batches[header.TotalBytes..];
-        }
-
-        range = (first, header.NextOffset);
+        range = (header.BaseOffset, NextOf(batches));
         return true;
     }
 
@@ -116,6 +109,18 @@ public static class RecordBatches
     /// <summary>As <see cref="ReadChecked"/>, without copying values: the entries are valid as long as <paramref name="batches"/> are unchanged.</summary>
     public static IReadOnlyList<Entry> LendChecked(ReadOnlyMemory<byte> batches, Offset from, Offset until) =>
         Entries(Whole(batches.Span, out int count), count, from, until, batches);
+
+    /// <summary>The offset after the last of <paramref name="batches"/>, which were checked.</summary>
+    internal static Offset NextOf(ReadOnlySpan<byte> batches)
+    {
+        Offset next = default;
+        while (TryTake(ref batches, out BatchSummary summary))
+        {
+            next = summary.Next;
+        }
+
+        return next;
+    }
 
     /// <summary>The entries of the first batch that lie below <paramref name="until"/>, as a plain batch; null when there are none.</summary>
     private static byte[]? Before(ReadOnlySpan<byte> batches, Offset until)

@@ -7,59 +7,47 @@ namespace Walrus.Storage.Topics;
 /// Seals a partition's open segment. Its end is read when its turn in the journal comes, so every append before it is inside and every
 /// append behind it belongs to the next segment: the count can not be wrong.
 /// </summary>
-internal sealed class SealSegmentCommand(
-    TopicName topic, int partition, PartitionIndex index, SegmentChain chain, SegmentNumber expected, PartitionServices services)
-    : JournalCommand<SegmentSpan>
+internal sealed class SealSegmentCommand(PartitionLog log, SegmentNumber expected, EngineContext context) : JournalCommand<SegmentSpan>
 {
-    private Offset? _sealedEnd;
+    private Offset _end;
 
     /// <inheritdoc/>
-    public override bool NeedsFlush => services.Batches.FlushesEach;
+    public override bool NeedsFlush => context.FlushesEach;
 
     /// <inheritdoc/>
-    protected override SegmentSpan Outcome => chain.Open;
-
-    /// <inheritdoc/>
-    public override void Complete(Durability reached)
-    {
-        if (_sealedEnd is { } end)
-        {
-            services.Events.Watched?.Raise(new EngineEvent.SegmentSealed(topic, partition, expected, end));
-        }
-
-        base.Complete(reached);
-    }
+    protected override SegmentSpan Outcome => log.Chain.Open;
 
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
     {
-        if (index.IsDeleted)
+        if (log.Index.IsDeleted)
         {
-            Refusal = new TopicDeletedException(topic);
+            return Refuse(new TopicDeletedException(log.Topic));
+        }
+
+        SegmentSpan open = log.Chain.Open;
+        _end = log.Index.Next;
+        if (open.Number != expected || _end == open.Base)
+        {
             return true;
         }
 
-        SegmentSpan open = chain.Open;
-        if (open.Number != expected || index.Next == open.Base)
-        {
-            return true;
-        }
-
-        var body = new SegmentSealedBody(open.Number, index.Next);
-        if (!writer.TryReserve(RecordFrame.Bytes + body.Bytes))
+        var body = new SegmentSealedBody(expected, _end);
+        if (!TryReserve(writer, body.Bytes))
         {
             return false;
         }
 
-        if (!services.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfSegment))
+        if (!context.Catalog.TryTakeCheckpointRoom(CheckpointSize.OfSegment))
         {
-            Refusal = new TooManyTopicsException(topic);
-            return true;
+            return Refuse(new TooManyTopicsException(log.Topic));
         }
 
-        writer.AppendControl(RecordKind.SegmentSealed, index.Partition, body);
-        chain.Seal(index.Next);
-        _sealedEnd = index.Next;
+        _ = TryAppend(writer, RecordKind.SegmentSealed, log.Id, body);
+        log.Chain.Seal(_end);
         return true;
     }
+
+    /// <inheritdoc/>
+    protected override void AfterCommit() => context.Events.Watched?.Raise(new EngineEvent.SegmentSealed(log.Topic, log.Number, expected, _end));
 }

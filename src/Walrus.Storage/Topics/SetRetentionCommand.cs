@@ -4,7 +4,7 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>Changes what a topic keeps. Always flushed: a bound that was acknowledged is not forgotten.</summary>
-internal sealed class SetRetentionCommand(Topic topic, RetentionPolicy retention, PartitionServices services) : JournalCommand<bool>
+internal sealed class SetRetentionCommand(Topic topic, RetentionPolicy retention, EngineContext context) : JournalCommand<bool>
 {
     /// <inheritdoc/>
     public override bool FreesSpace => true;
@@ -15,27 +15,19 @@ internal sealed class SetRetentionCommand(Topic topic, RetentionPolicy retention
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
     {
-        if (!ReferenceEquals(services.Catalog.Find(topic.Name), topic))
+        if (!ReferenceEquals(context.Catalog.Find(topic.Name), topic))
         {
-            Refusal = new TopicDeletedException(topic.Name);
-            return true;
+            return Refuse(new TopicDeletedException(topic.Name));
         }
 
-        var body = new TopicConfiguredBody(topic.Partitions[0].Id, retention);
-        if (!writer.TryReserve(RecordFrame.Bytes + body.Bytes, JournalReserve.Freeing))
+        if (TryAppend(writer, RecordKind.TopicConfigured, default, new TopicConfiguredBody(topic.Partitions[0].Id, retention)))
         {
-            return false;
+            topic.Retention = retention;
         }
 
-        writer.AppendControl(RecordKind.TopicConfigured, default, body);
-        topic.Retention = retention;
-        return true;
+        return IsWritten;
     }
 
     /// <inheritdoc/>
-    public override void Complete(Durability reached)
-    {
-        services.AfterRetentionSet();
-        base.Complete(reached);
-    }
+    protected override void AfterCommit() => context.AfterRetentionSet?.Invoke();
 }

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Topics;
 /// Where the appends of one partition are encoded while they wait for the committer. Appends that come together share a batch; the order
 /// of appends is the order in which callers get the gate.
 /// </summary>
-internal sealed class Staging(TopicName topic, PartitionIndex index, Committer committer, StagedBatch.Services services, int recordBytesMax, TimeProvider time)
+internal sealed class Staging(PartitionLog log, EngineContext context)
 {
     private readonly Lock _gate = new();
     private StagedBatch? _open;
@@ -18,10 +18,10 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
     {
         int bytes = BatchBuilder.EntryBytesMax(value.Length);
         CheckSize(bytes, "The entry");
-        long started = services.StartMeasuring();
-        if (services.Direct is { } direct && direct.TryAppend(index, Now(), value, out AppendResult result))
+        long started = StartMeasuring();
+        if (context.Direct is { } direct && direct.TryAppend(log.Index, Now(), value, out AppendResult result))
         {
-            return services.Done(result, started);
+            return Done(result, started);
         }
 
         return Queue(new AppendedEntries(value), bytes, producer: null, mayRunHere);
@@ -71,19 +71,37 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
         }
     }
 
+    /// <summary>An append that began at <paramref name="started"/> is acknowledged; 0 says that durations are not measured.</summary>
+    public void Measured(long started)
+    {
+        if (started != 0)
+        {
+            context.Meter.Acknowledged(context.Time.GetElapsedTime(started));
+        }
+    }
+
+    private long StartMeasuring() => context.Meter.WantsDurations ? context.Time.GetTimestamp() : 0;
+
+    /// <summary>The answer to an append that did not queue.</summary>
+    private ValueTask<AppendResult> Done(in AppendResult result, long started)
+    {
+        Measured(started);
+        return new ValueTask<AppendResult>(result);
+    }
+
     /// <summary>Writes the entries at once where that is possible, else queues them.</summary>
     private ValueTask<AppendResult> Append(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool mayRunHere)
     {
-        long started = services.StartMeasuring();
-        return producer is null && services.Direct is { } direct && direct.TryAppend(index, Now(), entries, bytes, out AppendResult result)
-            ? services.Done(result, started)
+        long started = StartMeasuring();
+        return producer is null && context.Direct is { } direct && direct.TryAppend(log.Index, Now(), entries, bytes, out AppendResult result)
+            ? Done(result, started)
             : Queue(entries, bytes, producer, mayRunHere);
     }
 
     /// <summary>Encodes the entries, of at most <paramref name="bytes"/>, into a batch that waits for the committer.</summary>
     private ValueTask<AppendResult> Queue(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool mayRunHere)
     {
-        services.Budget.Take(bytes);
+        context.Budget.Take(bytes);
         bool isNew = false;
         try
         {
@@ -100,8 +118,8 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
                 {
                     // All or nothing: what was encoded before the entry that was refused must not land.
                     batch.Builder.RollBack(before);
-                    services.Budget.Return(bytes);
-                    services.Budget.SignalRoom();
+                    context.Budget.Return(bytes);
+                    context.Budget.SignalRoom();
                     throw;
                 }
                 finally
@@ -109,7 +127,7 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
                     // Within the gate: a later batch of this partition must not overtake this one on the way to the committer.
                     if (isNew)
                     {
-                        committer.Add(batch);
+                        context.Committer.Add(batch);
                     }
                 }
             }
@@ -119,16 +137,16 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
             // The caller that opened a batch kicks the committer, also for appends that join it, and also when its own entry was refused.
             if (isNew)
             {
-                committer.Kick(mayRunHere);
+                context.Committer.Kick(mayRunHere);
             }
         }
     }
 
-    private EntryTimestamp Now() => EntryTimestamp.From(time.GetUtcNow());
+    private EntryTimestamp Now() => EntryTimestamp.From(context.Time.GetUtcNow());
 
     private void CheckSize(long bytes, string what)
     {
-        long max = Math.Min(Limits.BatchBytesMax, recordBytesMax);
+        long max = Math.Min(Limits.BatchBytesMax, context.Writer.RecordBytesMax);
         if (bytes + RecordFrame.Bytes + BatchHeader.Bytes > max)
         {
             throw new EntryTooLargeException($"{what}'s size in bytes", bytes, max - RecordFrame.Bytes - BatchHeader.Bytes);
@@ -138,14 +156,14 @@ internal sealed class Staging(TopicName topic, PartitionIndex index, Committer c
     /// <summary>The batch that takes the entries: the open one while it has room, else a new one, which the caller hands to the committer.</summary>
     private StagedBatch OpenFor(int bytes, int entries, ProducerStamp? producer, out bool isNew)
     {
-        int max = Math.Min(Limits.CoalescedBatchBytesMax, recordBytesMax);
-        int barriers = committer.Barriers;
+        int max = Math.Min(Limits.CoalescedBatchBytesMax, context.Writer.RecordBytesMax);
+        int barriers = context.Committer.Barriers;
         isNew = _open is null || _open.Barriers != barriers || _open.Builder.RecordBytes + bytes > max || _open.Builder.Count + entries > Limits.BatchEntriesMax
             || !_open.Builder.MayJoin(producer);
         if (isNew)
         {
-            _open = services.RentBatch();
-            _open.Begin(this, index, topic, barriers);
+            _open = context.FreeBatches.Take() ?? new StagedBatch(context);
+            _open.Open(log, barriers, StartMeasuring());
             _open.Builder.Producer = producer;
         }
 

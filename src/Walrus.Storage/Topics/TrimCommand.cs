@@ -7,32 +7,25 @@ namespace Walrus.Storage.Topics;
 /// Gives up a partition's entries below an offset. Always flushed, and seen by readers only then: what was gone never comes back after a
 /// crash, and nothing is freed on disk before it is gone for good.
 /// </summary>
-/// <param name="topic">Whose.</param>
-/// <param name="partition">Its number in the topic.</param>
-/// <param name="index">Its index.</param>
-/// <param name="chain">Its segments.</param>
+/// <param name="log">The partition.</param>
 /// <param name="start">The new start.</param>
-/// <param name="services">The engine's.</param>
+/// <param name="context">The engine's.</param>
 /// <param name="of">The cuts that the start was chosen behind; when there were more by its turn, nothing is given up: other entries lie there. Null for a caller's own choice.</param>
-internal sealed class TrimCommand(
-    TopicName topic, int partition, PartitionIndex index, SegmentChain chain, Offset start, PartitionServices services, CutHistory? of = null)
-    : JournalCommand<Offset>
+internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext context, CutHistory? of = null) : JournalCommand<Offset>
 {
-    private bool _isWritten;
-
     /// <inheritdoc/>
     public override bool FreesSpace => true;
 
     /// <inheritdoc/>
-    protected override Offset Outcome => index.Start;
+    protected override Offset Outcome => log.Start;
 
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
     {
+        PartitionIndex index = log.Index;
         if (index.IsDeleted)
         {
-            Refusal = new TopicDeletedException(topic);
-            return true;
+            return Refuse(new TopicDeletedException(log.Topic));
         }
 
         if (start <= index.RecordedStart || (of is not null && !ReferenceEquals(of, index.Layout.Cuts)))
@@ -43,33 +36,23 @@ internal sealed class TrimCommand(
         if (start > index.Next)
         {
             // It was within the end when it was asked for, and was cut since.
-            Refusal = new OffsetOutOfRangeException(topic, start, index.RecordedStart, index.Next);
-            return true;
+            return Refuse(new OffsetOutOfRangeException(log.Topic, start, index.RecordedStart, index.Next));
         }
 
-        var body = new TrimmedBody(start);
-        if (!writer.TryReserve(RecordFrame.Bytes + body.Bytes, JournalReserve.Freeing))
+        if (TryAppend(writer, RecordKind.Trimmed, log.Id, new TrimmedBody(start)))
         {
-            return false;
+            index.RecordedStart = start;
+            context.Catalog.ReturnCheckpointRoom(log.Chain.TrimTo(start) * CheckpointSize.OfSegment);
         }
 
-        writer.AppendControl(RecordKind.Trimmed, index.Partition, body);
-        index.RecordedStart = start;
-        services.Catalog.ReturnCheckpointRoom(chain.TrimTo(start) * CheckpointSize.OfSegment);
-        _isWritten = true;
-        return true;
+        return IsWritten;
     }
 
     /// <inheritdoc/>
-    public override void Complete(Durability reached)
+    protected override void AfterCommit()
     {
-        if (_isWritten)
-        {
-            index.TrimTo(start);
-            services.AfterTrim();
-            services.Events.Watched?.Raise(new EngineEvent.Trimmed(topic, partition, start));
-        }
-
-        base.Complete(reached);
+        log.Index.TrimTo(start);
+        context.AfterHistoryChanged?.Invoke();
+        context.Events.Watched?.Raise(new EngineEvent.Trimmed(log.Topic, log.Number, start));
     }
 }

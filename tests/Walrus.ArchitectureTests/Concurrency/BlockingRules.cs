@@ -10,7 +10,6 @@ internal static class BlockingRules
     public static readonly IReadOnlyDictionary<string, string> Allowed = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["Walrus.Storage.SyncWait::For"] = "the engine's synchronous forms wait here",
-        ["Walrus.Storage.PartitionLog::Append"] = "the synchronous form that flushes on the caller's own thread",
     };
 
     public static IEnumerable<string> Check(IEnumerable<TypeDefinition> types) =>

@@ -16,12 +16,11 @@ internal sealed class ReplacePacksCommand(PacksReplacedBody body, StoreCatalog c
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
     {
-        if (!writer.TryReserve(RecordFrame.Bytes + body.Bytes, JournalReserve.Freeing))
+        if (!TryAppend(writer, RecordKind.PacksReplaced, default, body))
         {
             return false;
         }
 
-        writer.AppendControl(RecordKind.PacksReplaced, default, body);
         catalog.Replace(body);
 
         // The pack in their place takes the room of one of them.

@@ -3,25 +3,15 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing.Retention;
 
 /// <summary>Looks at the topics that do not keep everything, and says what is due.</summary>
-internal sealed class RetentionPass(StoreCatalog catalog)
+internal static class RetentionPass
 {
     /// <summary>The partitions that do not keep everything, with what their topic keeps.</summary>
-    public IEnumerable<(PartitionLog Log, RetentionPolicy Policy)> Bounded()
-    {
-        foreach (Topic topic in catalog.Topics)
-        {
-            RetentionPolicy policy = topic.Retention;
-            if (policy.KeepsAll)
-            {
-                continue;
-            }
-
-            foreach (PartitionLog log in topic.Partitions)
-            {
-                yield return (log, policy);
-            }
-        }
-    }
+    public static IEnumerable<(PartitionLog Log, RetentionPolicy Policy)> Bounded(StoreCatalog catalog) =>
+        from topic in catalog.Topics
+        let policy = topic.Retention
+        where !policy.KeepsAll
+        from log in topic.Partitions
+        select (log, policy);
 
     /// <summary>Where the partition should start now. May read the disk.</summary>
     /// <exception cref="StoreCorruptException">What stands at the boundary is damaged.</exception>
@@ -36,15 +26,5 @@ internal sealed class RetentionPass(StoreCatalog catalog)
     };
 
     /// <summary>By what the journal says of the cursors, not by moves that may still fail.</summary>
-    private static Offset? Slowest(PartitionLog log)
-    {
-        Offset? slowest = null;
-        foreach (Cursor cursor in log.Cursors)
-        {
-            Offset at = cursor.Recorded;
-            slowest = slowest is { } before ? Offset.Min(before, at) : at;
-        }
-
-        return slowest;
-    }
+    private static Offset? Slowest(PartitionLog log) => log.Cursors.Min(cursor => (Offset?)cursor.Recorded);
 }

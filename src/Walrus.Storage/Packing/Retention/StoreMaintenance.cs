@@ -1,11 +1,8 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
-using Walrus.Storage.Journal;
 using Walrus.Storage.Packing.Merging;
 using Walrus.Storage.Packs;
-using Walrus.Storage.Telemetry;
 using Walrus.Storage.Topics;
-using Walrus.Storage.Topics.Times;
 using Walrus.Storage.Workers;
 
 namespace Walrus.Storage.Packing.Retention;
@@ -18,12 +15,10 @@ internal sealed class StoreMaintenance : IDisposable
 {
     private const int BytesPunchedPerByteMoved = 1024;
     private const int RestShare = 9;
-    private readonly StoreCatalog _catalog;
-    private readonly PackSet _shelf;
+    private readonly EngineContext _context;
+    private readonly MaintenanceOptions _options;
     private readonly PackMerger _merger;
     private readonly HolePuncher _puncher;
-    private readonly TenderServices _services;
-    private readonly RetentionPass _retention;
     private readonly RateLimiter _pace;
     private readonly EngineWorker _worker;
     private readonly ITimer _timer;
@@ -33,17 +28,15 @@ internal sealed class StoreMaintenance : IDisposable
     private volatile bool _isStopping;
     private volatile bool _isClockRunning;
 
-    public StoreMaintenance(StoreCatalog catalog, PackSet shelf, PackMerger merger, IFileSystem files, TenderServices services)
+    public StoreMaintenance(EngineContext context, PackMerger merger, IFileSystem files, MaintenanceOptions options)
     {
-        _catalog = catalog;
-        _shelf = shelf;
+        _context = context;
+        _options = options;
         _merger = merger;
-        _puncher = new HolePuncher(files, services.Bounds);
-        _services = services;
-        _retention = new RetentionPass(catalog);
-        _pace = new RateLimiter(services.BytesPerSecond);
-        _worker = services.Workers.Create("walrus-tend", Round);
-        _timer = services.Time.CreateTimer(_ => LookAtRetention(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _puncher = new HolePuncher(files, options.Bounds);
+        _pace = new RateLimiter(options.BytesPerSecond);
+        _worker = context.Workers.Create("walrus-tend", Round);
+        _timer = context.Time.CreateTimer(_ => LookAtRetention(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public void Start()
@@ -56,10 +49,10 @@ internal sealed class StoreMaintenance : IDisposable
     /// <summary>A topic's retention was set: from the first one on that does not keep everything, the clock runs.</summary>
     public void RetentionChanged()
     {
-        if (!_isClockRunning && _catalog.Topics.Any(topic => !topic.Retention.KeepsAll))
+        if (!_isClockRunning && _context.Catalog.Topics.Any(topic => !topic.Retention.KeepsAll))
         {
             _isClockRunning = true;
-            _ = _timer.Change(_services.RetentionInterval, _services.RetentionInterval);
+            _ = _timer.Change(_options.RetentionInterval, _options.RetentionInterval);
         }
     }
 
@@ -111,15 +104,15 @@ internal sealed class StoreMaintenance : IDisposable
         }
         catch (StorageException fault)
         {
-            _services.Log.TendingFailed(fault.Message);
+            _context.Log.TendingFailed(fault.Message);
         }
-        catch (ObjectDisposedException) when (_services.Health.State == EngineState.Closed)
+        catch (ObjectDisposedException) when (_context.Health.State == EngineState.Closed)
         {
             return false;
         }
         catch (Exception fault)
         {
-            _services.Health.Fail(new InternalFaultException(fault));
+            _context.Health.Fail(new InternalFaultException(fault));
             return false;
         }
 
@@ -145,15 +138,15 @@ internal sealed class StoreMaintenance : IDisposable
 
     private void Retain()
     {
-        if (_services.Clock.Settle() is { } now)
+        if (_context.Times.Clock.Settle() is { } now)
         {
-            foreach (PartitionLog log in _catalog.Partitions)
+            foreach (PartitionLog log in _context.Catalog.Partitions)
             {
                 log.Index.SetBack(now);
             }
         }
 
-        foreach ((PartitionLog log, RetentionPolicy policy) in _retention.Bounded())
+        foreach ((PartitionLog log, RetentionPolicy policy) in RetentionPass.Bounded(_context.Catalog))
         {
             // One by one: damage in one topic must not let all others grow for ever.
             Attempt(() =>
@@ -188,7 +181,7 @@ internal sealed class StoreMaintenance : IDisposable
     private void Punch()
     {
         // A kept journal file that an opening may still walk must be whole.
-        foreach (PackReader pack in _shelf.Packs.Where(pack => !pack.IsKept || pack.Source < _services.OldestWalked()))
+        foreach (PackReader pack in _context.Packs.Packs.Where(pack => !pack.IsKept || pack.Source < _context.Writer.OldestWalked))
         {
             Rest(_puncher.Punch(pack, StartOf) / BytesPunchedPerByteMoved);
         }
@@ -202,7 +195,7 @@ internal sealed class StoreMaintenance : IDisposable
             return false;
         }
 
-        MergeBounds room = _services.Bounds with { MergedBytesMax = _services.Reserve.SpareBytes, RewrittenBytesMax = _services.Reserve.SpareBytesToFreeMore };
+        MergeBounds room = _options.Bounds with { MergedBytesMax = _context.Reserve.SpareBytes, RewrittenBytesMax = _context.Reserve.SpareBytesToFreeMore };
         if (Choose(MergePlan.Next(Facts(), room)) is not { Count: > 0 } next)
         {
             return false;
@@ -217,7 +210,7 @@ internal sealed class StoreMaintenance : IDisposable
         {
             // A full disk, or damage in a pack: appends and reads go on, and a read of the damaged place fails. What can not be read is not merged again; anything else is
             // tried again, but not with each pack that is published.
-            _services.Log.TendingFailed(fault.Message);
+            _context.Log.TendingFailed(fault.Message);
             PackReader? unreadable = next.Find(pack => PathOf(fault) is { } path && (pack.Path == path || pack.BatchesPath == path));
             if (unreadable is not null)
             {
@@ -238,21 +231,21 @@ internal sealed class StoreMaintenance : IDisposable
             _ = _setAside.Remove(pack.Id);
         }
 
-        _services.Meter.Merged(merged.Packs, merged.BytesAfter);
-        _services.Events.Watched?.Raise(new EngineEvent.PacksReplaced(merged.Packs, merged.BytesBefore, merged.BytesAfter));
+        _context.Meter.Merged(merged.Packs, merged.BytesAfter);
+        _context.Events.Watched?.Raise(new EngineEvent.PacksReplaced(merged.Packs, merged.BytesBefore, merged.BytesAfter));
     }
 
-    private List<PackFacts> Facts() => [.. _shelf.Packs.Select(FactsOf)];
+    private List<PackFacts> Facts() => [.. _context.Packs.Packs.Select(FactsOf)];
 
     private PackFacts FactsOf(PackReader pack)
     {
         PackFacts facts = PackFacts.Of(pack, AliveIn) with { IsSetAside = _setAside.Contains(pack.Id) };
-        if (pack.IsKept && _services.Compresses)
+        if (pack.IsKept && _options.Compresses)
         {
             facts = facts with { LongRunBytes = 0 }; // There was no time for it: worth another write.
         }
 
-        if (facts.IsSetAside || facts.LiveBytes <= 0 || !_services.Bounds.IsMostlyDead(facts))
+        if (facts.IsSetAside || facts.LiveBytes <= 0 || !_options.Bounds.IsMostlyDead(facts))
         {
             return facts;
         }
@@ -263,24 +256,24 @@ internal sealed class StoreMaintenance : IDisposable
         }
         catch (StorageException fault) when (!IsFinal(fault) && !fault.IsTransient)
         {
-            _services.Log.TendingFailed(fault.Message);
+            _context.Log.TendingFailed(fault.Message);
             _ = _setAside.Add(pack.Id);
             return facts with { IsSetAside = true };
         }
     }
 
-    private List<PackReader> Choose(IReadOnlyList<PackId> packs) => [.. _shelf.Packs.Where(pack => packs.Contains(pack.Id))];
+    private List<PackReader> Choose(IReadOnlyList<PackId> packs) => [.. _context.Packs.Packs.Where(pack => packs.Contains(pack.Id))];
 
     private OffsetRange? AliveIn(PackReader pack, PackRun run) =>
-        _catalog.FindPartition(run.Partition) is { } log ? log.Index.Layout.AliveIn(pack, run, log.Start) : null;
+        _context.Catalog.FindPartition(run.Partition) is { } log ? log.Index.Layout.AliveIn(pack, run, log.Start) : null;
 
     /// <summary>
     /// What holes are punched by: only what is durably gone. What a cut took is not asked for, as it is in force before it is durable; it goes when
     /// its pack is written again, which a record behind the cut's says.
     /// </summary>
-    private Offset? StartOf(PartitionId partition) => _catalog.FindPartition(partition)?.Start;
+    private Offset? StartOf(PartitionId partition) => _context.Catalog.FindPartition(partition)?.Start;
 
-    private TimeSpan Now => _services.Time.GetElapsedTime(0);
+    private TimeSpan Now => _context.Time.GetElapsedTime(0);
 
     /// <summary>
     /// Between two pieces of work that takes room and the disk's time: stands back while packing is behind, gives up when packing itself finds
@@ -288,9 +281,9 @@ internal sealed class StoreMaintenance : IDisposable
     /// </summary>
     private void Breathe(long bytes)
     {
-        while (_services.IsPackingBehind())
+        while (_context.Ring.FullCount > 1)
         {
-            if (_services.IsOutOfRoom() || _worker.Pause(Limits.TenderPatience))
+            if (_context.Committer.IsOutOfRoom || _worker.Pause(Limits.TenderPatience))
             {
                 throw new OperationCanceledException();
             }
@@ -325,12 +318,12 @@ internal sealed class StoreMaintenance : IDisposable
         catch (StorageException fault) when (!IsFinal(fault))
         {
             // Tried again with the next pack, trim or look.
-            _services.Log.TendingFailed(fault.Message);
+            _context.Log.TendingFailed(fault.Message);
         }
     }
 
     /// <summary>Whether the engine has ended. A flush of the journal that failed has ended it, one of a pack that is being merged has not.</summary>
-    private bool IsFinal(StorageException fault) => fault is EngineFailedException or EngineClosedException || _services.Health.Failure is not null;
+    private bool IsFinal(StorageException fault) => fault is EngineFailedException or EngineClosedException || _context.Health.Failure is not null;
 
     private static string? PathOf(StorageException fault) => fault switch
     {
@@ -340,33 +333,9 @@ internal sealed class StoreMaintenance : IDisposable
     };
 }
 
-/// <summary>What the tender needs besides the packs.</summary>
-internal sealed record TenderServices(EngineHealth Health, TimeProvider Time, StorageLog Log, StorageMeter Meter, EngineEvents Events)
-{
-    /// <summary>Whether full journal files wait to be packed.</summary>
-    public required Func<bool> IsPackingBehind { get; init; }
-
-    /// <summary>The oldest journal file that an opening after a power cut may walk.</summary>
-    public required Func<Generation> OldestWalked { get; init; }
-
-    /// <summary>Whether the journal finds no room on the disk.</summary>
-    public required Func<bool> IsOutOfRoom { get; init; }
-
-    /// <summary>What merges leave free.</summary>
-    public required DiskReserve Reserve { get; init; }
-
-    /// <summary>By what entries grow old.</summary>
-    public required StoreClock Clock { get; init; }
-
-    public MergeBounds Bounds { get; init; } = new();
-
-    /// <summary>Whether packs are compressed.</summary>
-    public bool Compresses { get; init; }
-
-    /// <summary>Where the tender works.</summary>
-    public EngineWorkers Workers { get; init; } = new ThreadWorkers();
-
-    public TimeSpan RetentionInterval { get; init; } = Limits.RetentionIntervalDefault;
-
-    public long BytesPerSecond { get; init; } = Limits.BackgroundBytesPerSecondDefault;
-}
+/// <summary>What the engine's options say about maintenance.</summary>
+/// <param name="Bounds">From which sizes on packs are merged and holes punched.</param>
+/// <param name="Compresses">Whether packs are compressed.</param>
+/// <param name="RetentionInterval">How often retention is checked.</param>
+/// <param name="BytesPerSecond">What merges may read and write.</param>
+internal sealed record MaintenanceOptions(MergeBounds Bounds, bool Compresses, TimeSpan RetentionInterval, long BytesPerSecond);

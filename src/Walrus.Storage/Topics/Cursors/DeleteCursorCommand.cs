@@ -4,23 +4,20 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics.Cursors;
 
 /// <summary>Deletes a cursor: its place in the checkpoint and its say in what was consumed go. Always flushed. Its name is free at once.</summary>
-internal sealed class DeleteCursorCommand(PartitionLog log, CursorName name, PartitionServices services) : JournalCommand<bool>
+internal sealed class DeleteCursorCommand(PartitionLog log, CursorName name, EngineContext context) : JournalCommand<bool>
 {
-    private bool _isDeleted;
-
     /// <summary>What only this cursor held may be trimmed then.</summary>
     public override bool FreesSpace => true;
 
     /// <inheritdoc/>
-    protected override bool Outcome => _isDeleted;
+    protected override bool Outcome => IsWritten;
 
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
     {
         if (log.Index.IsDeleted)
         {
-            Refusal = new TopicDeletedException(log.Topic);
-            return true;
+            return Refuse(new TopicDeletedException(log.Topic));
         }
 
         if (log.FindCursor(name) is not { } cursor)
@@ -28,30 +25,20 @@ internal sealed class DeleteCursorCommand(PartitionLog log, CursorName name, Par
             return true;
         }
 
-        var body = new CursorDeletedBody(name);
-        if (!writer.TryReserve(RecordFrame.Bytes + body.Bytes, JournalReserve.Freeing))
+        if (TryAppend(writer, RecordKind.CursorDeleted, log.Id, new CursorDeletedBody(name)))
         {
-            return false;
+            // Mark the object before freeing the name: no move of the old cursor may follow once a new cursor has that name.
+            cursor.MarkDeleted();
+            log.ForgetCursor(name);
         }
 
-        writer.AppendControl(RecordKind.CursorDeleted, log.Id, body);
-
-        // Mark the object before freeing the name: no move of the old cursor may follow once a new cursor has that name.
-        cursor.MarkDeleted();
-        log.ForgetCursor(name);
-        _isDeleted = true;
-        return true;
+        return IsWritten;
     }
 
     /// <inheritdoc/>
-    public override void Complete(Durability reached)
+    protected override void AfterCommit()
     {
-        if (_isDeleted)
-        {
-            services.Catalog.ReturnCheckpointRoom(CheckpointSize.OfCursor(name));
-            services.AfterTrim();
-        }
-
-        base.Complete(reached);
+        context.Catalog.ReturnCheckpointRoom(CheckpointSize.OfCursor(name));
+        context.AfterHistoryChanged?.Invoke();
     }
 }

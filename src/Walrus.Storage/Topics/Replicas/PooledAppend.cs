@@ -1,26 +1,22 @@
 using System.Threading.Tasks.Sources;
-using Walrus.Storage.Journal;
+using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Topics.Replicas;
 
 /// <summary>An append of finished batches with one waiter. Pooled: it is reused after its result is taken, so the result is taken once.</summary>
-internal abstract class PooledAppend<T>(StagedBatch.Services services) : StagedWork, IValueTaskSource<T>
+internal abstract class PooledAppend<T>(EngineContext context) : QueuedAppend(context), IValueTaskSource<T>
 {
     private ManualResetValueTaskSourceCore<T> _core = new() { RunContinuationsAsynchronously = true };
+    private byte[] _copy = [];
 
     /// <summary>The outcome, once it is as durable as the schedule says.</summary>
     public ValueTask<T> Task => new(this, _core.Version);
-
-    /// <inheritdoc/>
-    public override bool NeedsFlush => services.FlushesEach;
 
     /// <inheritdoc/>
     public override bool IsBarrier => true;
 
     /// <inheritdoc/>
     public override int Waiters => 1;
-
-    protected StagedBatch.Services Services => services;
 
     /// <inheritdoc/>
     public override void Fail(StorageException cause)
@@ -53,8 +49,20 @@ internal abstract class PooledAppend<T>(StagedBatch.Services services) : StagedW
         _core.SetResult(result);
     }
 
-    /// <summary>Returns its memory and its share of the budget.</summary>
-    protected abstract void Release();
+    /// <summary>A copy of the caller's bytes, valid until the append is done.</summary>
+    protected Memory<byte> Copy(ReadOnlySpan<byte> bytes)
+    {
+        PooledBytes.Grow(ref _copy, bytes.Length);
+        bytes.CopyTo(_copy);
+        return _copy.AsMemory(0, bytes.Length);
+    }
+
+    /// <inheritdoc/>
+    protected override void Release()
+    {
+        PooledBytes.Return(ref _copy);
+        base.Release();
+    }
 
     /// <summary>Returns it to its free list.</summary>
     protected abstract void Recycle();

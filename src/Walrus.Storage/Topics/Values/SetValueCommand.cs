@@ -26,7 +26,7 @@ internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value
         }
 
         var body = new ValueSetBody(name, value);
-        if (!writer.TryReserve(RecordFrame.Bytes + body.Bytes))
+        if (!TryReserve(writer, body.Bytes))
         {
             return false;
         }
@@ -36,8 +36,7 @@ internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value
         // An existing value may grow even when there is no room for a new one: its owner keeps state in it and must be able to continue.
         if ((!value.IsEmpty && !values.HasPlaceFor(name)) || (more > 0 && !catalog.TryTakeCheckpointRoom(more, isEssential: before > 0)))
         {
-            Refusal = new TooManyValuesException(name);
-            return true;
+            return Refuse(new TooManyValuesException(name));
         }
 
         if (more < 0)
@@ -45,7 +44,7 @@ internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value
             catalog.ReturnCheckpointRoom(-more);
         }
 
-        writer.AppendControl(RecordKind.ValueSet, default, body);
+        _ = TryAppend(writer, RecordKind.ValueSet, default, body);
         values.Set(name, value);
         return true;
     }

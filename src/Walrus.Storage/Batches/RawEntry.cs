@@ -1,0 +1,51 @@
+using Walrus.Storage.Format;
+
+namespace Walrus.Storage.Batches;
+
+/// <summary>An entry as it stands in a plain batch, to be written into another one: its deltas change, and key, value and headers stay byte for byte.</summary>
+internal readonly ref struct RawEntry(byte attributes, long timeDelta, long offsetDelta, ReadOnlySpan<byte> fields)
+{
+    private readonly ReadOnlySpan<byte> _fields = fields;
+
+    /// <summary>Its distance to the batch's first offset.</summary>
+    public long OffsetDelta => offsetDelta;
+
+    /// <summary>Takes an entry off the front of <paramref name="rest"/>; false when its length or its deltas do not parse.</summary>
+    public static bool TryTake(scoped ref ReadOnlySpan<byte> rest, out RawEntry entry)
+    {
+        entry = default;
+        if (!VarInt.TryRead(rest, out long length, out int lengthBytes) || length < 1 || length > rest.Length - lengthBytes)
+        {
+            return false;
+        }
+
+        ReadOnlySpan<byte> body = rest.Slice(lengthBytes, (int)length);
+        rest = rest[(lengthBytes + (int)length)..];
+        if (!VarInt.TryRead(body[1..], out long time, out int timeBytes) || !VarInt.TryRead(body[(1 + timeBytes)..], out long offset, out int offsetBytes))
+        {
+            return false;
+        }
+
+        entry = new RawEntry(body[0], time, offset, body[(1 + timeBytes + offsetBytes)..]);
+        return true;
+    }
+
+    /// <summary>Writes it with its deltas moved by so much; false when it does not fit.</summary>
+    public bool TryWrite(scoped ref SpanWriter writer, long timeShift, long offsetShift)
+    {
+        long time = unchecked(timeDelta + timeShift);
+        long offset = offsetDelta + offsetShift;
+        long body = 1L + VarInt.Length(time) + VarInt.Length(offset) + _fields.Length;
+        if (VarInt.Length(body) + body > writer.Rest.Length)
+        {
+            return false;
+        }
+
+        writer.VarInt(body);
+        writer.Byte(attributes);
+        writer.VarInt(time);
+        writer.VarInt(offset);
+        writer.Bytes(_fields);
+        return true;
+    }
+}

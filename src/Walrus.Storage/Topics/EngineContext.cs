@@ -1,0 +1,76 @@
+using Walrus.Storage.Batches;
+using Walrus.Storage.Journal;
+using Walrus.Storage.Packs;
+using Walrus.Storage.Telemetry;
+using Walrus.Storage.Topics.ReadAhead;
+using Walrus.Storage.Topics.Replicas;
+using Walrus.Storage.Topics.Times;
+using Walrus.Storage.Workers;
+
+namespace Walrus.Storage.Topics;
+
+/// <summary>What the partitions and the background workers of one engine share.</summary>
+internal sealed class EngineContext
+{
+    public required TimeProvider Time { get; init; }
+
+    public required EngineWorkers Workers { get; init; }
+
+    public required EngineHealth Health { get; init; }
+
+    public required EngineEvents Events { get; init; }
+
+    public required StorageMeter Meter { get; init; }
+
+    public required StorageLog Log { get; init; }
+
+    public required JournalRing Ring { get; init; }
+
+    public required JournalWriter Writer { get; init; }
+
+    public required Flusher Flusher { get; init; }
+
+    public required Committer Committer { get; init; }
+
+    public required DiskReserve Reserve { get; init; }
+
+    public required StoreCatalog Catalog { get; init; }
+
+    public required PackSet Packs { get; init; }
+
+    public required BatchDecompressor Decompressor { get; init; }
+
+    public required PackReadAhead ReadAhead { get; init; }
+
+    /// <summary>When entries are stored.</summary>
+    public required TimeMarks Times { get; init; }
+
+    public required ConsistencyMode Consistency { get; init; }
+
+    /// <summary>Whether a flush follows each append.</summary>
+    public required bool FlushesEach { get; init; }
+
+    /// <summary>Null where a flush follows each append: then there is something to wait for, and to share.</summary>
+    public required DirectAppend? Direct { get; init; }
+
+    /// <summary>Called when there is a new pack, or entries were given up: maintenance may have work. Must not block.</summary>
+    public Action? AfterHistoryChanged { get; set; }
+
+    /// <summary>Called when a topic's retention was set. Must not block.</summary>
+    public Action? AfterRetentionSet { get; set; }
+
+    public EntryCache EntryCache { get; } = new();
+
+    public AppendRequest.Pool Requests { get; } = new();
+
+    public FreeList<StagedBatch> FreeBatches { get; } = new(Limits.PooledBatchesMax);
+
+    public FreeList<ReadyAppendWork> FreeReadyAppends { get; } = new(Limits.PooledBatchesMax);
+
+    public FreeList<ReplicaAppendWork> FreeReplicaAppends { get; } = new(Limits.PooledBatchesMax);
+
+    public StagingBudget Budget => Committer.Budget;
+
+    /// <summary>What cursors see: only durable entries when every append is made durable.</summary>
+    public Visibility CursorVisibility => FlushesEach ? Visibility.Durable : Visibility.Written;
+}
