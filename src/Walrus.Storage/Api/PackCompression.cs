@@ -26,8 +26,7 @@ public enum PackCodec
 
 /// <summary>
 /// Whether and how entries are compressed when a full journal file is packed. Applies to packs that are written from now on: every store
-/// reads every codec whose library is installed, whatever this says. A library that is missing when the engine opens is replaced by the next
-/// best, with a line in the log. Under a load that packing cannot follow, packs are written uncompressed instead of slowing appends.
+/// reads every codec, whatever this says. Under a load that packing cannot follow, packs are written uncompressed instead of slowing appends.
 /// </summary>
 public sealed record PackCompression
 {

@@ -2,10 +2,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>
-/// Checks batches to their last entry, inflating those that are compressed. One whose library is not installed counts as good when its checksum is
-/// right: there is no telling more here.
-/// </summary>
+/// <summary>Checks batches to their last entry, inflating those that are compressed.</summary>
 internal sealed class EntryCheck(Codecs codecs)
 {
     private readonly BatchDecompressor _decompressor = new(codecs);

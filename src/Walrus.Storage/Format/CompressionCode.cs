@@ -15,10 +15,10 @@ internal enum CompressionCode
     /// <summary>Snappy blocks in the framing of snappy-java, or one bare block. Read, never written.</summary>
     Snappy = 2,
 
-    /// <summary>The LZ4 frame format, by the system's library.</summary>
+    /// <summary>The LZ4 frame format.</summary>
     Lz4 = 3,
 
-    /// <summary>RFC 8878, by the system's library.</summary>
+    /// <summary>RFC 8878.</summary>
     Zstd = 4,
 
     /// <summary>Not Kafka's: i32 big-endian plain bytes, then RFC 7932. In the framework.</summary>

@@ -25,7 +25,7 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
 
     /// <summary>
     /// Adds a batch, in the order of <see cref="PackWriter.Add(PartitionId, ReadOnlySpan{byte})"/> and with its errors. One that is compressed
-    /// already is taken over as it is, without a look inside, so that packs can be merged where its library is not installed.
+    /// already is taken over as it is, without a look inside.
     /// </summary>
     /// <param name="partition">Whose.</param>
     /// <param name="batch">The batch.</param>

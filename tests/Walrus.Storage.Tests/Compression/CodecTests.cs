@@ -102,6 +102,15 @@ public sealed class CodecTests : IDisposable
     }
 
     [Fact]
+    public void Snappy_BlockThatGoesOnBehindItsLastElement_IsDamaged()
+    {
+        ICodec codec = Find(nameof(CompressionCode.Snappy));
+        byte[] block = Convert.FromHexString("310000BE0100");
+        codec.Decompress(block, new byte[64], out _).ShouldBe(DecompressStatus.Done);
+        codec.Decompress([.. block, 0x2B], new byte[64], out _).ShouldBe(DecompressStatus.Damaged);
+    }
+
+    [Fact]
     public void Snappy_EncodedByAnotherLibrary_IsReadBareAndFramed()
     {
         ICodec codec = Find(nameof(CompressionCode.Snappy));
