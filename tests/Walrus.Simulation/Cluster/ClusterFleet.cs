@@ -15,6 +15,7 @@ internal sealed record FleetReport(int Seeds, long Steps, long Acknowledged, lon
 /// <param name="program">The program: an executable, or a library for the runtime's host.</param>
 internal sealed class ClusterFleet(string program)
 {
+    private const int LongSeedsMin = 2_000;
     private readonly Lock _gate = new();
     private readonly List<string> _failures = [];
     private int _seeds;
@@ -39,7 +40,7 @@ internal sealed class ClusterFleet(string program)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await Task.WhenAll(Enumerable.Range(0, Math.Min(workers, seeds)).Select(worker => WorkAsync(
-            ["cluster-work", Text(first + worker), Text(seeds - worker), Text(workers), mistake], over)));
+            ["cluster-work", Text(first + worker), Text(seeds - worker), Text(workers), mistake], isLong: seeds >= LongSeedsMin, over)));
         return Report;
     }
 
@@ -55,9 +56,9 @@ internal sealed class ClusterFleet(string program)
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private async Task WorkAsync(IEnumerable<string> arguments, CancellationTokenSource over)
+    private async Task WorkAsync(IEnumerable<string> arguments, bool isLong, CancellationTokenSource over)
     {
-        using Process process = Start(arguments);
+        using Process process = Start(arguments, isLong);
         Task<string> errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
         await using CancellationTokenRegistration ending = over.Token.Register(() => End(process));
         while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
@@ -114,7 +115,7 @@ internal sealed class ClusterFleet(string program)
         }
     }
 
-    private Process Start(IEnumerable<string> arguments)
+    private Process Start(IEnumerable<string> arguments, bool isLong = false)
     {
         bool isLibrary = Path.GetExtension(program) == ".dll";
         ProcessStartInfo start = new(isLibrary ? "dotnet" : program, isLibrary ? [program, .. arguments] : arguments)
@@ -124,9 +125,10 @@ internal sealed class ClusterFleet(string program)
             RedirectStandardError = true,
         };
 
-        // A good third of the time of a short run is compiling: this is what makes it cheaper.
+        // A good third of the time of a short run is compiling, and these make it cheaper. A long run gains more from profiles than they cost.
         start.Environment["DOTNET_EnableWriteXorExecute"] = "0";
-        start.Environment["DOTNET_TieredPGO"] = "0";
+        start.Environment["DOTNET_TieredPGO"] = isLong ? "1" : "0";
+        start.Environment["DOTNET_GCgen0size"] = "0x1000000";
         return Process.Start(start) ?? throw new InvalidOperationException($"{program} does not start.");
     }
 }
