@@ -18,6 +18,9 @@ public static partial class Limits
     /// <summary>The same while appends wait for a file of the ring.</summary>
     public const int KeptLateStretchBytesMin = 4 * 1024;
 
+    /// <summary>Partitions in such a file up to which, while appends wait, their batches may take turns one by one: a reader of one of them still uses a fair part of each page that it reads.</summary>
+    public const int KeptLatePartitionsMax = 16;
+
     /// <summary>Percent of such a file that its live entries take at least: the room of the rest is lost as long as it is kept.</summary>
     public const int KeptLivePercentMin = 50;
 

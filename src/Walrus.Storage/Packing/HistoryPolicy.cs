@@ -5,7 +5,8 @@ namespace Walrus.Storage.Packing;
 /// <param name="LiveBytes">Bytes of the batches in it that are still readable.</param>
 /// <param name="Batches">How many.</param>
 /// <param name="Stretches">In how many places they lie, counted for each partition by itself: one for batches that follow one another.</param>
-internal readonly record struct HistoryFacts(long FileBytes, long LiveBytes, int Batches, int Stretches)
+/// <param name="Partitions">How many partitions have any.</param>
+internal readonly record struct HistoryFacts(long FileBytes, long LiveBytes, int Batches, int Stretches, int Partitions)
 {
     /// <summary>Entries in it were taken back.</summary>
     public bool WasCut { get; init; }
@@ -46,7 +47,7 @@ internal static class HistoryPolicy
 
         long stretchBytes = file.LiveBytes / file.Stretches;
         return file.IsLate
-            ? stretchBytes >= bounds.LateStretchBytesMin
+            ? stretchBytes >= bounds.LateStretchBytesMin || (file.Partitions <= Limits.KeptLatePartitionsMax && stretchBytes >= bounds.BatchBytesMin)
             : !file.Compresses && stretchBytes >= bounds.StretchBytesMin && file.LiveBytes / file.Batches >= bounds.BatchBytesMin;
     }
 }

@@ -81,6 +81,6 @@ internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKe
             batches += run.Slots.Length;
         }
 
-        return new HistoryFacts(file.File.Length, bytes, batches, stretches) { WasCut = file.WasCut, IsLate = context.Ring.IsLate, Compresses = compresses };
+        return new HistoryFacts(file.File.Length, bytes, batches, stretches, runs.Length) { WasCut = file.WasCut, IsLate = context.Ring.IsLate, Compresses = compresses };
     }
 }
