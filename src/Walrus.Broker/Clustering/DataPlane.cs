@@ -13,6 +13,7 @@ internal sealed class DataPlane : IAsyncDisposable
     private readonly SegmentPeers _peers;
     private readonly SegmentCare _care;
     private readonly ProducerHost _producers;
+    private readonly PeerCalls _calls = new();
     private ClusterMetadata? _seen;
 
     /// <summary>Puts the parts together; nothing runs yet.</summary>
@@ -32,16 +33,16 @@ internal sealed class DataPlane : IAsyncDisposable
             Time = parts.Time,
             Logging = parts.Logging,
         });
-        _producers = new ProducerHost(parts.Engine, Segments, view, proposer, parts.Time, parts.Logging);
-        Router = new PartitionRouter(view, Segments, parts.Time, parts.Logging);
+        _producers = new ProducerHost(parts.Engine, Segments, view, proposer, _calls, parts.Time, parts.Logging);
+        Router = new PartitionRouter(view, Segments, _calls, parts.Time, parts.Logging);
         _peers = new SegmentPeers(view, Segments, parts.Time, parts.Logging);
         Reader = new PartitionReader(view, _peers, Segments, parts.Time);
         Ends = new CommittedEnds(view, _peers, parts.Time);
         Contents = new SegmentContents(view, _peers, parts.Time);
         _care = new SegmentCare(parts, view, proposer, (Segments, _peers), leads);
         _cursorHost = new CursorHost(view, Segments, Reader, proposer, parts.Time, parts.Logging, Ends);
-        Cursors = new SharedCursors(view, _cursorHost, parts.Time, parts.Logging);
-        Groups = new ConsumerGroups(view, _cursorHost, parts.Time, parts.Logging);
+        Cursors = new SharedCursors(view, _cursorHost, _calls, parts.Time, parts.Logging);
+        Groups = new ConsumerGroups(view, _cursorHost, _calls, parts.Time, parts.Logging);
         KafkaRelay = new GroupRelay(parts.Time);
         KafkaGroups = new GroupHost(
             new CoordinationParts(view, Segments, Reader, proposer, parts.Time, parts.Logging.CreateLogger<GroupHost>()), parts.Options.FirstRebalanceDelay);
@@ -97,12 +98,9 @@ internal sealed class DataPlane : IAsyncDisposable
     public async Task StartAsync(PeerNetwork network, CancellationToken cancellationToken)
     {
         _producers.Load();
-        _producers.Join(network);
+        _calls.Join(network);
         await Segments.StartAsync(network, cancellationToken);
-        Router.Join(network);
         _peers.Join(network);
-        Cursors.Join(network);
-        Groups.Join(network);
         KafkaRelay.Join(network);
     }
 

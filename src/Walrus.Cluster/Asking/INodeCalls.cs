@@ -3,7 +3,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>Asks other nodes. Behind it are the links; tests put their own network there.</summary>
-internal interface INodeCalls
+public interface INodeCalls
 {
     /// <summary>Sends a question and waits for its end. It is queued in order, and its bytes are copied, before this returns its task.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled: the question may be carried out.</exception>
@@ -15,7 +15,7 @@ internal interface INodeCalls
 }
 
 /// <summary>What became of a question to another node.</summary>
-internal enum NodeAnswerFate
+public enum NodeAnswerFate
 {
     /// <summary>It answered.</summary>
     Answered = 0,
@@ -35,7 +35,7 @@ internal enum NodeAnswerFate
 /// <param name="Payload">The answer's bytes.</param>
 /// <param name="Text">Why there is no answer, for people.</param>
 /// <param name="Owner">Of the payload's memory.</param>
-internal readonly record struct NodeAnswer(NodeAnswerFate Fate, ReadOnlyMemory<byte> Payload, string Text, IDisposable? Owner = null) : IDisposable
+public readonly record struct NodeAnswer(NodeAnswerFate Fate, ReadOnlyMemory<byte> Payload, string Text, IDisposable? Owner = null) : IDisposable
 {
     /// <inheritdoc/>
     public void Dispose() => Owner?.Dispose();

@@ -7,10 +7,7 @@ namespace Walrus.Cluster;
 /// The cursors of the cluster, from any node: calls go to the owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/> while no owner accepts them and
 /// nothing was moved. What may have been carried out is never sent again.
 /// </summary>
-/// <remarks>
-/// To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="Join"/>, start the network. Calls to one cursor are carried
-/// out in the order in which this node was asked, as long as none of them fails.
-/// </remarks>
+/// <remarks>Calls to one cursor are carried out in the order in which this node was asked, as long as none of them fails.</remarks>
 public sealed class SharedCursors : IAsyncDisposable
 {
     private readonly IClusterView _view;
@@ -20,13 +17,8 @@ public sealed class SharedCursors : IAsyncDisposable
     private readonly CursorLog _log;
     private readonly RouteGates<CursorKey> _gates;
 
-    /// <summary>Cursors that reach no other node before <see cref="Join"/>.</summary>
-    public SharedCursors(IClusterView view, CursorHost host, TimeProvider time, ILoggerFactory loggers)
-        : this(view, host, new PeerCalls(), time, loggers)
-    {
-    }
-
-    internal SharedCursors(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
+    /// <summary>Asks <paramref name="host"/> where this node is the owner, and other nodes by <paramref name="calls"/>.</summary>
+    public SharedCursors(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(host);
@@ -49,9 +41,6 @@ public sealed class SharedCursors : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(services);
         services.OnRequest(ClusterChannels.Cursors, CursorService.Kind, Service);
     }
-
-    /// <summary>From here on calls go to other nodes by <paramref name="network"/>. Once.</summary>
-    public void Join(PeerNetwork network) => ((PeerCalls)_calls).Join(network);
 
     /// <summary>
     /// The next committed entry at the cursor, which has moved past it for good: no other caller gets it. A cursor that is not there begins at the partition's start, and one

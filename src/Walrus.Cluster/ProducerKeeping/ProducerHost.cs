@@ -13,14 +13,14 @@ namespace Walrus.Cluster;
 /// segment to ask for, and that a replica has the state.
 /// </summary>
 /// <remarks>
-/// To be put together in this order: <see cref="RegisterWith"/> the services, <see cref="Join"/>, the start of the <see cref="SegmentHost"/>, <see cref="Load"/>. Dispose it before the
+/// To be put together in this order: <see cref="RegisterWith"/> the services, the start of the <see cref="SegmentHost"/>, <see cref="Load"/>. Dispose it before the
 /// segment host.
 /// </remarks>
 public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 {
     private readonly IClusterView _view;
     private readonly IMetadataProposer _proposer;
-    private readonly PeerCalls _calls;
+    private readonly INodeCalls _calls;
     private readonly TimeProvider _time;
     private readonly ProducerStore _store;
     private readonly ProducerService _service;
@@ -32,14 +32,14 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     private int _isDisposed;
 
     /// <summary>Serves the leaders of <paramref name="segments"/>, whose copies are in <paramref name="engine"/>.</summary>
-    public ProducerHost(LogEngine engine, SegmentHost segments, IClusterView view, IMetadataProposer proposer, TimeProvider time, ILoggerFactory loggers)
+    public ProducerHost(LogEngine engine, SegmentHost segments, IClusterView view, IMetadataProposer proposer, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
         ArgumentNullException.ThrowIfNull(segments);
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(loggers);
         _view = view;
         _proposer = proposer;
-        _calls = new PeerCalls();
+        _calls = calls;
         _time = time;
         _store = new ProducerStore(engine, time);
         _log = new ProducerLog(loggers.CreateLogger("Walrus.Cluster.Producers"), view.Own.Node);
@@ -55,9 +55,6 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         services.OnRequest(ClusterChannels.Appends, ProducerService.Ask, _service)
             .OnRequest(ClusterChannels.Appends, ProducerService.Keep, _service);
     }
-
-    /// <summary>From here on other nodes are asked through <paramref name="network"/>. Once.</summary>
-    public void Join(PeerNetwork network) => _calls.Join(network);
 
     /// <summary>Reads what was kept. Before the network starts.</summary>
     /// <exception cref="StorageException">The store cannot be read.</exception>

@@ -9,7 +9,7 @@ namespace Walrus.Cluster;
 /// <see cref="Limits.RouteWaitMax"/>. What may have been carried out is never sent again.
 /// </summary>
 /// <remarks>
-/// To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="Join"/>, start the network. Appends to one partition
+/// Appends to one partition
 /// reach the leader's log in the order of the calls, as long as none of them fails: a refused one holds up those after it, also those that are on their way to another
 /// node already (<see cref="AppendRun"/>).
 /// </remarks>
@@ -18,26 +18,19 @@ public sealed class PartitionRouter : IAsyncDisposable
     private readonly IClusterView _view;
     private readonly IPartitionAppender _appender;
     private readonly RoutingLog _log;
-    private readonly INodeCalls _calls;
     private readonly LeaderRequests _leaders;
     private readonly RouteGates<PartitionId> _gates;
     private readonly RouteGates<PartitionId> _sequencedGates;
     private readonly AppendRuns _runs;
     private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends = new(static (outcome, _) => RoutedAppend.Of(outcome), Limits.PooledRequestsMax);
 
-    /// <summary>A router that reaches no other node before <see cref="Join"/>.</summary>
-    public PartitionRouter(IClusterView view, IPartitionAppender appender, TimeProvider time, ILoggerFactory loggers)
-        : this(view, appender, new PeerCalls(), time, loggers)
-    {
-    }
-
-    internal PartitionRouter(IClusterView view, IPartitionAppender appender, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
+    /// <summary>Reaches other nodes by <paramref name="calls"/>.</summary>
+    public PartitionRouter(IClusterView view, IPartitionAppender appender, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(appender);
         _view = view;
         _appender = appender;
-        _calls = calls;
         _runs = new AppendRuns(time);
         _log = new RoutingLog(loggers.CreateLogger<PartitionRouter>(), view.Own.Node);
         _gates = new RouteGates<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log);
@@ -60,9 +53,6 @@ public sealed class PartitionRouter : IAsyncDisposable
             .OnRequest(ClusterChannels.Appends, AppendService.SequencedKind, Service)
             .OnRequest(ClusterChannels.Appends, AppendService.BatchKind, Service);
     }
-
-    /// <summary>From here on appends go to other nodes by <paramref name="network"/>. Once.</summary>
-    public void Join(PeerNetwork network) => ((PeerCalls)_calls).Join(network);
 
     /// <summary>
     /// Appends one entry and waits until it is acknowledged, by whichever node. Its place in the order of this node's calls for the partition is decided before this

@@ -23,15 +23,15 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         for (int id = 1; id <= 2; id++)
         {
             FakeNode node = _cluster[id];
-            PartitionRouter router = new(node.View, node.Appender, TimeProvider.System, NullLoggerFactory.Instance);
-            SharedCursors cursors = new(node.View, node.Host, TimeProvider.System, NullLoggerFactory.Instance);
+            PeerCalls calls = new();
+            PartitionRouter router = new(node.View, node.Appender, calls, TimeProvider.System, NullLoggerFactory.Instance);
+            SharedCursors cursors = new(node.View, node.Host, calls, TimeProvider.System, NullLoggerFactory.Instance);
             PeerServices services = new();
             router.RegisterWith(services);
             cursors.RegisterWith(services);
             PeerOptions options = new() { Identity = new PeerIdentity(Home, new NodeId(id), new Incarnation(1), new PeerAddress($"10.0.0.{id}", 7000)), IdleTimeout = Limits.PeerWaitMax };
             PeerNetwork network = new(options, services, _memory, new System.Random(id), TimeProvider.System, NullLoggerFactory.Instance);
-            router.Join(network);
-            cursors.Join(network);
+            calls.Join(network);
             _routers.Add(router);
             _cursors.Add(cursors);
             _networks.Add(network);

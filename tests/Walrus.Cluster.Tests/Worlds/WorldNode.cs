@@ -18,6 +18,7 @@ internal sealed class WorldNode : IAsyncDisposable
     private readonly FailoverController _failover;
     private readonly GapFiller _gaps;
     private readonly RolloverMonitor _rollover;
+    private readonly PeerCalls _calls = new();
     private Task _running = Task.CompletedTask;
 
     private WorldNode(WorldPlan plan, NodeLife own, SimFileSystem disk, Func<NodeLife, bool> leads)
@@ -32,7 +33,7 @@ internal sealed class WorldNode : IAsyncDisposable
         _engine = new EngineOpener(options, disk, EngineOpener.DrawIdentity).Open();
         NullLoggerFactory logs = NullLoggerFactory.Instance;
         Segments = new SegmentHost(_engine, own, new SegmentHostOptions { Fsync = FsyncSchedule.SyncEach, BootId = $"boot-{own}", Time = Clock });
-        Router = new PartitionRouter(View, Segments, Clock, logs);
+        Router = new PartitionRouter(View, Segments, _calls, Clock, logs);
         _peers = new SegmentPeers(View, Segments, Clock, logs);
         Reader = new PartitionReader(View, _peers, Segments, Clock);
         _failover = new FailoverController(View, View, _peers, () => leads(own), Clock, logs);
@@ -68,7 +69,7 @@ internal sealed class WorldNode : IAsyncDisposable
     {
         WorldNode node = new(plan, own, disk, leads);
         await node.Segments.StartAsync(node._network, CancellationToken.None);
-        node.Router.Join(node._network);
+        node._calls.Join(node._network);
         node._peers.Join(node._network);
         node._wires.Listen((int)own.Node.Value, node._network.AcceptAsync);
         foreach (int other in plan.Nodes.Where(other => other != own.Node.Value))

@@ -10,7 +10,7 @@ namespace Walrus.Cluster;
 /// accepts them. A call that hands out entries for good and may have been carried out is never sent again; all others are retried.
 /// </summary>
 /// <remarks>
-/// To be put together as <see cref="SharedCursors"/>. An entry is with one consumer at a time until its time has passed; when the owner changes, what consumers have is handed out again, and
+/// An entry is with one consumer at a time until its time has passed; when the owner changes, what consumers have is handed out again, and
 /// only what was acknowledged is not.
 /// </remarks>
 public sealed class ConsumerGroups : IAsyncDisposable
@@ -24,13 +24,8 @@ public sealed class ConsumerGroups : IAsyncDisposable
     private readonly GroupWaits _waits;
     private int _waitsForwarded;
 
-    /// <summary>Groups that reach no other node before <see cref="Join"/>.</summary>
-    public ConsumerGroups(IClusterView view, CursorHost host, TimeProvider time, ILoggerFactory loggers)
-        : this(view, host, new PeerCalls(), time, loggers)
-    {
-    }
-
-    internal ConsumerGroups(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
+    /// <summary>Asks <paramref name="host"/> where this node is the owner, and other nodes by <paramref name="calls"/>.</summary>
+    public ConsumerGroups(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(host);
@@ -54,9 +49,6 @@ public sealed class ConsumerGroups : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(services);
         services.OnRequest(ClusterChannels.Groups, GroupService.Kind, Service).OnRequest(ClusterChannels.Groups, GroupService.EndWaits, Service);
     }
-
-    /// <summary>From here on calls go to other nodes by <paramref name="network"/>. Once.</summary>
-    public void Join(PeerNetwork network) => ((PeerCalls)_calls).Join(network);
 
     /// <summary>The next entries of a group, handed out for good: their move is acknowledged before this completes. A group that is not there begins at the topic's start.</summary>
     /// <param name="topic">Whose entries.</param>

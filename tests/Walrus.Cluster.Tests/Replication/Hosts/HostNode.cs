@@ -68,12 +68,13 @@ internal sealed class HostNode : IAsyncDisposable
         });
         PeerServices services = new();
         host.RegisterWith(services);
-        ProducerHost producers = new(engine, host, view, proposer ?? new HostProposals(), time, NullLoggerFactory.Instance);
+        PeerCalls calls = new();
+        ProducerHost producers = new(engine, host, view, proposer ?? new HostProposals(), calls, time, NullLoggerFactory.Instance);
         producers.RegisterWith(services);
         PeerIdentity identity = new(Home, life.Node, life.Incarnation, Address((int)life.Node.Value));
         PeerNetwork network = new(new PeerOptions { Identity = identity }, services, memory, new System.Random((int)life.Node.Value), time, NullLoggerFactory.Instance);
         memory.Listen(identity.Advertised.ToEndPoint(), network.AcceptAsync);
-        producers.Join(network);
+        calls.Join(network);
         producers.Load();
         await host.StartAsync(network, CancellationToken.None);
         network.Start();

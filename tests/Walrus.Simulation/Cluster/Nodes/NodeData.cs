@@ -37,7 +37,7 @@ internal sealed class NodeData
             Time = time,
             Logging = logs,
         });
-        _producers = new ProducerHost(node.Engine, Segments, view, node.Proposer, time, logs);
+        _producers = new ProducerHost(node.Engine, Segments, view, node.Proposer, _calls, time, logs);
         IPartitionAppender appender = mistake.Appender(Segments, setting);
         Router = new PartitionRouter(view, setting.World.Plan.HasPipelining ? new BusyNowAndThen(appender, new Random(setting.Draw())) : appender, mistake.Calls(_calls), time, logs);
         _peers = new SegmentPeers(view, mistake.SealedReplicas(Segments, setting), time, logs);
@@ -51,7 +51,7 @@ internal sealed class NodeData
         _scrubber = setting.World.Plan.Disks.AreDisksStruck ? new Scrubber(node.Life.Node, copies, DiskPlan.Scrubbing, time, new Random(setting.Draw()), logs) : null;
         _cursorHost = new CursorHost(view, mistake.CursorAppender(Segments, setting), mistake.CursorReader(new SpoilingReader(Reader), setting), node.Proposer, time, logs, new CommittedEnds(view, _peers, time));
         Cursors = new SharedCursors(view, _cursorHost, mistake.CursorCalls(_calls), time, logs);
-        Groups = new ConsumerGroups(view, _cursorHost, time, logs);
+        Groups = new ConsumerGroups(view, _cursorHost, _calls, time, logs);
         _rollover = new RolloverMonitor(view, node.Proposer, Segments, setting.World.Plan.MonitorInterval, time, logs.CreateLogger<RolloverMonitor>())
         {
             Contents = new SegmentContents(view, others, time),
@@ -83,11 +83,9 @@ internal sealed class NodeData
     public async Task StartAsync(PeerNetwork network)
     {
         _producers.Load();
-        _producers.Join(network);
-        await Segments.StartAsync(network, CancellationToken.None);
         _calls.Join(network);
+        await Segments.StartAsync(network, CancellationToken.None);
         _peers.Join(network);
-        Groups.Join(network);
     }
 
     public void Reconcile(ClusterMetadata state)
