@@ -25,7 +25,7 @@ internal sealed class GetHandler(TopicLookup topics, SharedCursors cursors, Part
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<Reply> ReadAsync(TopicMetadata topic, int first)
     {
-        CursorRead read = await cursors.NextOfAnyAsync(topic, first, CursorName.Shared);
+        CursorAnswer read = await cursors.NextOfAnyAsync(topic, first, CursorName.Shared);
         return read.Fate switch
         {
             CursorFate.Done => Reply.Entry(read.Entry!.Value),

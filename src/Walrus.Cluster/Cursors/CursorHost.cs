@@ -36,48 +36,17 @@ public sealed class CursorHost : IAsyncDisposable
     public ValueTask DisposeAsync() => _owners.DisposeAsync();
 
     /// <summary>Takes a call in, in order of arrival for each cursor; it is completed when it has ended, at once when this node is not the owner.</summary>
-    internal void Take(CursorTurn turn)
+    internal CursorTurn Take(CursorTurn turn)
     {
-        ClusterMetadata state = _parts.View.State;
-        CursorKey key = turn.Question.Key;
-        if (state.FindPartition(key.Partition) is null)
-        {
-            // What is not there yet was made on another node a moment ago.
-            turn.Complete(key.Partition.Topic < state.NextTopic ? CursorAnswer.Gone : CursorAnswer.Unmoved("the cursor's owner does not know the topic yet"));
-            return;
-        }
-
-        int shares = _owners.Count;
-        CursorOwnership? ownership = shares == 0 ? null : _owners.Find(CursorTopic.PartitionOf(key.Partition, key.Name, shares));
-        if (ownership is null)
-        {
-            turn.Complete(CursorAnswer.Unmoved($"node {_parts.View.Own.Node} does not own the cursor, or has not loaded it yet"));
-            return;
-        }
-
-        ownership.Take(turn);
+        FindOwner(turn)?.Take(turn);
+        return turn;
     }
 
     /// <summary>Takes a call to a group in; it is completed when it has ended, at once when this node is not the owner.</summary>
-    internal void Take(GroupTurn turn)
+    internal GroupTurn Take(GroupTurn turn)
     {
-        ClusterMetadata state = _parts.View.State;
-        GroupKey key = turn.Question.Key;
-        if (state.FindTopic(key.Topic) is null)
-        {
-            turn.Complete(key.Topic < state.NextTopic ? GroupAnswer.Gone : GroupAnswer.Unmoved("the group's owner does not know the topic yet"));
-            return;
-        }
-
-        int shares = _owners.Count;
-        CursorOwnership? ownership = shares == 0 ? null : _owners.Find(turn.Question.Verb == GroupVerb.List ? turn.Question.Share : key.ShareOf(shares));
-        if (ownership is null)
-        {
-            turn.Complete(GroupAnswer.Unmoved($"node {_parts.View.Own.Node} does not own the group, or has not loaded it yet"));
-            return;
-        }
-
-        ownership.Groups.Take(turn);
+        FindOwner(turn)?.Groups.Take(turn);
+        return turn;
     }
 
     /// <summary>Clients of <paramref name="node"/> wait no longer for entries of groups that are owned here: they get what there is.</summary>
@@ -87,5 +56,28 @@ public sealed class CursorHost : IAsyncDisposable
         {
             ownership.Groups.EndWaits(node);
         }
+    }
+
+    /// <summary>Null when this node cannot serve the call, which has then been told so.</summary>
+    private CursorOwnership? FindOwner<TQuestion, TAnswer>(OwnerTurn<TQuestion, TAnswer> turn)
+        where TQuestion : IOwnerQuestion
+        where TAnswer : IOwnerAnswer<TAnswer>
+    {
+        ClusterMetadata state = _parts.View.State;
+        if (!turn.Question.IsKnownIn(state))
+        {
+            // What is not there yet was made on another node a moment ago.
+            turn.Complete(turn.Question.Topic < state.NextTopic ? TAnswer.Gone : TAnswer.Unmoved($"the {TQuestion.Noun}'s owner does not know the topic yet"));
+            return null;
+        }
+
+        int shares = _owners.Count;
+        CursorOwnership? ownership = shares == 0 ? null : _owners.Find(turn.Question.ShareOf(shares));
+        if (ownership is null)
+        {
+            turn.Complete(TAnswer.Unmoved($"node {_parts.View.Own.Node} does not own the {TQuestion.Noun}, or has not loaded it yet"));
+        }
+
+        return ownership;
     }
 }

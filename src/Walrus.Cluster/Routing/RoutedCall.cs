@@ -15,7 +15,7 @@ internal abstract class RoutedCall
     public long StartedAt { get; set; }
 
     /// <summary>How much of the time since then it spent in a wait that it asked for, at a node that had accepted it. That does not count as time without a leader.</summary>
-    public virtual TimeSpan Waited => TimeSpan.Zero;
+    public TimeSpan Waited { get; protected set; }
 
     /// <summary>How much longer it may look for a node that accepts it.</summary>
     public TimeSpan TimeLeft(TimeProvider time) => Limits.RouteWaitMax + Waited - time.GetElapsedTime(StartedAt);

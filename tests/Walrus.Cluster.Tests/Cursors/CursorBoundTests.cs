@@ -78,7 +78,7 @@ public sealed class CursorBoundTests
         TaskCompletionSource reading = new();
         cluster[1].Reader.Before = () => reading.Task;
         CursorTurn[] turns = [.. Enumerable.Range(0, Limits.CursorTurnsMax + 1).Select(_ => new CursorTurn(new CursorQuestion(CursorVerb.Next, new CursorKey(Logs, CursorName.Shared)), default))];
-        turns.ToList().ForEach(cluster[1].Host.Take);
+        turns.ToList().ForEach(turn => cluster[1].Host.Take(turn));
         (await turns[^1].End).Fate.ShouldBe(CursorFate.Unavailable);
         reading.SetResult();
         (await Task.WhenAll(turns[..^1].Select(turn => turn.End))).ShouldAllBe(answer => answer.Fate == CursorFate.Empty);
@@ -103,7 +103,7 @@ public sealed class CursorBoundTests
         cluster[2].Reader.BytesMax.ShouldBe(Limits.CursorLoadReadBytes);
         cluster.Entries(new SegmentId(Moves, Segment(2))).Count.ShouldBe(Limits.CursorSnapshotPiecesInFlight);
         acknowledged.SetResult();
-        CursorPlace place = await cluster[1].Cursors.PositionAsync(Logs, new CursorName(new string('n', 100) + 77), CancellationToken.None);
+        CursorAnswer place = await cluster[1].Cursors.PositionAsync(Logs, new CursorName(new string('n', 100) + 77), CancellationToken.None);
         place.Position.ShouldBe(new Offset(77));
     });
 

@@ -22,7 +22,7 @@ public sealed class CursorChaosTests
         async cluster =>
         {
             System.Random chance = new(seed);
-            List<Task<List<CursorRead>>> consumers = [];
+            List<Task<List<CursorAnswer>>> consumers = [];
             Trouble trouble = new(cluster, chance);
             for (int consumer = 0; consumer < 4; consumer++)
             {
@@ -42,8 +42,8 @@ public sealed class CursorChaosTests
             }
 
             trouble.End();
-            List<CursorRead> reads = [.. (await Task.WhenAll(consumers)).SelectMany(list => list)];
-            CursorRead last;
+            List<CursorAnswer> reads = [.. (await Task.WhenAll(consumers)).SelectMany(list => list)];
+            CursorAnswer last;
             do
             {
                 trouble.TellAll();
@@ -62,14 +62,14 @@ public sealed class CursorChaosTests
         }));
 
     /// <summary>One call after another, or four at once; what one consumer gets only goes forwards.</summary>
-    private static async Task<List<CursorRead>> ConsumeAsync(FakeCluster cluster, Trouble trouble, int node)
+    private static async Task<List<CursorAnswer>> ConsumeAsync(FakeCluster cluster, Trouble trouble, int node)
     {
-        List<CursorRead> reads = [];
+        List<CursorAnswer> reads = [];
         long last = -1;
         while (!trouble.IsOver)
         {
-            Task<CursorRead>[] calls = [.. Enumerable.Range(0, 1 + trouble.Next(4)).Select(_ => cluster[node].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
-            CursorRead[] some = await Task.WhenAll(calls);
+            Task<CursorAnswer>[] calls = [.. Enumerable.Range(0, 1 + trouble.Next(4)).Select(_ => cluster[node].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
+            CursorAnswer[] some = await Task.WhenAll(calls);
             reads.AddRange(some);
             long[] offsets = [.. some.Where(read => read.Fate == CursorFate.Done).Select(read => read.Entry!.Offset.Value)];
             offsets.ShouldAllBe(offset => offset > last, "the cursor never goes back");

@@ -71,7 +71,7 @@ public sealed class CursorTakeoverTests
         cluster[2].Reader.Fails = partition => partition == Moves;
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        CursorRead read = await Next(cluster[3]);
+        CursorAnswer read = await Next(cluster[3]);
         read.Fate.ShouldBe(CursorFate.Unavailable);
         read.Reason.ShouldNotBeNull().ShouldContain("does not own the cursor, or has not loaded it yet");
         cluster[2].Reader.Fails = _ => false;
@@ -170,7 +170,7 @@ public sealed class CursorTakeoverTests
         }
 
         cluster[1].Learn(cluster.Scene.State);
-        Task<CursorRead> next = Next(cluster[2]);
+        Task<CursorAnswer> next = Next(cluster[2]);
         await Pause(cluster, Limits.CursorLoadPause);
         cluster[1].Learn(cluster.Scene.State);
         (await next).Entry!.Value.ToArray().ShouldBe([expected]);
@@ -249,7 +249,7 @@ public sealed class CursorTakeoverTests
     {
         cluster.Put(Logs, 1);
         cluster[1].Reader.Before = () => new TaskCompletionSource().Task;
-        Task<CursorRead> waiting = Next(cluster[1]);
+        Task<CursorAnswer> waiting = Next(cluster[1]);
         await cluster[1].Host.DisposeAsync();
         await cluster[1].Cursors.DisposeAsync();
         (await waiting).Fate.ShouldBe(CursorFate.Unavailable);
@@ -257,13 +257,13 @@ public sealed class CursorTakeoverTests
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<CursorRead> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
+    private static Task<CursorAnswer> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
 
     private static async Task Expect(FakeCluster cluster, params byte[] values)
     {
         foreach (byte value in values)
         {
-            CursorRead read = await Next(cluster[(value % 3) + 1]);
+            CursorAnswer read = await Next(cluster[(value % 3) + 1]);
             read.Fate.ShouldBe(CursorFate.Done, read.Reason);
             read.Entry!.Value.ToArray().ShouldBe([value]);
         }

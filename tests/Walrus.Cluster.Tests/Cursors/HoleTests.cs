@@ -16,7 +16,7 @@ public sealed class HoleTests
     {
         foreach (byte expected in (byte[])[0, 4, 8, 12, 16, 20])
         {
-            CursorRead read = await cluster[(expected % 3) + 1].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None);
+            CursorAnswer read = await cluster[(expected % 3) + 1].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None);
             read.Entry.ShouldNotBeNull(read.Reason).Value.ToArray().ShouldBe([expected]);
         }
 

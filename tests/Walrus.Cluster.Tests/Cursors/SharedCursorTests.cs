@@ -15,7 +15,7 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1, 2, 3, 4, 5);
         foreach (byte expected in (byte[])[1, 2, 3, 4, 5])
         {
-            CursorRead read = await Next(cluster[(expected % 3) + 1]);
+            CursorAnswer read = await Next(cluster[(expected % 3) + 1]);
             read.Fate.ShouldBe(CursorFate.Done, read.Reason);
             read.Entry!.Value.ToArray().ShouldBe([expected]);
             read.Entry.Offset.ShouldBe(new Offset(expected - 1));
@@ -36,13 +36,13 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, [.. Enumerable.Range(0, 64).Select(i => (byte)i)]);
         TaskCompletionSource flushed = new();
         cluster[1].Appender.Delay = _ => flushed.Task;
-        Task<CursorRead>[] here = [.. Enumerable.Range(0, 32).Select(_ => Next(cluster[1]))];
-        Task<CursorRead>[] there = [.. Enumerable.Range(0, 32).Select(_ => Next(cluster[2]))];
+        Task<CursorAnswer>[] here = [.. Enumerable.Range(0, 32).Select(_ => Next(cluster[1]))];
+        Task<CursorAnswer>[] there = [.. Enumerable.Range(0, 32).Select(_ => Next(cluster[2]))];
         await Pause(cluster, TimeSpan.FromMilliseconds(100));
         here.Concat(there).ShouldAllBe(read => !read.IsCompleted, "nothing is answered before its move is acknowledged");
         MovesIn(cluster).Last().To.Position.ShouldBe(new Offset(64), "all moves are under way");
         flushed.SetResult();
-        CursorRead[] reads = await Task.WhenAll(here.Concat(there));
+        CursorAnswer[] reads = await Task.WhenAll(here.Concat(there));
         reads.Select(read => (int)read.Entry!.Value.Span[0]).ShouldBe(Enumerable.Range(0, 64));
     });
 
@@ -52,7 +52,7 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1, 2);
         foreach (string name in (string[])["shared", "a", "b"])
         {
-            CursorRead read = await cluster[2].Cursors.NextAsync(Logs, new CursorName(name), CancellationToken.None);
+            CursorAnswer read = await cluster[2].Cursors.NextAsync(Logs, new CursorName(name), CancellationToken.None);
             read.Entry!.Value.ToArray().ShouldBe([1]);
         }
     });
@@ -62,7 +62,7 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1, 2, 3);
         cluster.GiveUpFirst(Logs, 4, 5);
-        CursorRead read = await Next(cluster[2]);
+        CursorAnswer read = await Next(cluster[2]);
         read.Entry!.Value.ToArray().ShouldBe([4]);
         MovesIn(cluster).Last().To.Position.ShouldBe(new Offset(4));
     });
@@ -148,9 +148,9 @@ public sealed class SharedCursorTests
             isFirst = false;
             return pause;
         };
-        Task<CursorRead> early = Next(cluster[1]);
+        Task<CursorAnswer> early = Next(cluster[1]);
         cluster.Put(Logs, 1);
-        Task<CursorRead> late = Next(cluster[1]);
+        Task<CursorAnswer> late = Next(cluster[1]);
         cluster[1].Reader.EmptyOnce = true;
         reading.SetResult(true);
         (await early).Fate.ShouldBe(CursorFate.Empty);
@@ -162,7 +162,7 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1);
         cluster[1].Reader.Fails = partition => partition == Logs;
-        CursorRead read = await Next(cluster[2]);
+        CursorAnswer read = await Next(cluster[2]);
         read.Fate.ShouldBe(CursorFate.Unavailable);
         read.Reason.ShouldNotBeNull().ShouldContain("the fake does not read now");
         cluster[1].Reader.Fails = _ => false;
@@ -175,7 +175,7 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1);
         bool isBusy = true;
         cluster[1].Appender.Refuse = _ => isBusy ? new AppendOutcome(AppendFate.Busy) : null;
-        Task<CursorRead> waiting = Next(cluster[2]);
+        Task<CursorAnswer> waiting = Next(cluster[2]);
         await Pause(cluster, TimeSpan.FromSeconds(1));
         waiting.IsCompleted.ShouldBeFalse();
         isBusy = false;
@@ -187,7 +187,7 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1, 2);
         cluster[2].Calls.Fault = _ => LinkFault.LostAfter;
-        CursorRead read = await Next(cluster[2]);
+        CursorAnswer read = await Next(cluster[2]);
         read.Fate.ShouldBe(CursorFate.Unknown);
         read.Reason.ShouldNotBeNull().ShouldContain("node 1 was asked");
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([2]);
@@ -198,7 +198,7 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1);
         cluster[1].Appender.Delay = _ => new TaskCompletionSource().Task;
-        CursorRead read = await Next(cluster[1]);
+        CursorAnswer read = await Next(cluster[1]);
         read.Fate.ShouldBe(CursorFate.Unknown);
         read.Reason.ShouldNotBeNull().ShouldContain("did not finish in time");
     });
@@ -208,7 +208,7 @@ public sealed class SharedCursorTests
     {
         cluster[1].Reader.Fails = partition => partition == Logs;
         using CancellationTokenSource cancellation = new();
-        Task<CursorRead> waiting = cluster[2].Cursors.NextAsync(Logs, CursorName.Shared, cancellation.Token).AsTask();
+        Task<CursorAnswer> waiting = cluster[2].Cursors.NextAsync(Logs, CursorName.Shared, cancellation.Token).AsTask();
         await Pause(cluster, TimeSpan.FromMilliseconds(50));
         await cancellation.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => waiting);
@@ -238,7 +238,7 @@ public sealed class SharedCursorTests
         async cluster =>
         {
             cluster.Put(Logs, 1);
-            Task<CursorRead> waiting = Next(cluster[1]);
+            Task<CursorAnswer> waiting = Next(cluster[1]);
             await Pause(cluster, TimeSpan.FromSeconds(1));
             cluster.Create(CursorTopic.Name.Value, 1);
             (await waiting).Fate.ShouldBe(CursorFate.Done);
@@ -249,8 +249,8 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1, 2, 3, 4);
         CursorName group = new("group");
-        (await cluster[2].Cursors.PositionAsync(Logs, group, CancellationToken.None)).ShouldBe(new CursorPlace(CursorFate.Done));
-        (await cluster[2].Cursors.CommitAsync(Logs, group, new Offset(3), CancellationToken.None)).ShouldBe(new CursorPlace(CursorFate.Done, new Offset(3)));
+        (await cluster[2].Cursors.PositionAsync(Logs, group, CancellationToken.None)).ShouldBe(new CursorAnswer(CursorFate.Done));
+        (await cluster[2].Cursors.CommitAsync(Logs, group, new Offset(3), CancellationToken.None)).ShouldBe(new CursorAnswer(CursorFate.Done, new Offset(3)));
         (await cluster[3].Cursors.NextAsync(Logs, group, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([4]);
         (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(1), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
         (await cluster[3].Cursors.NextAsync(Logs, group, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([2]);
@@ -264,7 +264,7 @@ public sealed class SharedCursorTests
     public void CommitAsync_BeyondTheEnd_IsRefusedAndMovesNothing(long position) => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4);
-        CursorPlace place = await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(position), CancellationToken.None);
+        CursorAnswer place = await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(position), CancellationToken.None);
         place.Fate.ShouldBe(CursorFate.Refused);
         place.Reason.ShouldNotBeNull().ShouldContain("beyond the committed end");
         (await Next(cluster[1])).Entry!.Value.ToArray().ShouldBe([1]);
@@ -283,7 +283,7 @@ public sealed class SharedCursorTests
     {
         cluster.Put(Logs, 1, 2, 3);
         _ = await Next(cluster[1]);
-        (await cluster[2].Cursors.DeleteAsync(Logs, CursorName.Shared, CancellationToken.None)).ShouldBe(new CursorPlace(CursorFate.Done));
+        (await cluster[2].Cursors.DeleteAsync(Logs, CursorName.Shared, CancellationToken.None)).ShouldBe(new CursorAnswer(CursorFate.Done));
         (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Position.ShouldBeNull();
         (await cluster[2].Cursors.DeleteAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
         (await Next(cluster[1])).Entry!.Value.ToArray().ShouldBe([1]);
@@ -322,18 +322,18 @@ public sealed class SharedCursorTests
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(2 * Limits.PartitionReadPatience);
 
         began = cluster.Time.GetTimestamp();
-        CursorRead none = await Any();
+        CursorAnswer none = await Any();
         none.Fate.ShouldBe(CursorFate.Unavailable, "there may be entries");
         none.Reason.ShouldNotBeNull();
         cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.RouteWaitMax, Limits.RouteWaitMax + TimeSpan.FromSeconds(1));
 
-        Task<CursorRead> waiting = Any();
+        Task<CursorAnswer> waiting = Any();
         await Pause(cluster, TimeSpan.FromSeconds(1));
         reader.Fails = _ => false;
         (await waiting).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
         (await Any()).Fate.ShouldBe(CursorFate.Empty);
 
-        Task<CursorRead> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
+        Task<CursorAnswer> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
     });
 
     /// <summary>What each has is known only after the time for which one of several is waited for. The first call leaves a read of the second partition behind, so that they are never late together.</summary>
@@ -366,12 +366,12 @@ public sealed class SharedCursorTests
 
         cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.PartitionReadPatience, Limits.SlowPartitionReadPatience + Limits.PartitionReadPatience);
 
-        Task<CursorRead> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
+        Task<CursorAnswer> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
     });
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<CursorRead> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
+    private static Task<CursorAnswer> Next(FakeNode node) => node.Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask();
 
     private static Task Pause(FakeCluster cluster, TimeSpan time) => Task.Delay(time, cluster.Time);
 

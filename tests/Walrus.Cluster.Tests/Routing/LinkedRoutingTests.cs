@@ -60,7 +60,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         (await Task.WhenAll(appends)).Select(end => (end.Fate, end.Offset.Value)).ShouldBe(Enumerable.Range(0, 20).Select(i => (RouteFate.Acknowledged, (long)i)));
         _cluster.All(Logs).Select(value => (int)value[0]).ShouldBe(Enumerable.Range(0, 20));
 
-        Task<CursorRead>[] reads = [.. Enumerable.Range(0, 20).Select(_ => _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
+        Task<CursorAnswer>[] reads = [.. Enumerable.Range(0, 20).Select(_ => _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
         (await Task.WhenAll(reads)).Select(read => (int)read.Entry!.Value.Span[0]).ShouldBe(Enumerable.Range(0, 20));
         (await _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorFate.Empty);
     }

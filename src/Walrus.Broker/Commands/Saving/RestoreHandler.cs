@@ -85,7 +85,7 @@ internal sealed class RestoreHandler(TopicLookup topics, IClusterView view, Data
                 return notThere;
             }
 
-            CursorPlace place = await data.Cursors.CommitAsync(partition, name, new Offset(cursor.Position), CancellationToken.None);
+            CursorAnswer place = await data.Cursors.CommitAsync(partition, name, new Offset(cursor.Position), CancellationToken.None);
             if (place.Fate != CursorFate.Done)
             {
                 return GroupReplies.Failure(place.Fate, new TopicName(cursor.Topic), place.Reason);

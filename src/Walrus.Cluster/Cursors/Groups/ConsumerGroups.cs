@@ -15,14 +15,9 @@ namespace Walrus.Cluster;
 /// </remarks>
 public sealed class ConsumerGroups : IAsyncDisposable
 {
-    private readonly IClusterView _view;
-    private readonly CursorHost _host;
-    private readonly INodeCalls _calls;
-    private readonly TimeProvider _time;
-    private readonly CursorLog _log;
+    private readonly OwnerRoute _route;
     private readonly RouteGates<GroupGate> _gates;
     private readonly GroupWaits _waits;
-    private int _waitsForwarded;
 
     /// <summary>Asks <paramref name="host"/> where this node is the owner, and other nodes by <paramref name="calls"/>.</summary>
     public ConsumerGroups(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
@@ -30,14 +25,10 @@ public sealed class ConsumerGroups : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(host);
         ILogger<ConsumerGroups> logger = loggers.CreateLogger<ConsumerGroups>();
-        _view = view;
-        _host = host;
-        _calls = calls;
-        _time = time;
-        _log = new CursorLog(logger, view.Own.Node);
         _gates = new RouteGates<GroupGate>(view, calls, ClusterChannels.Groups.Lane, time, new RoutingLog(logger, view.Own.Node));
-        _waits = new GroupWaits(view, host, calls, time);
-        Service = new GroupService(host, _log);
+        _route = new OwnerRoute(view, host, calls, time, new CursorLog(logger, view.Own.Node), _gates.Stopping);
+        _waits = new GroupWaits(_route);
+        Service = new GroupService(host, _route.Log);
     }
 
     /// <summary>What answers other nodes.</summary>
@@ -146,7 +137,7 @@ public sealed class ConsumerGroups : IAsyncDisposable
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<GroupList> ListAsync(TopicId topic, CancellationToken cancellationToken)
     {
-        int shares = _view.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
+        int shares = _route.View.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
         GroupAnswer[] answers = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(
             new GroupQuestion(GroupVerb.List, new GroupKey(topic, default)) { Share = new PartitionNumber(share) }, cancellationToken).AsTask()));
         return Array.Find(answers, answer => answer.Fate != CursorFate.Done) is { } failure
@@ -163,129 +154,6 @@ public sealed class ConsumerGroups : IAsyncDisposable
     /// <summary>Ends what waits, as not done. Answers that are on their way end as unknown.</summary>
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 
-    /// <summary>One attempt, see <see cref="RoutedCall.TryAsync"/>.</summary>
-    internal async Task<RetryReason?> TryAsync(GroupCall call, TimeSpan timeout)
-    {
-        ClusterMetadata state = _view.State;
-        if (_waits.AreOver)
-        {
-            call.StopWaiting();
-        }
-
-        GroupQuestion question = call.Question;
-        if (state.FindTopic(question.Key.Topic) is null)
-        {
-            call.Complete(GroupAnswer.Gone);
-            return null;
-        }
-
-        if (state.FindTopic(CursorTopic.Name) is not { } topic)
-        {
-            return new RetryReason(state, "the cursor topic has not been created yet");
-        }
-
-        PartitionNumber number = question.Verb == GroupVerb.List ? question.Share : question.Key.ShareOf(topic.Partitions.Length);
-        SegmentMetadata open = topic.Partitions[number.Value].Last;
-        if (open.Status != SegmentStatus.Open)
-        {
-            return new RetryReason(state, $"segment {open.Number} of cursor partition {number} is being sealed");
-        }
-
-        NodeId owner = open.Leader.Node;
-        long asked = _time.GetTimestamp();
-        (GroupAnswer? answer, RetryReason? unsent) = await AskAsync(state, owner, call, timeout + question.Wait);
-        if (answer is null)
-        {
-            return unsent;
-        }
-
-        bool mayBeDone = answer.Fate == CursorFate.Unknown;
-        if (answer.Fate != CursorFate.Unavailable && !(mayBeDone && question.IsRepeatable))
-        {
-            call.Complete(answer);
-            return null;
-        }
-
-        call.EndWait(_time.GetElapsedTime(asked));
-        if (mayBeDone && !question.OnlyAsks)
-        {
-            call.Lost(answer.Reason ?? "the answer was lost");
-        }
-
-        return new RetryReason(state, $"node {owner}, which owns group {question.Key}: {answer.Reason}");
-    }
-
-    private async Task<(GroupAnswer? Answer, RetryReason? Unsent)> AskAsync(ClusterMetadata state, NodeId owner, GroupCall call, TimeSpan timeout)
-    {
-        try
-        {
-            return owner == _view.Own.Node ? (await AskHereAsync(call, timeout), null) : await AskThereAsync(state, owner, call, timeout);
-        }
-        catch (OperationCanceledException)
-        {
-            return (GroupAnswer.Unknown("the call was cancelled before its answer came"), null);
-        }
-        catch (Exception e)
-        {
-            _log.CallDied(e);
-            return (GroupAnswer.Unknown($"the call failed: {e.Message}"), null);
-        }
-    }
-
-    /// <summary>Bounds the wait: a late call that has begun ends as unknown; one whose turn has not come is never served.</summary>
-    private async Task<GroupAnswer> AskHereAsync(GroupCall call, TimeSpan timeout)
-    {
-        GroupTurn turn = new(call.Question, _view.Own.Node, call.Cancellation);
-        _host.Take(turn);
-        try
-        {
-            return await turn.End.WaitAsync(timeout, _time, _gates.Stopping);
-        }
-        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
-        {
-            string late = e is TimeoutException ? "did not finish in time" : "did not finish before this node stopped";
-            return turn.TryAbandon() ? GroupAnswer.Unmoved($"the call {late}") : GroupAnswer.Unknown($"the call {late}; it may have taken effect");
-        }
-    }
-
-    private async Task<(GroupAnswer? Answer, RetryReason? Unsent)> AskThereAsync(ClusterMetadata state, NodeId owner, GroupCall call, TimeSpan timeout)
-    {
-        GroupQuestion question = call.Question;
-        bool waits = question.Wait > TimeSpan.Zero;
-        if (waits && Interlocked.Increment(ref _waitsForwarded) > Limits.GroupWaitsForwardedMax)
-        {
-            question = question with { Wait = TimeSpan.Zero };
-        }
-
-        try
-        {
-            using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(call.Cancellation, _gates.Stopping);
-            using NodeAnswer answer = await _calls.AskAsync(
-                owner, ClusterChannels.Groups, GroupService.Kind, GroupQuestionCodec.Encode(question), timeout, either.Token);
-            switch (answer.Fate)
-            {
-                case NodeAnswerFate.Unlinked:
-                    return (null, new RetryReason(state, $"node {owner}, which owns the group, cannot be reached: {answer.Text}", owner));
-                case NodeAnswerFate.NotTaken:
-                    return (null, new RetryReason(state, $"node {owner}, which owns the group, rejected the call: {answer.Text}"));
-                case NodeAnswerFate.Lost:
-                    return (GroupAnswer.Unknown($"node {owner} was asked: {answer.Text}; the call may have taken effect"), null);
-            }
-
-            if (GroupAnswerCodec.Decode(answer.Payload.Span) is { } read)
-            {
-                return (read, null);
-            }
-
-            _log.Malformed(owner, "an answer about a group");
-            return (GroupAnswer.Unknown($"the answer of node {owner} cannot be read; the call may have taken effect"), null);
-        }
-        finally
-        {
-            Interlocked.Add(ref _waitsForwarded, waits ? -1 : 0);
-        }
-    }
-
     private async ValueTask<GroupRead> ReadAsync(GroupQuestion question, CancellationToken cancellationToken)
     {
         GroupAnswer answer = await CallAsync(question, cancellationToken);
@@ -298,11 +166,6 @@ public sealed class ConsumerGroups : IAsyncDisposable
         return new GroupSettlement(answer.Fate, [.. answer.Late.Where(late => late < question.Receipts.Length).Select(late => question.Receipts[late])], answer.Reason);
     }
 
-    private async ValueTask<GroupAnswer> CallAsync(GroupQuestion question, CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        GroupCall call = new(this, question, cancellationToken);
-        _gates.Submit(new GroupGate(question.Key, question.IsForEntries), call);
-        return await call.End.WaitAsync(cancellationToken);
-    }
+    private ValueTask<GroupAnswer> CallAsync(GroupQuestion question, CancellationToken cancellationToken) =>
+        new GroupCall(_route, _waits, question, cancellationToken).RunAsync(_gates, new GroupGate(question.Key, question.IsForEntries));
 }

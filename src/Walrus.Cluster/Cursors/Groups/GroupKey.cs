@@ -10,9 +10,6 @@ internal readonly record struct GroupKey(TopicId Topic, CursorName Name) : IPeop
 
     /// <summary>Topic and name with a slash between them.</summary>
     public override string ToString() => $"{Topic}/{Name}";
-
-    /// <summary>The partition of the cursor topic that the group is in: where a cursor of that name of the topic's first partition is. Fixed for ever.</summary>
-    public PartitionNumber ShareOf(int partitions) => CursorTopic.PartitionOf(new PartitionId(Topic, PartitionNumber.First), Name, partitions);
 }
 
 /// <summary>

@@ -1,25 +1,15 @@
 namespace Walrus.Cluster;
 
-/// <summary>A call to a cursor on its way to the owner.</summary>
-internal sealed class CursorCall(SharedCursors cursors, CursorQuestion question, CancellationToken cancellation) : RoutedCall
+/// <summary>A call to a cursor on its way to the owner. One that may have been carried out is never sent again.</summary>
+internal sealed class CursorCall(OwnerRoute route, CursorQuestion question, CancellationToken cancellation) : OwnerCall<CursorQuestion, CursorAnswer>(route, question, cancellation)
 {
-    private const int CallBytes = 512; // Its objects, and the name.
+    protected override string Doubt => "the cursor may have moved";
 
-    private readonly TaskCompletionSource<CursorAnswer> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    protected override Task<CursorAnswer> AskHereAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        WaitAsync(Route.Host.Take(new CursorTurn(Question, cancellationToken)), timeout, Doubt);
 
-    public CursorQuestion Question => question;
+    protected override ValueTask<NodeAnswer> AskThereAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Route.Calls.AskAsync(owner, ClusterChannels.Cursors, CursorService.Kind, CursorQuestionCodec.Encode(Question), timeout, cancellationToken);
 
-    public CancellationToken Cancellation => cancellation;
-
-    public Task<CursorAnswer> End => _end.Task;
-
-    public override int Bytes => CallBytes;
-
-    public override bool IsAbandoned => cancellation.IsCancellationRequested;
-
-    public override Task<RetryReason?> TryAsync(TimeSpan timeout) => cursors.TryAsync(this, timeout);
-
-    public override void GiveUp(string reason) => Complete(CursorAnswer.Unmoved(reason));
-
-    public void Complete(in CursorAnswer answer) => _end.TrySetResult(answer);
+    protected override CursorAnswer Read(NodeId owner, ReadOnlySpan<byte> bytes) => CursorAnswerCodec.TryDecode(bytes, out CursorAnswer read) ? read : Unreadable(owner);
 }

@@ -66,7 +66,7 @@ internal sealed class ClusterClients(ClusterWorld world)
         long began = world.Clock.GetTimestamp();
         while (true)
         {
-            CursorRead? read = await TakeOnceAsync(world.Any()!, partition);
+            CursorAnswer? read = await TakeOnceAsync(world.Any()!, partition);
             if (read is { Fate: CursorFate.Empty })
             {
                 break;
@@ -178,10 +178,10 @@ internal sealed class ClusterClients(ClusterWorld world)
         }
     }
 
-    private async Task<CursorRead?> TakeOnceAsync(SimNode node, PartitionId partition)
+    private async Task<CursorAnswer?> TakeOnceAsync(SimNode node, PartitionId partition)
     {
         Offset before = world.Oracle.Cursors.Next(partition, Shared);
-        CursorRead? answer = await node.AskAsync(asked => asked.Data.Cursors.NextAsync(partition, Shared, CancellationToken.None), world.Clock, Patience);
+        CursorAnswer? answer = await node.AskAsync(asked => asked.Data.Cursors.NextAsync(partition, Shared, CancellationToken.None), world.Clock, Patience);
         if (world.Trace is not null)
         {
             world.Note($"GET of {partition} through node {node.Number}: {(answer is { } told ? $"{told.Fate} {told.Entry?.Offset} {told.Reason}" : "not heard")}");

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>What an owner answers. <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried.</summary>
-internal sealed record GroupAnswer(CursorFate Fate, string? Reason = null)
+internal sealed record GroupAnswer(CursorFate Fate, string? Reason = null) : IOwnerAnswer<GroupAnswer>
 {
     /// <summary>Entries that were handed out.</summary>
     public ImmutableArray<GroupDelivery> Deliveries { get; init; } = [];

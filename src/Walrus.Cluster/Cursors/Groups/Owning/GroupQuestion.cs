@@ -36,8 +36,14 @@ internal enum GroupVerb
 /// <summary>What is asked of a group's owner. What a verb does not use is at its default.</summary>
 /// <param name="Verb">What to do.</param>
 /// <param name="Key">The group; without a name for <see cref="GroupVerb.List"/>.</param>
-internal sealed record GroupQuestion(GroupVerb Verb, GroupKey Key)
+internal sealed record GroupQuestion(GroupVerb Verb, GroupKey Key) : IOwnerQuestion
 {
+    public static string Noun => "group";
+
+    public string Subject => Key.ToString();
+
+    public TopicId Topic => Key.Topic;
+
     /// <summary>Take, Receive: how many entries at most, from 1.</summary>
     public int EntriesMax { get; init; }
 
@@ -69,4 +75,10 @@ internal sealed record GroupQuestion(GroupVerb Verb, GroupKey Key)
     /// True when doing it twice is as good as once: what a lost answer handed out comes back by itself. But a group that is put somewhere, or forgotten, for a second time loses what was acknowledged since.
     /// </summary>
     public bool IsRepeatable => Verb is not (GroupVerb.Take or GroupVerb.Place or GroupVerb.Drop);
+
+    public bool IsKnownIn(ClusterMetadata state) => state.FindTopic(Topic) is not null;
+
+    /// <summary>A group is where a cursor of that name of the topic's first partition is. Fixed for ever.</summary>
+    public PartitionNumber ShareOf(int partitions) =>
+        Verb == GroupVerb.List ? Share : CursorTopic.PartitionOf(new PartitionId(Topic, PartitionNumber.First), Key.Name, partitions);
 }

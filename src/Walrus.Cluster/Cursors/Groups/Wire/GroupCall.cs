@@ -1,45 +1,57 @@
 namespace Walrus.Cluster;
 
-/// <summary>A call to a group on its way to the owner.</summary>
-internal sealed class GroupCall(ConsumerGroups groups, GroupQuestion question, CancellationToken cancellation) : RoutedCall
+/// <summary>A call to a group on its way to the owner. Each attempt waits for entries for as long as is left of the call's wait.</summary>
+internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestion question, CancellationToken cancellation)
+    : OwnerCall<GroupQuestion, GroupAnswer>(route, question, cancellation)
 {
-    private const int CallBytes = 512; // Its objects, and the name.
     private const int ReceiptBytes = 32;
 
-    private readonly TaskCompletionSource<GroupAnswer> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private TimeSpan _waited;
-    private string? _lost;
+    private long _askedAt;
+    private string? _lost; // Why an attempt may have been carried out.
 
-    /// <summary>What is asked now: it waits for as long as is left of its wait.</summary>
-    public GroupQuestion Question { get; private set; } = question;
+    public override int Bytes => base.Bytes + (Question.Receipts.Length * ReceiptBytes);
 
-    public CancellationToken Cancellation => cancellation;
+    protected override string Doubt => "the call may have taken effect";
 
-    public Task<GroupAnswer> End => _end.Task;
-
-    public override TimeSpan Waited => _waited;
-
-    public override int Bytes => CallBytes + (Question.Receipts.Length * ReceiptBytes);
-
-    public override bool IsAbandoned => cancellation.IsCancellationRequested;
-
-    public override Task<RetryReason?> TryAsync(TimeSpan timeout) => groups.TryAsync(this, timeout);
-
-    /// <summary>An owner that had taken it answered after <paramref name="time"/> that it is the owner no more: the next one is asked to wait for the rest.</summary>
-    public void EndWait(TimeSpan time)
+    public override Task<RetryReason?> TryAsync(TimeSpan timeout)
     {
-        TimeSpan waited = time < Question.Wait ? time : Question.Wait;
-        _waited += waited;
-        Question = Question with { Wait = Question.Wait - waited };
+        if (waits.AreOver)
+        {
+            Question = Question with { Wait = TimeSpan.Zero }; // That does not lengthen the time in which an owner must be found.
+        }
+
+        _askedAt = Route.Time.GetTimestamp();
+        return base.TryAsync(timeout + Question.Wait);
     }
-
-    /// <summary>Further attempts ask the owner not to wait. That does not lengthen the time in which an owner must be found.</summary>
-    public void StopWaiting() => Question = Question with { Wait = TimeSpan.Zero };
-
-    /// <summary>An attempt may have been carried out, and is to be repeated.</summary>
-    public void Lost(string reason) => _lost = reason;
 
     public override void GiveUp(string reason) => Complete(_lost is null ? GroupAnswer.Unmoved(reason) : GroupAnswer.Unknown($"{_lost}; then {reason}"));
 
-    public void Complete(GroupAnswer answer) => _end.TrySetResult(answer);
+    protected override bool Repeats(GroupAnswer answer)
+    {
+        bool mayBeDone = answer.Fate == CursorFate.Unknown;
+        if (answer.Fate != CursorFate.Unavailable && !(mayBeDone && Question.IsRepeatable))
+        {
+            return false;
+        }
+
+        // The owner had taken the call for a part of its wait: the next one is asked to wait for the rest.
+        TimeSpan taken = Route.Time.GetElapsedTime(_askedAt);
+        TimeSpan waited = taken < Question.Wait ? taken : Question.Wait;
+        Waited += waited;
+        Question = Question with { Wait = Question.Wait - waited };
+        if (mayBeDone && !Question.OnlyAsks)
+        {
+            _lost = answer.Reason ?? "the answer was lost";
+        }
+
+        return true;
+    }
+
+    protected override Task<GroupAnswer> AskHereAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        WaitAsync(Route.Host.Take(new GroupTurn(Question, Route.View.Own.Node, cancellationToken)), timeout, "it may have taken effect");
+
+    protected override ValueTask<NodeAnswer> AskThereAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
+        waits.ForwardAsync(owner, Question, timeout, cancellationToken);
+
+    protected override GroupAnswer Read(NodeId owner, ReadOnlySpan<byte> bytes) => GroupAnswerCodec.Decode(bytes) ?? Unreadable(owner);
 }

@@ -15,28 +15,21 @@ internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerReques
     public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
 
     /// <summary>The call is taken in before the first wait, so calls of one sender keep their order.</summary>
-    public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
+    public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
         if (request.Kind == EndWaits)
         {
             host.EndWaits(request.From.Node);
-            return new ValueTask<PeerReply>(PeerReply.Answer(PeerPayload.Empty));
+            return PeerReply.Answer(PeerPayload.Empty);
         }
 
         if (GroupQuestionCodec.Decode(request.Payload.Span) is not { } question)
         {
             log.Malformed(request.From.Node, "a call to a group");
-            return new ValueTask<PeerReply>(PeerReply.Refuse(Malformed, "The call to a group cannot be read."));
+            return PeerReply.Refuse(Malformed, "The call to a group cannot be read.");
         }
 
-        GroupTurn turn = new(question, request.From.Node, cancellationToken);
-        host.Take(turn);
-        return AnswerAsync(turn);
-    }
-
-    private static async ValueTask<PeerReply> AnswerAsync(GroupTurn turn)
-    {
-        GroupAnswer answer = await turn.End;
+        GroupAnswer answer = await host.Take(new GroupTurn(question, request.From.Node, cancellationToken)).End;
         using ValueHolds? holds = answer.Holds;
         return PeerReply.Answer(new PeerPayload(GroupAnswerCodec.Encode(answer)));
     }

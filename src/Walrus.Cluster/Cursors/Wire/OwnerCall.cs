@@ -1,0 +1,136 @@
+namespace Walrus.Cluster;
+
+/// <summary>What calls to owners work with.</summary>
+internal sealed record OwnerRoute(IClusterView View, CursorHost Host, INodeCalls Calls, TimeProvider Time, CursorLog Log, CancellationToken Stopping);
+
+/// <summary>A call to a cursor or a group on its way to the owner: the leader of the open segment of its partition of the cursor topic, this node or another.</summary>
+internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestion question, CancellationToken cancellation) : RoutedCall
+    where TQuestion : IOwnerQuestion
+    where TAnswer : IOwnerAnswer<TAnswer>
+{
+    private const int CallBytes = 512; // Its objects, and the name.
+
+    private readonly TaskCompletionSource<TAnswer> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public Task<TAnswer> End => _end.Task;
+
+    public override int Bytes => CallBytes;
+
+    public override bool IsAbandoned => cancellation.IsCancellationRequested;
+
+    /// <summary>What the next attempt asks.</summary>
+    protected TQuestion Question { get; set; } = question;
+
+    protected OwnerRoute Route => route;
+
+    /// <summary>What the caller is told when another node's answer is missing.</summary>
+    protected abstract string Doubt { get; }
+
+    /// <summary>Tries the call, behind those that wait at <paramref name="gate"/>, until it has ended.</summary>
+    /// <exception cref="OperationCanceledException">The caller's token was cancelled.</exception>
+    public async ValueTask<TAnswer> RunAsync<TKey>(RouteGates<TKey> gates, TKey gate)
+        where TKey : notnull
+    {
+        cancellation.ThrowIfCancellationRequested();
+        gates.Submit(gate, this);
+        return await End.WaitAsync(cancellation);
+    }
+
+    public override async Task<RetryReason?> TryAsync(TimeSpan timeout)
+    {
+        ClusterMetadata state = route.View.State;
+        if (!Question.IsKnownIn(state))
+        {
+            Complete(TAnswer.Gone);
+            return null;
+        }
+
+        if (state.FindTopic(CursorTopic.Name) is not { } topic)
+        {
+            return new RetryReason(state, "the cursor topic has not been created yet");
+        }
+
+        PartitionNumber number = Question.ShareOf(topic.Partitions.Length);
+        SegmentMetadata open = topic.Partitions[number.Value].Last;
+        if (open.Status != SegmentStatus.Open)
+        {
+            return new RetryReason(state, $"segment {open.Number} of cursor partition {number} is being sealed");
+        }
+
+        NodeId owner = open.Leader.Node;
+        TAnswer answer;
+        try
+        {
+            if (owner == route.View.Own.Node)
+            {
+                answer = await AskHereAsync(timeout, cancellation);
+            }
+            else
+            {
+                using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, route.Stopping);
+                using NodeAnswer sent = await AskThereAsync(owner, timeout, either.Token);
+                switch (sent.Fate)
+                {
+                    case NodeAnswerFate.Unlinked:
+                        return new RetryReason(state, $"node {owner}, which owns the {TQuestion.Noun}, cannot be reached: {sent.Text}", owner);
+                    case NodeAnswerFate.NotTaken:
+                        return new RetryReason(state, $"node {owner}, which owns the {TQuestion.Noun}, rejected the call: {sent.Text}");
+                }
+
+                answer = sent.Fate == NodeAnswerFate.Lost ? TAnswer.Unknown($"node {owner} was asked: {sent.Text}; {Doubt}") : Read(owner, sent.Payload.Span);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            answer = TAnswer.Unknown("the call was cancelled before its answer came");
+        }
+        catch (Exception e)
+        {
+            route.Log.CallDied(e);
+            answer = TAnswer.Unknown($"the call failed: {e.Message}");
+        }
+
+        if (Repeats(answer))
+        {
+            return new RetryReason(state, $"node {owner}, which owns {TQuestion.Noun} {Question.Subject}: {answer.Reason}");
+        }
+
+        Complete(answer);
+        return null;
+    }
+
+    public override void GiveUp(string reason) => Complete(TAnswer.Unmoved(reason));
+
+    protected void Complete(TAnswer answer) => _end.TrySetResult(answer);
+
+    /// <summary>True when the call is tried again after that answer.</summary>
+    protected virtual bool Repeats(TAnswer answer) => answer.Fate == CursorFate.Unavailable;
+
+    /// <summary>Gives the call to this node's owner, and then <see cref="WaitAsync"/>.</summary>
+    protected abstract Task<TAnswer> AskHereAsync(TimeSpan timeout, CancellationToken cancellationToken);
+
+    protected abstract ValueTask<NodeAnswer> AskThereAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken);
+
+    /// <summary>The answer in these bytes, or <see cref="Unreadable"/>.</summary>
+    protected abstract TAnswer Read(NodeId owner, ReadOnlySpan<byte> bytes);
+
+    protected TAnswer Unreadable(NodeId owner)
+    {
+        route.Log.Malformed(owner, $"an answer about a {TQuestion.Noun}");
+        return TAnswer.Unknown($"the answer of node {owner} cannot be read; {Doubt}");
+    }
+
+    /// <summary>Bounds the wait: a late call that has begun ends as unknown; one whose turn has not come is never served.</summary>
+    protected async Task<TAnswer> WaitAsync(OwnerTurn<TQuestion, TAnswer> turn, TimeSpan timeout, string doubt)
+    {
+        try
+        {
+            return await turn.End.WaitAsync(timeout, route.Time, route.Stopping);
+        }
+        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
+        {
+            string late = e is TimeoutException ? "did not finish in time" : "did not finish before this node stopped";
+            return turn.TryAbandon() ? TAnswer.Unmoved($"the call {late}") : TAnswer.Unknown($"the call {late}; {doubt}");
+        }
+    }
+}
