@@ -17,7 +17,7 @@ public sealed class CursorHost : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(view);
         ILogger logger = loggers.CreateLogger<CursorHost>();
-        _parts = new OwnerContext(view, appender, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
+        _parts = new OwnerContext(view, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
         _parts = ends is null ? _parts : _parts with { IsLed = ends.IsLedAsync };
         _owners = new PartitionOwners<CursorTable, CursorOwnership>(
             CursorTopic.Name,

@@ -65,11 +65,6 @@ public sealed class SharedCursors : IAsyncDisposable
     public ValueTask<CursorAnswer> PositionAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
         CallAsync(new CursorQuestion(CursorVerb.Position, new CursorKey(partition, name)), cancellationToken);
 
-    /// <summary>Forgets a cursor; also done when there is none.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. The cursor may be gone.</exception>
-    public ValueTask<CursorAnswer> DeleteAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
-        CallAsync(new CursorQuestion(CursorVerb.Drop, new CursorKey(partition, name)), cancellationToken);
-
     /// <summary>Ends what waits, as not done. Answers that are on their way end as unknown.</summary>
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 

@@ -62,4 +62,20 @@ public readonly record struct PartitionRead(ReadFate Fate, IReadOnlyList<Entry> 
 
     /// <summary>The last segment that the partition had when it was read: entries that <see cref="PartitionMetadata.CutBelow"/> leaves out since were lost, and others take their offsets.</summary>
     public SegmentNumber Newest { get; init; }
+
+    /// <summary>False when an entry lies before <paramref name="from"/>, or before the one that precedes it: the reader has not kept its contract.</summary>
+    internal bool IsInOrderFrom(Offset from)
+    {
+        foreach (Entry entry in Entries)
+        {
+            if (entry.Offset < from)
+            {
+                return false;
+            }
+
+            from = entry.Offset.Next;
+        }
+
+        return true;
+    }
 }

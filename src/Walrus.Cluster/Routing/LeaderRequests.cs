@@ -39,14 +39,8 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
             return new RetryReason(state, reason);
         }
 
-        if (PartitionRouter.FindOvertaken(state, append, mayOvertake, read.Fate) is { } overtaken)
-        {
-            return overtaken;
-        }
-
         RoutedAppend end = RoutedAppend.Of(new AppendOutcome(read.Fate, read.Offset) { Number = (int)Math.Min(read.Offset.Value, int.MaxValue) });
-        append.Complete(read.Reason.Length > 0 ? end with { Reason = $"node {leader}: {read.Reason}" } : end);
-        return null;
+        return append.TryComplete(state, mayOvertake, read.Reason.Length > 0 ? end with { Reason = $"node {leader}: {read.Reason}" } : end);
     }
 
     /// <summary>Why the leader did nothing; null when it did, or when trying again is of no use.</summary>

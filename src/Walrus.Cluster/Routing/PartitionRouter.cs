@@ -63,41 +63,29 @@ public sealed class PartitionRouter : IAsyncDisposable
         // In this order: what comes back from another leader is in its gate before its run is over.
         if (_runs.IsUnderWay(partition) || _gates.IsClosed(partition))
         {
-            return Submit(new PendingAppend(this, partition, value));
+            return Submit(_gates, new PendingAppend(this, partition, value));
         }
 
-        ValueTask<AppendOutcome> local = _appender.AppendAsync(partition, value);
-        if (!local.IsCompletedSuccessfully)
+        if (_appender.AppendAsync(partition, value).IsTaken(out ValueTask<AppendOutcome> local, out AppendFate fate))
         {
             return _ends.Apply(local, default);
         }
 
-#pragma warning disable CA1849, MA0042 // It has completed: this only takes the result out, without a task.
-        AppendOutcome outcome = local.GetAwaiter().GetResult();
-#pragma warning restore CA1849, MA0042
-        switch (outcome.Fate)
+        PendingAppend refused = new(this, partition, value);
+        if (fate == AppendFate.NotLeader)
         {
-            case AppendFate.NotLeader:
-                return Submit(new PendingAppend(this, partition, value));
-            case AppendFate.RollingOver or AppendFate.Busy:
-                PendingAppend refused = new(this, partition, value);
-                _gates.SubmitRefused(partition, refused, Here(_view.State, outcome.Fate));
-                return new ValueTask<RoutedAppend>(refused.End);
-            default:
-                return new ValueTask<RoutedAppend>(RoutedAppend.Of(outcome));
+            return Submit(_gates, refused);
         }
+
+        _gates.SubmitRefused(partition, refused, Here(_view.State, fate));
+        return new ValueTask<RoutedAppend>(refused.End);
     }
 
     /// <summary>
     /// Appends a producer's batch, which must be sound, as <see cref="AppendAsync(PartitionId, in ReadOnlySequence{byte})"/> does an entry; one that is in the log already is acknowledged with its
     /// place. Batches of this node's producers keep their order among themselves; entries without a producer do not wait for them.
     /// </summary>
-    public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in SequencedEntries entries)
-    {
-        PendingSequenced call = new(this, partition, entries);
-        _sequencedGates.Submit(partition, call);
-        return new ValueTask<RoutedAppend>(call.End);
-    }
+    public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in SequencedEntries entries) => Submit(_sequencedGates, new PendingSequenced(this, partition, entries));
 
     /// <summary>
     /// Appends a ready batch, by whichever node. Its place among this node's batches for the partition is decided before this returns, and its bytes are not touched afterwards: they are copied only when another node
@@ -109,24 +97,13 @@ public sealed class PartitionRouter : IAsyncDisposable
         {
             // As in PendingBatch: another leader may have the one before.
             bool mayOvertake = append.TakesUnknownProducers && append.Batch.Producer is { } stamp && Producers.IsUnderWay(partition, stamp.Id);
-            ValueTask<AppendOutcome> local = _appender.AppendAsync(partition, mayOvertake ? append with { TakesUnknownProducers = false } : append);
-            if (!local.IsCompletedSuccessfully)
+            if (_appender.AppendAsync(partition, mayOvertake ? append with { TakesUnknownProducers = false } : append).IsTaken(out ValueTask<AppendOutcome> local, out _))
             {
                 return _ends.Apply(local, default);
             }
-
-#pragma warning disable CA1849, MA0042 // It has completed: this only takes the result out, without a task.
-            AppendOutcome outcome = local.GetAwaiter().GetResult();
-#pragma warning restore CA1849, MA0042
-            if (outcome.Fate is not (AppendFate.NotLeader or AppendFate.RollingOver or AppendFate.Busy or AppendFate.Unprepared))
-            {
-                return new ValueTask<RoutedAppend>(RoutedAppend.Of(outcome));
-            }
         }
 
-        PendingBatch call = new(this, partition, append);
-        _sequencedGates.Submit(partition, call);
-        return new ValueTask<RoutedAppend>(call.End);
+        return Submit(_sequencedGates, new PendingBatch(this, partition, append));
     }
 
     /// <summary>Ends what waits, as not done. Answers that are on their way end as unknown.</summary>
@@ -178,15 +155,9 @@ public sealed class PartitionRouter : IAsyncDisposable
         _ => "this node has not started leading the segment yet, or led it before a restart",
     });
 
-    /// <summary>What is in the way of a batch that was refused for its number while the one before it was on its way; null when the refusal holds.</summary>
-    internal static RetryReason? FindOvertaken(ClusterMetadata state, PendingCall append, bool mayOvertake, AppendFate fate) =>
-        mayOvertake && fate is (AppendFate.OutOfOrder or AppendFate.UnknownProducer)
-            ? new RetryReason(state, "earlier batches of the producer have not reached a leader yet") { Before = append.Before }
-            : null;
-
-    private ValueTask<RoutedAppend> Submit(PendingAppend append)
+    private static ValueTask<RoutedAppend> Submit(RouteGates<PartitionId> gates, PendingCall append)
     {
-        _gates.Submit(append.Partition, append);
+        gates.Submit(append.Partition, append);
         return new ValueTask<RoutedAppend>(append.End);
     }
 
@@ -200,18 +171,7 @@ public sealed class PartitionRouter : IAsyncDisposable
 
         bool mayOvertake = append.MayOvertake;
         AppendOutcome outcome = await append.AppendHere(_appender);
-        if (outcome.Fate is AppendFate.NotLeader or AppendFate.RollingOver or AppendFate.Busy or AppendFate.Unprepared)
-        {
-            return Here(state, outcome.Fate);
-        }
-
-        if (FindOvertaken(state, append, mayOvertake, outcome.Fate) is { } overtaken)
-        {
-            return overtaken;
-        }
-
-        append.Complete(RoutedAppend.Of(outcome));
-        return null;
+        return outcome.Fate.IsRefusal() ? Here(state, outcome.Fate) : append.TryComplete(state, mayOvertake, RoutedAppend.Of(outcome));
     }
 
     private static RetryReason Behind(ClusterMetadata state, AppendRun? run) =>

@@ -43,7 +43,7 @@ public sealed class CursorBoundTests
         }
 
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Appender, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         using CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), table, parts);
         (await Ask(ownership, "one-too-many")).Fate.ShouldBe(CursorFate.Refused);
         (await Ask(ownership, "cursor-0")).Fate.ShouldBe(CursorFate.Done);
@@ -56,7 +56,7 @@ public sealed class CursorBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Appender, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
         (await Ask(ownership, "idle")).Fate.ShouldBe(CursorFate.Done);
         parts.Budget.Bytes.ShouldBeGreaterThan(0, "two entries are left");

@@ -28,7 +28,7 @@ public sealed class CursorCodecTests
     [Fact]
     public void Question_OfAnyKind_ComesBack() => ForAnything(random =>
     {
-        CursorVerb verb = (CursorVerb)random.Next(1, 5);
+        CursorVerb verb = (CursorVerb)random.Next(1, 4);
         CursorQuestion question = new(verb, Some(random), verb == CursorVerb.Place ? At(random) : default);
         byte[] bytes = CursorQuestionCodec.Encode(question);
         CursorQuestionCodec.TryDecode(bytes, out CursorQuestion read).ShouldBeTrue();

@@ -28,7 +28,7 @@ public sealed class CursorTakeoverTests
     public void HandOn_EndsTheOwnerAtOnce_AndTellsNobodyBeforeItIsDisposed() => Run(cluster =>
     {
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Appender, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         SegmentMetadata segment = cluster.Scene.Chain(2).Last;
         CursorTable table = new(isWhole: true);
         CursorOwnership owner = new(new OwnedSegment(Moves, segment, node.View, node.Appender), table, parts);

@@ -279,17 +279,6 @@ public sealed class SharedCursorTests
     });
 
     [Fact]
-    public void DeleteAsync_OfACursor_BeginsItAnew() => Run(async cluster =>
-    {
-        cluster.Put(Logs, 1, 2, 3);
-        _ = await Next(cluster[1]);
-        (await cluster[2].Cursors.DeleteAsync(Logs, CursorName.Shared, CancellationToken.None)).ShouldBe(new CursorAnswer(CursorFate.Done));
-        (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Position.ShouldBeNull();
-        (await cluster[2].Cursors.DeleteAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
-        (await Next(cluster[1])).Entry!.Value.ToArray().ShouldBe([1]);
-    });
-
-    [Fact]
     public void NextAsync_AfterAnIdleTime_ReadsAgainAndGoesOn() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);

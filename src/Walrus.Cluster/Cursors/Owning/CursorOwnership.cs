@@ -12,7 +12,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     private readonly OwnedSegment _segment;
     private readonly CursorTable _table;
     private int _movesInFlight;
-    private bool _isBroken;
+    private volatile bool _isBroken;
     private bool _isHandedOn;
     private bool _isDisposed;
     private volatile bool _isOver;
@@ -48,16 +48,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     public bool IsOver => _isOver;
 
     /// <summary>True when what it remembers may not be so: to be loaded again, even for the same segment.</summary>
-    public bool IsBroken
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _isBroken;
-            }
-        }
-    }
+    public bool IsBroken => _isBroken;
 
     /// <summary>Takes a call in, in order of arrival for each cursor.</summary>
     public void Take(CursorTurn turn)
@@ -65,17 +56,12 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         CursorKey key = turn.Question.Key;
         while (true)
         {
-            LiveCursor? cursor;
+            LiveCursor? cursor = null;
             lock (_gate)
             {
-                if (_isOver)
+                if (!_isOver && !_live.TryGetValue(key, out cursor))
                 {
-                    cursor = null;
-                }
-                else if (!_live.TryGetValue(key, out cursor))
-                {
-                    cursor = new LiveCursor(this, _table.Find(key) ?? new CursorPosition(key, Offset.Zero));
-                    _live.Add(key, cursor);
+                    _live.Add(key, cursor = new LiveCursor(this, _table.Find(key) ?? new CursorPosition(key, Offset.Zero)));
                 }
             }
 

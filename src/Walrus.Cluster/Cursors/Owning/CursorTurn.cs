@@ -11,9 +11,6 @@ internal enum CursorVerb
 
     /// <summary>Where it is.</summary>
     Position = 3,
-
-    /// <summary>Forget it.</summary>
-    Drop = 4,
 }
 
 /// <summary>What is asked of an owner.</summary>

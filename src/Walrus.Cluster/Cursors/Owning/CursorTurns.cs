@@ -6,9 +6,11 @@ internal sealed class CursorTurns(TimeProvider time)
     private readonly Lock _gate = new();
     private readonly Queue<CursorTurn> _waiting = [];
     private long _touchedAt = time.GetTimestamp();
-    private int _movesInFlight;
     private bool _isServed;
     private bool _isClosed;
+
+    /// <summary>Completes when every move so far has ended and its calls are answered. Set by the serving loop alone.</summary>
+    public Task Answered { get; set; } = Task.CompletedTask;
 
     /// <summary>Takes a call in; false when this is closed. <paramref name="begins"/> is true when the caller has to serve from now on, because no loop is running.</summary>
     public bool TryAdd(CursorTurn turn, out bool begins)
@@ -60,39 +62,12 @@ internal sealed class CursorTurns(TimeProvider time)
     /// <summary>Takes the first out if it is another call; null when it was abandoned.</summary>
     public CursorTurn? TakeOther() => Take(1, isNext: false) is [CursorTurn turn] ? turn : null;
 
-    /// <summary>A move is on its way.</summary>
-    public void MoveStarted()
-    {
-        lock (_gate)
-        {
-            _movesInFlight++;
-        }
-    }
-
-    /// <summary>A move has ended.</summary>
-    public void MoveEnded()
-    {
-        lock (_gate)
-        {
-            _movesInFlight--;
-        }
-    }
-
-    /// <summary>True when no move is on its way.</summary>
-    public bool HasSettled()
-    {
-        lock (_gate)
-        {
-            return _movesInFlight == 0;
-        }
-    }
-
     /// <summary>Takes nothing any more, if nothing is under way and there was no call for <see cref="Limits.CursorIdleMax"/>.</summary>
     public bool TryCloseIdle()
     {
         lock (_gate)
         {
-            _isClosed |= !_isServed && _movesInFlight == 0 && time.GetElapsedTime(_touchedAt) >= Limits.CursorIdleMax;
+            _isClosed |= !_isServed && Answered.IsCompleted && time.GetElapsedTime(_touchedAt) >= Limits.CursorIdleMax;
             return _isClosed;
         }
     }
@@ -100,18 +75,14 @@ internal sealed class CursorTurns(TimeProvider time)
     /// <summary>Takes nothing any more; waiting calls are told that nothing was moved.</summary>
     public void Close(string reason)
     {
-        CursorTurn[] turns;
         lock (_gate)
         {
             _isClosed = true;
             _isServed = false;
-            turns = [.. _waiting];
-            _waiting.Clear();
-        }
-
-        foreach (CursorTurn turn in turns)
-        {
-            turn.Complete(CursorAnswer.Unmoved(reason));
+            while (_waiting.TryDequeue(out CursorTurn? turn))
+            {
+                turn.Complete(CursorAnswer.Unmoved(reason));
+            }
         }
     }
 

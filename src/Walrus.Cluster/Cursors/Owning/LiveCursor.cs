@@ -7,26 +7,15 @@ namespace Walrus.Cluster;
 /// A cursor that is in use at its owner: calls in order of arrival, entries read ahead. A turn's place is decided, and its move appended, without waiting for the moves before it;
 /// answers come once the move is acknowledged, in order.
 /// </summary>
-internal sealed class LiveCursor
+internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
 {
     private readonly ArrayBufferWriter<byte> _record = new();
-    private readonly CursorOwnership _owner;
-    private readonly CursorKey _key;
-    private readonly CursorTurns _turns;
-    private readonly ReadAhead _ahead;
-    private readonly TopicReads _reads;
-    private Offset _next;
-    private SegmentNumber _newest; // The last segment when it came to that place.
-    private Task _finishing = Task.CompletedTask;
-
-    public LiveCursor(CursorOwnership owner, CursorPosition at)
-    {
-        _owner = owner;
-        (_key, _next, _newest) = at;
-        _turns = new CursorTurns(owner.Parts.Time);
-        _ahead = new ReadAhead(owner.ReadAhead);
-        _reads = new TopicReads(owner, _key.Partition.Topic, areLent: false);
-    }
+    private readonly CursorKey _key = start.Key;
+    private readonly CursorTurns _turns = new(owner.Parts.Time);
+    private readonly ReadAhead _ahead = new(owner.ReadAhead);
+    private readonly TopicReads _reads = new(owner, start.Key.Partition.Topic, areLent: false);
+    private Offset _next = start.Position;
+    private SegmentNumber _newest = start.Newest; // The last segment when it came to that place.
 
     /// <summary>Takes a call in; false when this object has been retired and another is to be made.</summary>
     public bool TryTake(CursorTurn turn)
@@ -55,7 +44,7 @@ internal sealed class LiveCursor
         {
             while (_turns.Peek() is { } turn)
             {
-                if (_owner.IsOver)
+                if (owner.IsOver)
                 {
                     Retire("the cursor's owner is changing");
                     return;
@@ -65,20 +54,20 @@ internal sealed class LiveCursor
                 {
                     await HandOutAsync();
                 }
-                else if (_turns.TakeOther() is { } change)
+                else if (_turns.TakeOther() is { } other)
                 {
-                    await ChangeAsync(change);
+                    await PlaceOrTellAsync(other);
                 }
             }
         }
-        catch (OperationCanceledException) when (_owner.IsOver)
+        catch (OperationCanceledException) when (owner.IsOver)
         {
             Retire("the cursor's owner is changing");
         }
         catch (Exception e)
         {
-            _owner.Parts.Log.CursorDied(_key, e);
-            _owner.Break("a defect");
+            owner.Parts.Log.CursorDied(_key, e);
+            owner.Break("a defect");
             Retire($"the cursor's owner failed: {e.Message}");
         }
     }
@@ -97,14 +86,14 @@ internal sealed class LiveCursor
             return;
         }
 
-        if (!_owner.HasRoomFor(_key))
+        if (!owner.HasRoomFor(_key))
         {
             Complete(turns, TooMany());
             return;
         }
 
         Entry[] entries = _ahead.Peek(turns.Count);
-        CursorMoved moved = new(_owner.Segment, new CursorPosition(_key, entries[^1].Offset.Next, _newest));
+        CursorMoved moved = new(owner.Segment, new CursorPosition(_key, entries[^1].Offset.Next, _newest));
         if (Append(moved, turns, entries))
         {
             _next = moved.To.Position;
@@ -116,16 +105,16 @@ internal sealed class LiveCursor
     private async Task<bool> ReadAsync()
     {
         int waiting = _turns.CountNext();
-        PartitionRead read = await _reads.ReadAsync(_key.Partition.Number, _next, Limits.CursorReadAheadBytes, _owner.Over);
+        PartitionRead read = await _reads.ReadAsync(_key.Partition.Number, _next, Limits.CursorReadAheadBytes, owner.Over);
 
         // Only now: what was read is of no newer segment than the metadata has by now.
-        PartitionMetadata? partition = _owner.Parts.View.State.FindPartition(_key.Partition);
+        PartitionMetadata? partition = owner.Parts.View.State.FindPartition(_key.Partition);
         if (partition?.CutBelow(_next, _newest) is { } end)
         {
             Offset place = _next;
             if (TryPlace(new CursorPosition(_key, end, partition.Last.Number), []))
             {
-                _owner.Parts.Log.WasCut(_key.Partition, place, end);
+                owner.Parts.Log.WasCut(_key.Partition, place, end);
             }
             else
             {
@@ -143,68 +132,44 @@ internal sealed class LiveCursor
 
         switch (read.Fate)
         {
-            case ReadFate.Entries when _ahead.TryFill(_next, read.Entries):
+            case ReadFate.Entries when read.Entries.Count > 0 && read.IsInOrderFrom(_next):
+                _ahead.Add(read.Entries);
                 return true;
             case ReadFate.OutOfRange when read.Start > _next:
                 _next = read.Start; // Skip the trimmed entries; the next move records that.
                 return false;
         }
 
-        CursorAnswer answer = read.Fate switch
-        {
-            ReadFate.AtEnd => new CursorAnswer(CursorFate.Empty),
-            ReadFate.Gone when IsTopicGone() => CursorAnswer.Gone,
-            _ => CursorAnswer.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at {_next}"),
-        };
-        Complete(_turns.TakeNext(waiting), answer);
+        Complete(_turns.TakeNext(waiting), read.Fate == ReadFate.AtEnd ? new CursorAnswer(CursorFate.Empty) : Unread(read, _next));
         return false;
     }
 
-    private bool IsTopicGone()
+    /// <summary>The answer to a call whose read failed.</summary>
+    private CursorAnswer Unread(in PartitionRead read, Offset at)
     {
-        ClusterMetadata state = _owner.Parts.View.State;
-        return _key.Partition.Topic < state.NextTopic && state.FindPartition(_key.Partition) is null;
+        ClusterMetadata state = owner.Parts.View.State;
+        bool isGone = read.Fate == ReadFate.Gone && _key.Partition.Topic < state.NextTopic && state.FindPartition(_key.Partition) is null;
+        return isGone ? CursorAnswer.Gone : CursorAnswer.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at {at}");
     }
 
-    private async Task ChangeAsync(CursorTurn turn)
+    /// <summary>Tells where the cursor is, or puts it somewhere: neither before the partition's start nor beyond its committed end.</summary>
+    private async Task PlaceOrTellAsync(CursorTurn turn)
     {
-        switch (turn.Question.Verb)
+        if (turn.Question.Verb == CursorVerb.Position)
         {
-            case CursorVerb.Place:
-                await PlaceAsync(turn);
-                break;
-            case CursorVerb.Drop:
-                if (_turns.HasSettled() && _owner.Find(_key) is null)
-                {
-                    turn.Complete(new CursorAnswer(CursorFate.Done));
-                }
-                else if (Append(new CursorDropped(_owner.Segment, _key), [turn], null))
-                {
-                    _next = Offset.Zero;
-                    _ahead.Clear();
-                }
-
-                break;
-            default:
-                turn.Complete(new CursorAnswer(CursorFate.Done, _owner.Find(_key)));
-                break;
+            turn.Complete(new CursorAnswer(CursorFate.Done, owner.Find(_key)));
+            return;
         }
-    }
 
-    /// <summary>Puts the cursor somewhere, but neither before the partition's start nor beyond its committed end.</summary>
-    private async Task PlaceAsync(CursorTurn turn)
-    {
         Offset position = turn.Question.Position;
         if (position > Offset.Zero)
         {
-            PartitionRead read = await _reads.ReadOnceAsync(_key.Partition.Number, new Offset(position.Value - 1), bytesMax: 1, _owner.Over);
+            PartitionRead read = await _reads.ReadOnceAsync(_key.Partition.Number, new Offset(position.Value - 1), bytesMax: 1, owner.Over);
             CursorAnswer? refusal = read.Fate switch
             {
-                ReadFate.Entries => null,
-                ReadFate.OutOfRange => null,
+                ReadFate.Entries or ReadFate.OutOfRange => null,
                 ReadFate.AtEnd => new CursorAnswer(CursorFate.Refused, Reason: $"offset {position} is beyond the committed end of partition {_key.Partition}"),
-                ReadFate.Gone when IsTopicGone() => CursorAnswer.Gone,
-                _ => CursorAnswer.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at {position}"),
+                _ => Unread(read, position),
             };
             if (refusal is { } answer)
             {
@@ -215,20 +180,20 @@ internal sealed class LiveCursor
             position = read.Fate == ReadFate.OutOfRange ? Offset.Max(position, read.Start) : position;
         }
 
-        if (!_owner.HasRoomFor(_key))
+        if (!owner.HasRoomFor(_key))
         {
             turn.Complete(TooMany());
         }
         else
         {
-            _ = TryPlace(new CursorPosition(_key, position, NewestOf(_owner.Parts.View.State.FindPartition(_key.Partition))), [turn]);
+            _ = TryPlace(new CursorPosition(_key, position, NewestOf(owner.Parts.View.State.FindPartition(_key.Partition))), [turn]);
         }
     }
 
     /// <summary>Appends that the cursor is put there; false when that was refused at once, and nothing has changed.</summary>
     private bool TryPlace(CursorPosition to, List<CursorTurn> turns)
     {
-        if (!Append(new CursorPlaced(_owner.Segment, to), turns, null))
+        if (!Append(new CursorPlaced(owner.Segment, to), turns, null))
         {
             return false;
         }
@@ -249,7 +214,11 @@ internal sealed class LiveCursor
         {
             _record.ResetWrittenCount();
             CursorRecordCodec.Write(_record, record);
-            append = _owner.AppendAsync(_record.WrittenMemory);
+            if (!owner.AppendAsync(_record.WrittenMemory).IsTaken(out append, out AppendFate fate))
+            {
+                Complete(turns, CursorAnswer.Unmoved($"the move of the cursor was rejected: {fate}"));
+                return false;
+            }
         }
         catch (Exception e)
         {
@@ -257,32 +226,9 @@ internal sealed class LiveCursor
             throw;
         }
 
-        if (append.IsCompletedSuccessfully)
-        {
-#pragma warning disable CA1849, MA0042 // It has completed: this only takes the result out, without a task.
-            AppendOutcome outcome = append.GetAwaiter().GetResult();
-#pragma warning restore CA1849, MA0042
-            if (outcome.Fate is AppendFate.NotLeader or AppendFate.RollingOver or AppendFate.Busy)
-            {
-                Complete(turns, CursorAnswer.Unmoved($"the move of the cursor was rejected: {outcome.Fate}"));
-                return false;
-            }
-
-            Start(new ValueTask<AppendOutcome>(outcome), record, turns, entries);
-        }
-        else
-        {
-            Start(append, record, turns, entries);
-        }
-
+        owner.Started();
+        _turns.Answered = FinishAsync(append, record, turns, entries, _turns.Answered);
         return true;
-    }
-
-    private void Start(ValueTask<AppendOutcome> append, CursorRecord record, List<CursorTurn> turns, Entry[]? entries)
-    {
-        _turns.MoveStarted();
-        _owner.Started();
-        _finishing = FinishAsync(append, record, turns, entries, _finishing);
     }
 
     private async Task FinishAsync(ValueTask<AppendOutcome> append, CursorRecord record, List<CursorTurn> turns, Entry[]? entries, Task before)
@@ -294,13 +240,12 @@ internal sealed class LiveCursor
         }
         catch (Exception e)
         {
-            _owner.Parts.Log.CursorDied(_key, e);
+            owner.Parts.Log.CursorDied(_key, e);
             outcome = new AppendOutcome(AppendFate.Unknown);
         }
 
         await before;
-        bool holds = _owner.Finish(record, outcome);
-        _turns.MoveEnded();
+        bool holds = owner.Finish(record, outcome);
         for (int i = 0; i < turns.Count; i++)
         {
             turns[i].Complete(holds ? Done(record, entries?[i]) : Failed(outcome));

@@ -1,8 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>What owners of cursors work with.</summary>
-internal sealed record OwnerContext(
-    IClusterView View, IPartitionAppender Appender, IPartitionReader Reader, ReadAheadBudget Budget, TimeProvider Time, CursorLog Log)
+internal sealed record OwnerContext(IClusterView View, IPartitionReader Reader, ReadAheadBudget Budget, TimeProvider Time, CursorLog Log)
 {
     private readonly long _began = Time.GetTimestamp();
 

@@ -11,19 +11,9 @@ internal sealed class ReadAhead(ReadAheadShare budget)
 
     public int Count => _entries.Count;
 
-    /// <summary>Takes in what was read from <paramref name="from"/> on. False when the first is not that entry, or there are holes: a reader that does not keep its word.</summary>
-    public bool TryFill(Offset from, IReadOnlyList<Entry> entries)
+    /// <summary>Takes in what was read.</summary>
+    public void Add(IReadOnlyList<Entry> entries)
     {
-        foreach (Entry entry in entries)
-        {
-            if (entry.Offset < from)
-            {
-                return false;
-            }
-
-            from = entry.Offset.Next;
-        }
-
         long bytes = 0;
         foreach (Entry entry in entries)
         {
@@ -32,7 +22,6 @@ internal sealed class ReadAhead(ReadAheadShare budget)
         }
 
         budget.Add(bytes);
-        return _entries.Count > 0;
     }
 
     /// <summary>The first <paramref name="count"/> entries; they stay.</summary>

@@ -32,6 +32,6 @@ internal static class CursorQuestionCodec
         CursorKey key = CursorRecordCodec.ReadKey(ref reader);
         Offset position = verb == CursorVerb.Place ? new Offset(reader.Number()) : default;
         question = new CursorQuestion(verb, key, position);
-        return isKnown && reader.IsAtEnd && verb is >= CursorVerb.Next and <= CursorVerb.Drop;
+        return isKnown && reader.IsAtEnd && verb is >= CursorVerb.Next and <= CursorVerb.Position;
     }
 }

@@ -73,7 +73,7 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Appender, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         using (CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts))
         {
             (await Ask(ownership, new GroupQuestion(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility })).Deliveries.Length.ShouldBe(2);
@@ -90,7 +90,7 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Appender, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         using CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
         parts.Groups.Add(Limits.GroupsInFlightMax);
         GroupKey key = new(Topic, Billing);
@@ -108,7 +108,7 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Appender, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         using CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
         (await Ask(ownership, new GroupQuestion(GroupVerb.Receive, new GroupKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility })).Deliveries.Length.ShouldBe(2);
         cluster.Time.Advance(Limits.CursorIdleMax);
@@ -127,7 +127,7 @@ public sealed class GroupBoundTests
     {
         cluster.Put(Logs, 1, 2, 3);
         FakeNode node = cluster[1];
-        OwnerContext parts = new(node.View, node.Appender, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
+        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         CursorOwnership ownership = new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
         node.Reader.Before = () =>
         {

@@ -29,6 +29,12 @@ internal sealed record GroupAnswer(CursorFate Fate, string? Reason = null) : IOw
     /// <summary>The topic was deleted.</summary>
     public static GroupAnswer Gone { get; } = new(CursorFate.TopicGone, "the topic was deleted");
 
+    /// <summary>Nothing was done, because this node is the owner no longer.</summary>
+    public static GroupAnswer Changing { get; } = Unmoved("the group's owner is changing");
+
+    /// <summary>Nothing was done, because the call's turn came too late.</summary>
+    public static GroupAnswer Abandoned { get; } = Unmoved("the caller stopped waiting");
+
     /// <summary>Nothing was done.</summary>
     public static GroupAnswer Unmoved(string reason) => new(CursorFate.Unavailable, reason);
 

@@ -35,16 +35,10 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
             return new FoundEntry(read.Fate, null, read.Start, read.Reason);
         }
 
-        Offset next = at;
-        foreach (Entry brought in read.Entries)
+        if (!read.IsInOrderFrom(at))
         {
-            if (brought.Offset < next)
-            {
-                read.Lent?.LetGo();
-                return new FoundEntry(ReadFate.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned other entries");
-            }
-
-            next = brought.Offset.Next;
+            read.Lent?.LetGo();
+            return new FoundEntry(ReadFate.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned other entries");
         }
 
         if (read.Entries.Count > 0)

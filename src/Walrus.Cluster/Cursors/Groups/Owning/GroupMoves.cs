@@ -40,8 +40,6 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
         }
     }
 
-    private static GroupAnswer Changing() => GroupAnswer.Unmoved("the group's owner is changing");
-
     private void Add(in Move move)
     {
         lock (_gate)
@@ -94,24 +92,18 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
         byte[] bytes = CursorRecordCodec.Encode(record);
         while (!owner.IsOver)
         {
-            Task<AppendOutcome> append;
             try
             {
-                append = owner.AppendAsync(bytes).AsTask();
+                if (owner.AppendAsync(bytes).IsTaken(out ValueTask<AppendOutcome> append, out _))
+                {
+                    owner.Started();
+                    return append.AsTask();
+                }
             }
             catch (Exception e)
             {
-                owner.Parts.Log.GroupDied(key, e);
-                append = Task.FromResult(new AppendOutcome(AppendFate.Unknown));
-            }
-
-#pragma warning disable VSTHRD002, VSTHRD103, MA0042, CA1849 // It has completed: nothing waits.
-            bool isRefused = append is { IsCompletedSuccessfully: true, Result.Fate: AppendFate.NotLeader or AppendFate.RollingOver or AppendFate.Busy };
-#pragma warning restore VSTHRD002, VSTHRD103, MA0042, CA1849
-            if (!isRefused)
-            {
                 owner.Started();
-                return append;
+                return Task.FromException<AppendOutcome>(e); // It ends as one that failed later does.
             }
 
             await Task.Delay(Limits.RoutePauseMin, owner.Parts.Time, CancellationToken.None);
@@ -148,7 +140,7 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     {
         bool holds = !_hasUnwritten;
         await before;
-        move.Turn?.Complete(holds && !owner.IsBroken ? move.Answer : Changing());
+        move.Turn?.Complete(holds && !owner.IsBroken ? move.Answer : GroupAnswer.Changing);
     }
 
     /// <summary>Something to write, to answer, or both.</summary>

@@ -23,41 +23,19 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         GroupKey key = turn.Question.Key;
         if (turn.Question.Verb == GroupVerb.List)
         {
-            turn.Complete(owner.IsOver ? Changing() : new GroupAnswer(CursorFate.Done) { Names = [.. owner.GroupsOf(key.Topic)] });
+            turn.Complete(owner.IsOver ? GroupAnswer.Changing : new GroupAnswer(CursorFate.Done) { Names = [.. owner.GroupsOf(key.Topic)] });
             return;
         }
 
-        while (true)
+        while (Find(key) is { } group)
         {
-            LiveGroup? group = null;
-            lock (_gate)
-            {
-                if (!owner.IsOver && !_live.TryGetValue(key, out group))
-                {
-                    group = new LiveGroup(owner, key, new GroupDeliveries(owner.FindGroup(key)));
-                    _live.Add(key, group);
-                }
-            }
-
-            if (group is null)
-            {
-                turn.Complete(Changing());
-                return;
-            }
-
             if (group.TryTake(turn))
             {
                 return;
             }
-
-            lock (_gate)
-            {
-                if (_live.TryGetValue(key, out LiveGroup? there) && there == group)
-                {
-                    _live.Remove(key);
-                }
-            }
         }
+
+        turn.Complete(GroupAnswer.Changing);
     }
 
     /// <summary>What consumers have at the moment, of each group that is in use.</summary>
@@ -83,7 +61,7 @@ internal sealed class GroupOwnership(CursorOwnership owner)
     {
         foreach ((GroupKey key, LiveGroup group) in All())
         {
-            group.Retire("the group's owner is changing");
+            group.Retire(GroupAnswer.Changing);
             if (inherited is not null && group.HandOn() is { } book)
             {
                 inherited.Add(key, book);
@@ -100,6 +78,21 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         }
     }
 
+    /// <summary>The group in use; null when the owner is one no longer. One that closes is swept out under the lock, or its owner is over: the next look does not find it again.</summary>
+    private LiveGroup? Find(GroupKey key)
+    {
+        lock (_gate)
+        {
+            LiveGroup? group = null;
+            if (!owner.IsOver && !_live.TryGetValue(key, out group))
+            {
+                _live.Add(key, group = new LiveGroup(owner, key, new GroupDeliveries(owner.FindGroup(key))));
+            }
+
+            return group;
+        }
+    }
+
     private KeyValuePair<GroupKey, LiveGroup>[] All()
     {
         lock (_gate)
@@ -107,6 +100,4 @@ internal sealed class GroupOwnership(CursorOwnership owner)
             return [.. _live];
         }
     }
-
-    private static GroupAnswer Changing() => GroupAnswer.Unmoved("the group's owner is changing");
 }

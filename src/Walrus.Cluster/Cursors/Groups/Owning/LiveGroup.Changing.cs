@@ -10,25 +10,32 @@ internal sealed partial class LiveGroup
     {
         try
         {
-            switch (turn.Question.Verb)
+            GroupQuestion question = turn.Question;
+            HashSet<(PartitionNumber, Offset)> missing = [];
+            string? problem = question.Verb switch
             {
-                case GroupVerb.Acknowledge:
-                    await AcknowledgeAsync(turn);
-                    break;
-                case GroupVerb.Release or GroupVerb.Extend:
-                    Return(turn);
-                    break;
-                case GroupVerb.Place when await IsUnknownAsync(turn.Question.Partition, turn.Question.Position):
-                    turn.Complete(GroupAnswer.Unmoved($"the group's owner has not yet seen partition {turn.Question.Partition} reach offset {turn.Question.Position}"));
-                    break;
-                default:
-                    Change(turn);
-                    break;
+                GroupVerb.Acknowledge => await FindMissingAsync(question.Receipts, missing),
+                GroupVerb.Place when await IsUnknownAsync(question.Partition, question.Position) =>
+                    $"the group's owner has not yet seen partition {question.Partition} reach offset {question.Position}",
+                _ => null,
+            };
+            if (problem is not null)
+            {
+                turn.Complete(GroupAnswer.Unmoved(problem));
+                return;
+            }
+
+            lock (_gate)
+            {
+                if (MayBegin(turn))
+                {
+                    Change(turn, missing);
+                }
             }
         }
         catch (OperationCanceledException) when (_owner.IsOver)
         {
-            turn.Complete(GroupAnswer.Unmoved("the group's owner is changing"));
+            turn.Complete(GroupAnswer.Changing);
         }
         catch (Exception e)
         {
@@ -38,47 +45,32 @@ internal sealed partial class LiveGroup
         }
     }
 
-    private async Task AcknowledgeAsync(GroupTurn turn)
+    private void Acknowledge(GroupTurn turn, HashSet<(PartitionNumber, Offset)> missing)
     {
-        (HashSet<(PartitionNumber, Offset)> missing, string? problem) = await FindMissingAsync(turn.Question.Receipts);
-        if (problem is not null)
+        AckedRuns good = new();
+        ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
+        for (int i = 0; i < turn.Question.Receipts.Length; i++)
         {
-            turn.Complete(GroupAnswer.Unmoved(problem));
-            return;
+            DeliveryReceipt receipt = turn.Question.Receipts[i];
+            switch (missing.Contains((receipt.Partition, receipt.Offset)) ? ReceiptVerdict.Late : Judge(receipt))
+            {
+                case ReceiptVerdict.Good:
+                    good.Add(receipt.Partition, receipt.Offset);
+                    break;
+                case ReceiptVerdict.Late:
+                    late.Add(i);
+                    break;
+            }
         }
 
-        lock (_gate)
+        GroupAnswer answer = GroupAnswer.Done with { Late = late.ToImmutable() };
+        if (good.IsEmpty)
         {
-            if (!MayBegin(turn))
-            {
-                return;
-            }
-
-            AckedRuns good = new();
-            ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
-            for (int i = 0; i < turn.Question.Receipts.Length; i++)
-            {
-                DeliveryReceipt receipt = turn.Question.Receipts[i];
-                switch (missing.Contains((receipt.Partition, receipt.Offset)) ? ReceiptVerdict.Late : Judge(receipt))
-                {
-                    case ReceiptVerdict.Good:
-                        good.Add(receipt.Partition, receipt.Offset);
-                        break;
-                    case ReceiptVerdict.Late:
-                        late.Add(i);
-                        break;
-                }
-            }
-
-            GroupAnswer answer = GroupAnswer.Done with { Late = late.ToImmutable() };
-            if (good.IsEmpty)
-            {
-                _moves.Answer(turn, answer);
-            }
-            else
-            {
-                Acknowledge(_owner.Parts.View.State, good, turn, answer);
-            }
+            _moves.Answer(turn, answer);
+        }
+        else
+        {
+            Acknowledge(_owner.Parts.View.State, good, turn, answer);
         }
     }
 
@@ -104,10 +96,11 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// Which of the receipts are for entries that are not there. Most are known to have been handed out; those that a former owner handed out are looked for, the last of
+    /// Adds the receipts for entries that are not there to <paramref name="missing"/>; returns why that cannot be told, or null.
+    /// Most are known to have been handed out; those that a former owner handed out are looked for, the last of
     /// each partition: a forged receipt must not acknowledge future entries.
     /// </summary>
-    private async Task<(HashSet<(PartitionNumber Partition, Offset At)> Missing, string? Problem)> FindMissingAsync(ImmutableArray<DeliveryReceipt> receipts)
+    private async Task<string?> FindMissingAsync(ImmutableArray<DeliveryReceipt> receipts, HashSet<(PartitionNumber, Offset)> missing)
     {
         List<(PartitionNumber Partition, Offset At)> unseen = [];
         lock (_gate)
@@ -116,7 +109,6 @@ internal sealed partial class LiveGroup
                 .Select(receipt => (receipt.Partition, receipt.Offset)));
         }
 
-        HashSet<(PartitionNumber, Offset)> missing = [];
         foreach (IGrouping<PartitionNumber, (PartitionNumber Partition, Offset At)> part in unseen.GroupBy(item => item.Partition))
         {
             foreach ((PartitionNumber partition, Offset at) in part.OrderByDescending(item => item.At))
@@ -129,95 +121,84 @@ internal sealed partial class LiveGroup
 
                 if (read.Fate == ReadFate.Unavailable)
                 {
-                    return (missing, read.Reason ?? $"partition {partition} could not be read at {at}");
+                    return read.Reason ?? $"partition {partition} could not be read at {at}";
                 }
 
                 missing.Add((partition, at));
             }
         }
 
-        return (missing, null);
+        return null;
     }
 
     /// <summary>RELEASE and EXTEND: nothing of it is written, because it is gone when another node becomes the owner.</summary>
     private void Return(GroupTurn turn)
     {
-        lock (_gate)
+        TimeSpan now = Now;
+        _book.Expire(now);
+        ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
+        for (int i = 0; i < turn.Question.Receipts.Length; i++)
         {
-            if (!MayBegin(turn))
+            DeliveryReceipt receipt = turn.Question.Receipts[i];
+            ReceiptVerdict verdict = Judge(receipt);
+            if (verdict == ReceiptVerdict.Good)
             {
-                return;
+                Deliveries part = _book.Of(receipt.Partition);
+                verdict = turn.Question.Verb == GroupVerb.Release
+                    ? part.Release(receipt.Offset, receipt.Stamp)
+                    : part.Extend(receipt.Offset, receipt.Stamp, now + turn.Question.Visibility);
             }
 
-            TimeSpan now = Now;
-            _book.Expire(now);
-            ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
-            for (int i = 0; i < turn.Question.Receipts.Length; i++)
+            if (verdict != ReceiptVerdict.Good)
             {
-                DeliveryReceipt receipt = turn.Question.Receipts[i];
-                ReceiptVerdict verdict = Judge(receipt);
-                if (verdict == ReceiptVerdict.Good)
-                {
-                    Deliveries part = _book.Of(receipt.Partition);
-                    verdict = turn.Question.Verb == GroupVerb.Release
-                        ? part.Release(receipt.Offset, receipt.Stamp)
-                        : part.Extend(receipt.Offset, receipt.Stamp, now + turn.Question.Visibility);
-                }
-
-                if (verdict != ReceiptVerdict.Good)
-                {
-                    late.Add(i);
-                }
+                late.Add(i);
             }
-
-            Account();
-            _moves.Answer(turn, GroupAnswer.Done with { Late = late.ToImmutable() });
-            Wake();
         }
+
+        _moves.Answer(turn, GroupAnswer.Done with { Late = late.ToImmutable() });
     }
 
     /// <summary>The caller may know of a newer segment than this node does; what is noted of the place would be an older one, and it would look cut (<see cref="Renew"/>).</summary>
     private async Task<bool> IsUnknownAsync(PartitionNumber partition, Offset position) =>
         position > Offset.Zero && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Fate == ReadFate.AtEnd;
 
-    private void Change(GroupTurn turn)
+    /// <summary>Carries out a call that hands nothing out, under the lock.</summary>
+    private void Change(GroupTurn turn, HashSet<(PartitionNumber, Offset)> missing)
     {
-        lock (_gate)
+        GroupQuestion question = turn.Question;
+        switch (question.Verb)
         {
-            if (!MayBegin(turn))
-            {
-                return;
-            }
-
-            GroupQuestion question = turn.Question;
-            switch (question.Verb)
-            {
-                case GroupVerb.Place when !_book.IsCreated && _owner.NoRoomFor(_key) is { } tooMany:
-                    turn.Complete(GroupAnswer.Refused(tooMany));
-                    break;
-                case GroupVerb.Place:
-                    HandOutStamp stamp = NextStamp();
-                    SegmentNumber newest = _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, question.Partition))?.Last.Number ?? default;
-                    _moves.Write(new GroupPlaced(_owner.Segment, _key, question.Partition, stamp, question.Position, newest), turn, GroupAnswer.Done);
-                    _book.Place(question.Partition, question.Position, stamp);
-                    _book.Of(question.Partition).Newest = newest;
-                    break;
-                case GroupVerb.Drop when _book.IsCreated:
-                    _moves.Write(new GroupDropped(_owner.Segment, _key), turn, GroupAnswer.Done);
-                    _book.Drop();
-                    break;
-                case GroupVerb.Describe:
-                    _book.Expire(Now);
-                    _moves.Answer(turn, _book.IsCreated ? GroupAnswer.Done with { Places = [.. _book.Known.Select(PlaceOf)] } : GroupAnswer.Empty);
-                    break;
-                default:
-                    _moves.Answer(turn, GroupAnswer.Done);
-                    break;
-            }
-
-            Account();
-            Wake();
+            case GroupVerb.Acknowledge:
+                Acknowledge(turn, missing);
+                return; // It wakes the serving loop only when it has made room.
+            case GroupVerb.Release or GroupVerb.Extend:
+                Return(turn);
+                break;
+            case GroupVerb.Place when !_book.IsCreated && _owner.NoRoomFor(_key) is { } tooMany:
+                turn.Complete(GroupAnswer.Refused(tooMany));
+                break;
+            case GroupVerb.Place:
+                HandOutStamp stamp = NextStamp();
+                SegmentNumber newest = _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, question.Partition))?.Last.Number ?? default;
+                _moves.Write(new GroupPlaced(_owner.Segment, _key, question.Partition, stamp, question.Position, newest), turn, GroupAnswer.Done);
+                _book.Place(question.Partition, question.Position, stamp);
+                _book.Of(question.Partition).Newest = newest;
+                break;
+            case GroupVerb.Drop when _book.IsCreated:
+                _moves.Write(new GroupDropped(_owner.Segment, _key), turn, GroupAnswer.Done);
+                _book.Drop();
+                break;
+            case GroupVerb.Describe:
+                _book.Expire(Now);
+                _moves.Answer(turn, _book.IsCreated ? GroupAnswer.Done with { Places = [.. _book.Known.Select(PlaceOf)] } : GroupAnswer.Empty);
+                break;
+            default:
+                _moves.Answer(turn, GroupAnswer.Done);
+                break;
         }
+
+        Account();
+        Wake();
     }
 
     /// <summary>A call that hands nothing out does not read, so it learns from the metadata what retention has removed.</summary>
@@ -250,7 +231,7 @@ internal sealed partial class LiveGroup
             return true;
         }
 
-        turn.Complete(GroupAnswer.Unmoved(_isClosed ? "the group's owner is changing" : "the caller stopped waiting"));
+        turn.Complete(_isClosed ? GroupAnswer.Changing : GroupAnswer.Abandoned);
         return false;
     }
 }

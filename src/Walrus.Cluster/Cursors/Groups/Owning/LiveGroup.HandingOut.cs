@@ -36,7 +36,8 @@ internal sealed partial class LiveGroup
         {
             if (search.IsGone)
             {
-                return TellAll(GroupAnswer.Gone);
+                TellAll(GroupAnswer.Gone);
+                return true;
             }
 
             if (_book.Version != version)
@@ -148,34 +149,30 @@ internal sealed partial class LiveGroup
             return false;
         }
 
-        switch (found.Fate)
+        lock (_gate)
         {
-            case ReadFate.Entries:
-                lock (_gate)
-                {
+            switch (found.Fate)
+            {
+                case ReadFate.Entries:
                     if (_book.Of(partition).Reach(at, found.Entry!.Offset))
                     {
                         search.Add(partition, found.Entry);
                     }
-                }
 
-                return true;
-            case ReadFate.OutOfRange when found.Start > at:
-                lock (_gate)
-                {
+                    return true;
+                case ReadFate.OutOfRange when found.Start > at:
                     _book.Of(partition).TrimTo(found.Start);
                     Account();
-                }
-
-                return true;
-            case ReadFate.AtEnd:
-                return false;
-            case ReadFate.Gone when _owner.Parts.View.State.FindTopic(_key.Topic) is null:
-                search.IsGone = true;
-                return false;
-            default:
-                search.Problem = found.Reason ?? $"partition {partition} could not be read at {at}";
-                return false;
+                    return true;
+                case ReadFate.AtEnd:
+                    return false;
+                case ReadFate.Gone when _owner.Parts.View.State.FindTopic(_key.Topic) is null:
+                    search.IsGone = true;
+                    return false;
+                default:
+                    search.Problem = found.Reason ?? $"partition {partition} could not be read at {at}";
+                    return false;
+            }
         }
     }
 
@@ -238,14 +235,8 @@ internal sealed partial class LiveGroup
     /// <summary>Gives what was found to a consumer, under the lock.</summary>
     private void HandOut(GroupTurn turn, GroupSearch search)
     {
-        if (!_waiting.Remove(turn))
+        if (!_waiting.Remove(turn) || !MayBegin(turn))
         {
-            return;
-        }
-
-        if (!turn.TryBegin())
-        {
-            turn.Complete(GroupAnswer.Unmoved("the caller stopped waiting"));
             return;
         }
 
@@ -308,10 +299,9 @@ internal sealed partial class LiveGroup
         return told.Length > 0;
     }
 
-    private bool TellAll(GroupAnswer answer)
+    private void TellAll(GroupAnswer answer)
     {
         _waiting.ForEach(turn => turn.Complete(answer));
         _waiting.Clear();
-        return true;
     }
 }

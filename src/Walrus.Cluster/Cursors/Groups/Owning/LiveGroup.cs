@@ -50,7 +50,6 @@ internal sealed partial class LiveGroup
     public bool TryTake(GroupTurn turn)
     {
         bool begins = false;
-        bool isTooMany = false;
         lock (_gate)
         {
             if (_isClosed)
@@ -61,23 +60,21 @@ internal sealed partial class LiveGroup
             _touchedAt = Now;
             if (turn.Question.IsForEntries)
             {
-                isTooMany = _waiting.Count >= Limits.CursorTurnsMax;
-                if (!isTooMany)
+                if (_waiting.Count >= Limits.CursorTurnsMax)
                 {
-                    turn.Deadline = _touchedAt + turn.Question.Wait;
-                    _waiting.Add(turn);
-                    begins = !_isServed;
-                    _isServed = true;
-                    Wake();
+                    turn.Complete(GroupAnswer.Unmoved($"{Limits.CursorTurnsMax} calls are already waiting for the group"));
+                    return true;
                 }
+
+                turn.Deadline = _touchedAt + turn.Question.Wait;
+                _waiting.Add(turn);
+                begins = !_isServed;
+                _isServed = true;
+                Wake();
             }
         }
 
-        if (isTooMany)
-        {
-            turn.Complete(GroupAnswer.Unmoved($"{Limits.CursorTurnsMax} calls are already waiting for the group"));
-        }
-        else if (begins)
+        if (begins)
         {
             _ = RunAsync();
         }
@@ -128,13 +125,10 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>Takes nothing any more; waiting calls are told that nothing was done.</summary>
-    public void Retire(string reason)
+    public void Retire(GroupAnswer answer)
     {
-        GroupTurn[] turns;
         lock (_gate)
         {
-            turns = [.. _waiting];
-            _waiting.Clear();
             Close();
             if (!_isServed)
             {
@@ -142,11 +136,7 @@ internal sealed partial class LiveGroup
             }
 
             Wake();
-        }
-
-        foreach (GroupTurn turn in turns)
-        {
-            turn.Complete(GroupAnswer.Unmoved(reason));
+            TellAll(answer);
         }
     }
 
@@ -197,13 +187,13 @@ internal sealed partial class LiveGroup
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException && _owner.IsOver)
         {
-            End("the group's owner is changing");
+            End(GroupAnswer.Changing);
         }
         catch (Exception e)
         {
             _owner.Parts.Log.GroupDied(_key, e);
             _owner.Break("a defect");
-            End($"the group's owner failed: {e.Message}");
+            End(GroupAnswer.Unmoved($"the group's owner failed: {e.Message}"));
         }
     }
 
@@ -237,7 +227,7 @@ internal sealed partial class LiveGroup
     {
         if (turn.IsAbandoned)
         {
-            turn.Complete(GroupAnswer.Unmoved("the caller stopped waiting"));
+            turn.Complete(GroupAnswer.Abandoned);
             return true;
         }
 
@@ -297,14 +287,14 @@ internal sealed partial class LiveGroup
         Account();
     }
 
-    private void End(string reason)
+    private void End(GroupAnswer answer)
     {
         lock (_gate)
         {
             _isServed = false;
         }
 
-        Retire(reason);
+        Retire(answer);
     }
 
     private HandOutStamp NextStamp() => new(_owner.Segment, _owner.Parts.Groups.NextStamp());

@@ -5,25 +5,13 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Which entries of a partition a group has done with: all below <see cref="Position"/>, and ranges above it. Pure, not for concurrent use.
 /// </summary>
-internal sealed class AckedOffsets
+/// <param name="start">Everything below is done with.</param>
+internal sealed class AckedOffsets(Offset start)
 {
-    private readonly List<OffsetRange> _above;
-
-    /// <summary>Everything below <paramref name="position"/>.</summary>
-    public AckedOffsets(Offset position)
-    {
-        Position = position;
-        _above = [];
-    }
-
-    private AckedOffsets(AckedOffsets other)
-    {
-        Position = other.Position;
-        _above = [.. other._above];
-    }
+    private List<OffsetRange> _above = [];
 
     /// <summary>The first entry that is not done with.</summary>
-    public Offset Position { get; private set; }
+    public Offset Position { get; private set; } = start;
 
     /// <summary>What is done with above the position: in order, none empty, none touching another or the position.</summary>
     public IReadOnlyList<OffsetRange> Above => _above;
@@ -32,19 +20,10 @@ internal sealed class AckedOffsets
     public long CountAbove => _above.Sum(static range => range.To - range.From);
 
     /// <summary>One of its own that changes alone.</summary>
-    public AckedOffsets Copy() => new(this);
+    public AckedOffsets Copy() => new(Position) { _above = [.. _above] };
 
     /// <summary>True when the entry is done with.</summary>
-    public bool Contains(Offset at)
-    {
-        if (at < Position)
-        {
-            return true;
-        }
-
-        int index = FirstEndingBeyond(at);
-        return index < _above.Count && _above[index].From <= at;
-    }
+    public bool Contains(Offset at) => SkipFrom(at) != at;
 
     /// <summary>The first entry from <paramref name="at"/> on that is not done with.</summary>
     public Offset SkipFrom(Offset at)

@@ -31,8 +31,7 @@ internal sealed class Deliveries
     private const int EndsSlack = 64;
 
     private readonly Dictionary<Offset, Flight> _flying = [];
-    private readonly Dictionary<Offset, int> _returnedCounts = [];
-    private readonly SortedSet<Offset> _returned = [];
+    private readonly SortedDictionary<Offset, int> _returned = []; // With how often each was handed out.
     private readonly PriorityQueue<(Offset At, HandOutStamp Stamp), TimeSpan> _ends = new();
     private Offset _inheritedEnd;
 
@@ -99,7 +98,7 @@ internal sealed class Deliveries
     }
 
     /// <summary>The first entries that came back, in order, at most so many: to be handed out before others.</summary>
-    public IReadOnlyList<Offset> PeekReturned(int max) => [.. _returned.Take(max)];
+    public IReadOnlyList<Offset> PeekReturned(int max) => [.. _returned.Keys.Take(max)];
 
     /// <summary>The first entry from <paramref name="at"/> on that is not in flight, returned or done with.</summary>
     public Offset FreshFrom(Offset at)
@@ -127,25 +126,19 @@ internal sealed class Deliveries
             Next = Offset.Max(Next, Acked.Position);
         }
 
-        return IsAvailable(at) && (from == at || !_returned.Contains(at));
+        return IsAvailable(at) && (from == at || !_returned.ContainsKey(at));
     }
 
     /// <summary>Gives an available entry to a consumer until <paramref name="until"/>, and says how often it was handed out by now. Of those not handed out before, the first goes first.</summary>
     public int HandOut(Offset at, HandOutStamp stamp, TimeSpan until)
     {
-        int count = 1;
-        if (_returnedCounts.Remove(at, out int before))
-        {
-            _returned.Remove(at);
-            count = before + 1;
-        }
-        else
+        if (!_returned.Remove(at, out int before))
         {
             Next = Offset.Max(Next, at.Next);
         }
 
-        Fly(at, new Flight(stamp, until, count));
-        return count;
+        Fly(at, new Flight(stamp, until, before + 1));
+        return before + 1;
     }
 
     /// <summary>Takes over what consumers have and what came back from this node's owner of the segment before. After a seek that the log does not have, nothing of it holds.</summary>
@@ -162,7 +155,7 @@ internal sealed class Deliveries
             Resume(at, flight.Stamp, flight.Until, flight.Count);
         }
 
-        foreach ((Offset at, int count) in before._returnedCounts)
+        foreach ((Offset at, int count) in before._returned)
         {
             Resume(at, default, TimeSpan.Zero, count);
             Return(at);
@@ -245,7 +238,6 @@ internal sealed class Deliveries
     {
         _flying.Clear();
         _returned.Clear();
-        _returnedCounts.Clear();
         _ends.Clear();
         Acked = new AckedOffsets(position);
         Era = era;
@@ -256,7 +248,7 @@ internal sealed class Deliveries
     /// <summary>Entries below <paramref name="start"/> are trimmed and never handed out.</summary>
     public void TrimTo(Offset start)
     {
-        foreach (Offset gone in _flying.Keys.Concat(_returned).Where(at => at < start).ToArray())
+        foreach (Offset gone in _flying.Keys.Concat(_returned.Keys).Where(at => at < start).ToArray())
         {
             Forget(gone);
         }
@@ -265,7 +257,7 @@ internal sealed class Deliveries
         Next = Offset.Max(Next, Acked.Position);
     }
 
-    private bool IsTracked(Offset at) => _flying.ContainsKey(at) || _returnedCounts.ContainsKey(at);
+    private bool IsTracked(Offset at) => _flying.ContainsKey(at) || _returned.ContainsKey(at);
 
     private bool IsFlying(Offset at, HandOutStamp stamp, out Flight flight) => _flying.TryGetValue(at, out flight) && flight.Stamp == stamp;
 
@@ -273,18 +265,14 @@ internal sealed class Deliveries
     {
         if (_flying.Remove(at, out Flight flight))
         {
-            _returned.Add(at);
-            _returnedCounts[at] = flight.Count;
+            _returned[at] = flight.Count;
         }
     }
 
     private void Forget(Offset at)
     {
         _flying.Remove(at);
-        if (_returnedCounts.Remove(at))
-        {
-            _returned.Remove(at);
-        }
+        _returned.Remove(at);
     }
 
     /// <summary>Ends of what is not in flight any more are left behind; when they are the most, they go.</summary>

@@ -3,13 +3,11 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>A whole group at its owner: what is on its way in each partition. Decides only. Pure, not for concurrent use.</summary>
-internal sealed class GroupDeliveries
+/// <param name="logged">What the log says, which this object owns from now on; null when there is no such group.</param>
+internal sealed class GroupDeliveries(GroupState? logged)
 {
     private readonly Dictionary<PartitionNumber, Deliveries> _parts = [];
-    private GroupState? _state;
-
-    /// <summary>Takes over from what the log says, which this object owns from now on; null when there is no such group.</summary>
-    public GroupDeliveries(GroupState? state) => _state = state;
+    private GroupState? _state = logged;
 
     /// <summary>True when the group is there, or its making is on its way.</summary>
     public bool IsCreated => _state is not null;

@@ -42,7 +42,7 @@ internal sealed class GroupTable
             case GroupAcknowledged acknowledged when Find(acknowledged.Key) is { } group:
                 foreach (AckedPart part in acknowledged.Parts)
                 {
-                    part.AddTo(ProgressOf(group, part.Partition));
+                    part.AddTo(group.Partitions[part.Partition] = group.Of(part.Partition));
                 }
 
                 break;
@@ -58,13 +58,9 @@ internal sealed class GroupTable
     /// <summary>The group is gone.</summary>
     public void Drop(in GroupKey key)
     {
-        if (_groups.Remove(key))
+        if (_groups.Remove(key) && --_perTopic[key.Topic] == 0)
         {
-            _perTopic[key.Topic]--;
-            if (_perTopic[key.Topic] == 0)
-            {
-                _perTopic.Remove(key.Topic);
-            }
+            _perTopic.Remove(key.Topic);
         }
     }
 
@@ -85,16 +81,6 @@ internal sealed class GroupTable
         GroupProgress progress = new(item.Stamp, new AckedOffsets(Offset.Zero));
         part.AddTo(progress);
         return Find(item.Key) is { } group && group.Partitions.TryAdd(part.Partition, progress);
-    }
-
-    private static GroupProgress ProgressOf(GroupState group, PartitionNumber partition)
-    {
-        if (!group.Partitions.TryGetValue(partition, out GroupProgress? progress))
-        {
-            group.Partitions.Add(partition, progress = group.Of(partition));
-        }
-
-        return progress;
     }
 
     private GroupState Make(in GroupKey key, HandOutStamp stamp)
