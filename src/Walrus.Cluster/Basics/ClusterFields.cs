@@ -1,3 +1,6 @@
+using System.Text;
+using System.Text.Unicode;
+
 namespace Walrus.Cluster;
 
 /// <summary>Fields of fixed length in requests between nodes. A value out of its range makes the reader fail, and reads as zero.</summary>
@@ -24,10 +27,13 @@ internal static class ClusterFields
     }
 
     /// <summary>0 to <see cref="Limits.MetadataNumberMax"/>, like every number of the metadata.</summary>
-    public static long Number(this ref SpanReader reader)
+    public static long Number(this ref SpanReader reader) => reader.Natural(Limits.MetadataNumberMax);
+
+    /// <summary>Eight bytes, 0 to <paramref name="max"/>.</summary>
+    public static long Natural(this ref SpanReader reader, long max = long.MaxValue)
     {
         long value = reader.Int64();
-        return reader.Checked(value, value is >= 0 and <= Limits.MetadataNumberMax);
+        return reader.Checked(value, value >= 0 && value <= max);
     }
 
     public static Offset Offset(this ref SpanReader reader) => new(reader.Number());
@@ -42,4 +48,15 @@ internal static class ClusterFields
         writer.Int32(segment.Partition.Number.Value);
         writer.Int32(segment.Number.Value);
     }
+
+    /// <summary>The UTF-8 of a reason; what does not fit into <see cref="Limits.PeerRefusalTextBytesMax"/> is cut between two characters.</summary>
+    public static byte[] ReasonBytes(string? reason)
+    {
+        Span<byte> bytes = stackalloc byte[Limits.PeerRefusalTextBytesMax];
+        _ = Utf8.FromUtf16(reason, bytes, out _, out int length);
+        return bytes[..length].ToArray();
+    }
+
+    /// <summary>Null when <see cref="ReasonBytes"/> cannot have given these.</summary>
+    public static string? ReasonOf(ReadOnlySpan<byte> bytes) => bytes.Length <= Limits.PeerRefusalTextBytesMax && Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
 }

@@ -9,12 +9,7 @@ internal readonly record struct ProducerAsk(SegmentId Segment, Offset End)
 {
     private const byte First = 1;
     private const byte Second = 2;
-    private const int Bytes =
-        sizeof(byte) // version
-        + sizeof(long) // topic
-        + sizeof(int) // partition
-        + sizeof(int) // segment
-        + sizeof(long); // end
+    private const int Bytes = sizeof(byte) + ClusterFields.SegmentBytes + sizeof(long); // Version, segment, end.
 
     /// <summary>In which format the answer is to be.</summary>
     public FormatLevel Level { get; init; }

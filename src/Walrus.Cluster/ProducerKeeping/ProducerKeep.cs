@@ -7,11 +7,7 @@ namespace Walrus.Cluster;
 internal readonly record struct ProducerKeep(SegmentId Segment)
 {
     /// <summary>Bytes before the table.</summary>
-    public const int Bytes =
-        sizeof(byte) // version
-        + sizeof(long) // topic
-        + sizeof(int) // partition
-        + sizeof(int); // segment
+    public const int Bytes = sizeof(byte) + ClusterFields.SegmentBytes;
 
     private const byte Version = 1;
 
@@ -28,15 +24,9 @@ internal readonly record struct ProducerKeep(SegmentId Segment)
     /// <summary>False when the bytes do not begin with a header and a table does not follow it.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out ProducerKeep keep)
     {
-        keep = default;
-        if (bytes.Length < Bytes || ProducerTableCodec.Decode(bytes[Bytes..], TimeSpan.Zero) is null)
-        {
-            return false;
-        }
-
-        SpanReader reader = new(bytes[..Bytes]);
+        SpanReader reader = new(bytes);
         reader.Require(Version);
         keep = new ProducerKeep(reader.Segment());
-        return reader.IsComplete;
+        return !reader.IsFailed && ProducerTableCodec.Decode(bytes[Bytes..], TimeSpan.Zero) is not null;
     }
 }

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-
 namespace Walrus.Cluster.Producers;
 
 /// <summary>The format of level 0, which has room for <see cref="Limits.ProducersKeptSilentMax"/> producers: those that wrote last. <see cref="ProducerTableCodec"/> chooses.</summary>
@@ -30,23 +28,21 @@ internal static class FirstProducerTableCodec
         KeyValuePair<ProducerId, ProducerRecord>[] all =
             [.. table.All.OrderByDescending(static pair => pair.Value.Seen).Take(Limits.ProducersKeptSilentMax).OrderBy(static pair => pair.Key)];
         byte[] bytes = new byte[HeadBytes + all.Sum(pair => RecordBytes + (pair.Value.Runs.Count * RunBytes))];
-        bytes[0] = Version;
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(sizeof(byte)), all.Length);
-        Span<byte> rest = bytes.AsSpan(HeadBytes);
+        SpanWriter writer = new(bytes);
+        writer.Byte(Version);
+        writer.Int32(all.Length);
         foreach ((ProducerId id, ProducerRecord record) in all)
         {
-            BinaryPrimitives.WriteInt64LittleEndian(rest, id.Value);
-            BinaryPrimitives.WriteInt16LittleEndian(rest[8..], record.Epoch.Value);
-            BinaryPrimitives.WriteInt64LittleEndian(rest[10..], now.Wall.UnixMilliseconds - (long)(now.Elapsed - record.Seen).TotalMilliseconds);
-            BinaryPrimitives.WriteInt32LittleEndian(rest[18..], record.Next.Value);
-            rest[22] = (byte)record.Runs.Count;
-            rest = rest[RecordBytes..];
+            writer.Int64(id.Value);
+            writer.UInt16((ushort)record.Epoch.Value);
+            writer.Int64(now.Wall.UnixMilliseconds - (long)(now.Elapsed - record.Seen).TotalMilliseconds);
+            writer.Int32(record.Next.Value);
+            writer.Byte((byte)record.Runs.Count);
             foreach (SequenceRun run in record.Runs)
             {
-                BinaryPrimitives.WriteInt32LittleEndian(rest, run.First.Value);
-                BinaryPrimitives.WriteInt32LittleEndian(rest[4..], run.Count);
-                BinaryPrimitives.WriteInt64LittleEndian(rest[8..], run.Offset.Value);
-                rest = rest[RunBytes..];
+                writer.Int32(run.First.Value);
+                writer.Int32(run.Count);
+                writer.Int64(run.Offset.Value);
             }
         }
 
@@ -56,57 +52,39 @@ internal static class FirstProducerTableCodec
     /// <summary>The table; null when these are not the bytes of one. Its times of day may be those of a wrong clock, so all count as heard at <paramref name="at"/>.</summary>
     public static ProducerTable? Decode(ReadOnlySpan<byte> bytes, TimeSpan at)
     {
-        if (bytes.Length is < HeadBytes or > BytesMax || bytes[0] != Version)
-        {
-            return null;
-        }
-
-        int count = BinaryPrimitives.ReadInt32LittleEndian(bytes[sizeof(byte)..]);
-        ReadOnlySpan<byte> rest = bytes[HeadBytes..];
+        SpanReader reader = new(bytes);
+        reader.Require(Version);
         Dictionary<ProducerId, ProducerRecord> producers = [];
-        for (int index = 0; index < count; index++)
+        for (int count = reader.Int32(Limits.ProducersKeptSilentMax); count > 0; count--)
         {
-            if (index >= Limits.ProducersKeptSilentMax || !TryReadRecord(ref rest, producers, at))
+            ProducerId id = new(reader.Number());
+            if (id.Value == 0 || ReadRecord(ref reader, at) is not { } record || !producers.TryAdd(id, record))
             {
                 return null;
             }
         }
 
-        return count >= 0 && rest.IsEmpty ? new ProducerTable(producers) : null;
+        return reader.IsComplete && bytes.Length <= BytesMax ? new ProducerTable(producers) : null;
     }
 
-    private static bool TryReadRecord(ref ReadOnlySpan<byte> rest, Dictionary<ProducerId, ProducerRecord> producers, TimeSpan at)
+    private static ProducerRecord? ReadRecord(ref SpanReader reader, TimeSpan at)
     {
-        if (rest.Length < RecordBytes)
+        short epoch = (short)reader.UInt16();
+        _ = reader.Int64(); // Last seen.
+        SequenceNumber next = new(reader.Int32(int.MaxValue));
+        int runs = reader.Byte(Limits.ProducerRunsKept);
+        ProducerRecord record = new(new ProducerEpoch(reader.Checked(epoch, epoch >= 0)), at, runs) { Next = next };
+        for (; runs > 0; runs--)
         {
-            return false;
-        }
-
-        ProducerId id = new(BinaryPrimitives.ReadInt64LittleEndian(rest));
-        short epoch = BinaryPrimitives.ReadInt16LittleEndian(rest[8..]);
-        int next = BinaryPrimitives.ReadInt32LittleEndian(rest[18..]);
-        int runs = rest[22];
-        rest = rest[RecordBytes..];
-        if (id.Value is < 1 or > Limits.MetadataNumberMax || epoch < 0 || next < 0 || runs > Limits.ProducerRunsKept || rest.Length < runs * RunBytes)
-        {
-            return false;
-        }
-
-        ProducerRecord record = new(new ProducerEpoch(epoch), at, runs) { Next = new SequenceNumber(next) };
-        for (int index = 0; index < runs; index++)
-        {
-            int first = BinaryPrimitives.ReadInt32LittleEndian(rest);
-            int count = BinaryPrimitives.ReadInt32LittleEndian(rest[4..]);
-            long offset = BinaryPrimitives.ReadInt64LittleEndian(rest[8..]);
-            rest = rest[RunBytes..];
-            if (first < 0 || count is < 1 or > Limits.ProducerRunEntriesMax || offset is < 0 or > Limits.MetadataNumberMax)
+            SequenceRun run = new(new SequenceNumber(reader.Int32(int.MaxValue)), reader.Int32(Limits.ProducerRunEntriesMax), reader.Offset());
+            if (run.Count == 0)
             {
-                return false;
+                return null;
             }
 
-            record.Add(record.Epoch, new SequenceRun(new SequenceNumber(first), count, new Offset(offset)));
+            record.Add(record.Epoch, run);
         }
 
-        return producers.TryAdd(id, record);
+        return record;
     }
 }

@@ -1,7 +1,3 @@
-using System.Buffers.Binary;
-using System.Text;
-using System.Text.Unicode;
-
 namespace Walrus.Cluster;
 
 /// <summary>What a leader answers to a request to append.</summary>
@@ -16,51 +12,34 @@ internal readonly record struct AppendAnswer(AppendFate Fate, Offset Offset, Seg
 internal static class AppendAnswerCodec
 {
     private const byte Version = 1;
-    private const int FateAt = sizeof(byte);
-    private const int OffsetAt = FateAt + sizeof(byte);
-    private const int SegmentAt = OffsetAt + sizeof(long);
-    private const int EpochAt = SegmentAt + sizeof(int);
-    private const int ReasonAt = EpochAt + sizeof(long);
+    private const int HeadBytes = (2 * sizeof(byte)) + sizeof(long) + sizeof(int) + sizeof(long); // Before the reason.
 
     /// <summary>The bytes of an answer.</summary>
     public static byte[] Encode(in AppendAnswer answer)
     {
-        Span<byte> reason = stackalloc byte[Limits.PeerRefusalTextBytesMax];
-        _ = Utf8.FromUtf16(answer.Reason, reason, out _, out int reasonBytes); // What does not fit is cut between two characters.
-        byte[] bytes = new byte[ReasonAt + reasonBytes];
-        bytes[0] = Version;
-        bytes[FateAt] = (byte)answer.Fate;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(OffsetAt), answer.Offset.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(SegmentAt), answer.Segment.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(EpochAt), answer.Epoch.Value);
-        reason[..reasonBytes].CopyTo(bytes.AsSpan(ReasonAt));
+        byte[] reason = ClusterFields.ReasonBytes(answer.Reason);
+        byte[] bytes = new byte[HeadBytes + reason.Length];
+        SpanWriter writer = new(bytes);
+        writer.Byte(Version);
+        writer.Byte((byte)answer.Fate);
+        writer.Int64(answer.Offset.Value);
+        writer.Int32(answer.Segment.Value);
+        writer.Int64(answer.Epoch.Value);
+        writer.Bytes(reason);
         return bytes;
     }
 
     /// <summary>False when these are not the bytes of an answer.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out AppendAnswer answer)
     {
-        answer = default;
-        if (bytes.Length is < ReasonAt or > ReasonAt + Limits.PeerRefusalTextBytesMax || bytes[0] != Version || bytes[FateAt] > (byte)AppendFate.UnknownProducer)
-        {
-            return false;
-        }
-
-        long offset = BinaryPrimitives.ReadInt64LittleEndian(bytes[OffsetAt..]);
-        int segment = BinaryPrimitives.ReadInt32LittleEndian(bytes[SegmentAt..]);
-        long epoch = BinaryPrimitives.ReadInt64LittleEndian(bytes[EpochAt..]);
-        if (offset < 0 || segment < 0 || epoch < 0 || !Utf8.IsValid(bytes[ReasonAt..]))
-        {
-            return false;
-        }
-
-        if ((AppendFate)bytes[FateAt] is AppendFate.OutOfOrder or AppendFate.Fenced && offset > int.MaxValue)
-        {
-            return false;
-        }
-
-        answer = new AppendAnswer(
-            (AppendFate)bytes[FateAt], new Offset(offset), new SegmentNumber(segment), new SegmentEpoch(epoch), Encoding.UTF8.GetString(bytes[ReasonAt..]));
-        return true;
+        SpanReader reader = new(bytes);
+        reader.Require(Version);
+        AppendFate fate = (AppendFate)reader.Byte((byte)AppendFate.UnknownProducer);
+        Offset offset = new(reader.Natural(fate is AppendFate.OutOfOrder or AppendFate.Fenced ? int.MaxValue : long.MaxValue));
+        SegmentNumber segment = new(reader.Int32(int.MaxValue));
+        SegmentEpoch epoch = new(reader.Natural());
+        string? reason = ClusterFields.ReasonOf(reader.Bytes(reader.Remaining));
+        answer = new AppendAnswer(fate, offset, segment, epoch, reason ?? "");
+        return !reader.IsFailed && reason is not null;
     }
 }

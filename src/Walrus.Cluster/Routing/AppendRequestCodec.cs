@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-
 namespace Walrus.Cluster;
 
 /// <summary>What stands before the entry in a request to append.</summary>
@@ -12,43 +10,26 @@ internal readonly record struct AppendRequestHeader(PartitionId Partition, Segme
 internal static class AppendRequestCodec
 {
     private const byte Version = 2;
-    private const int TopicAt = sizeof(byte);
-    private const int PartitionAt = TopicAt + sizeof(long);
-    private const int SegmentAt = PartitionAt + sizeof(int);
-    private const int RunAt = SegmentAt + sizeof(int);
 
     /// <summary>Bytes before the value.</summary>
-    public const int HeaderBytes = RunAt + sizeof(long);
+    public const int HeaderBytes = sizeof(byte) + ClusterFields.SegmentBytes + sizeof(long);
 
     /// <summary>Writes <see cref="HeaderBytes"/>.</summary>
     public static void Write(Span<byte> into, in AppendRequestHeader header)
     {
-        into[0] = Version;
-        BinaryPrimitives.WriteInt64LittleEndian(into[TopicAt..], header.Partition.Topic.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(into[PartitionAt..], header.Partition.Number.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(into[SegmentAt..], header.Segment.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(into[RunAt..], header.Run);
+        SpanWriter writer = new(into);
+        writer.Byte(Version);
+        writer.Segment(new SegmentId(header.Partition, header.Segment));
+        writer.Int64(header.Run);
     }
 
     /// <summary>False when these are not the bytes of a request. The value is what follows <see cref="HeaderBytes"/>.</summary>
     public static bool TryRead(ReadOnlySpan<byte> request, out AppendRequestHeader header)
     {
-        header = default;
-        if (request.Length < HeaderBytes || request[0] != Version)
-        {
-            return false;
-        }
-
-        long topic = BinaryPrimitives.ReadInt64LittleEndian(request[TopicAt..]);
-        int partition = BinaryPrimitives.ReadInt32LittleEndian(request[PartitionAt..]);
-        int segment = BinaryPrimitives.ReadInt32LittleEndian(request[SegmentAt..]);
-        long run = BinaryPrimitives.ReadInt64LittleEndian(request[RunAt..]);
-        if (run < 0 || topic is < 1 or > Limits.MetadataNumberMax || partition is < 0 or >= Limits.TopicPartitionsMax || segment is < 1 or > Limits.SegmentNumberMax)
-        {
-            return false;
-        }
-
-        header = new AppendRequestHeader(new PartitionId(new TopicId(topic), new PartitionNumber(partition)), new SegmentNumber(segment), run);
-        return true;
+        SpanReader reader = new(request);
+        reader.Require(Version);
+        (PartitionId partition, SegmentNumber segment) = reader.Segment();
+        header = new AppendRequestHeader(partition, segment, reader.Natural());
+        return !reader.IsFailed && partition.Topic >= TopicId.First && partition.Number.Value < Limits.TopicPartitionsMax && segment.Value > 0;
     }
 }

@@ -1,15 +1,9 @@
-using System.Buffers.Binary;
-
 namespace Walrus.Cluster;
 
 /// <summary>Requests to append a producer's batch, docs/formats/producers.md: the header of a request to append, the stamp, the lengths of the values, then the values.</summary>
 internal static class SequencedRequestCodec
 {
-    private const int ProducerAt = AppendRequestCodec.HeaderBytes;
-    private const int EpochAt = ProducerAt + sizeof(long);
-    private const int FirstAt = EpochAt + sizeof(short);
-    private const int CountAt = FirstAt + sizeof(int);
-    private const int LengthsAt = CountAt + sizeof(int);
+    private const int LengthsAt = AppendRequestCodec.HeaderBytes + sizeof(long) + sizeof(short) + sizeof(int) + sizeof(int); // Behind the stamp and the count.
 
     /// <summary>Bytes before the values.</summary>
     public static int HeadBytes(int entries) => LengthsAt + (entries * sizeof(int));
@@ -18,44 +12,30 @@ internal static class SequencedRequestCodec
     public static void Write(Span<byte> into, in AppendRequestHeader header, in ProducerStamp stamp, ReadOnlySpan<int> lengths)
     {
         AppendRequestCodec.Write(into, header);
-        BinaryPrimitives.WriteInt64LittleEndian(into[ProducerAt..], stamp.Id.Value);
-        BinaryPrimitives.WriteInt16LittleEndian(into[EpochAt..], stamp.Epoch.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(into[FirstAt..], stamp.First.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(into[CountAt..], lengths.Length);
-        for (int index = 0; index < lengths.Length; index++)
+        SpanWriter writer = new(into[AppendRequestCodec.HeaderBytes..]);
+        writer.Int64(stamp.Id.Value);
+        writer.UInt16((ushort)stamp.Epoch.Value);
+        writer.Int32(stamp.First.Value);
+        writer.Int32(lengths.Length);
+        foreach (int length in lengths)
         {
-            BinaryPrimitives.WriteInt32LittleEndian(into[HeadBytes(index)..], lengths[index]);
+            writer.Int32(length);
         }
     }
 
     /// <summary>False when these are not the bytes of a request; otherwise the entries are sound. Their values are a slice of <paramref name="request"/>.</summary>
     public static bool TryRead(ReadOnlyMemory<byte> request, out AppendRequestHeader header, out SequencedEntries entries)
     {
-        entries = default;
-        ReadOnlySpan<byte> bytes = request.Span;
-        if (!AppendRequestCodec.TryRead(bytes, out header) || bytes.Length < LengthsAt)
+        SpanReader reader = new(request.Span);
+        bool hasHeader = AppendRequestCodec.TryRead(reader.Bytes(AppendRequestCodec.HeaderBytes), out header);
+        ProducerStamp stamp = new(new ProducerId(reader.Int64()), new ProducerEpoch((short)reader.UInt16()), new SequenceNumber(reader.Int32(int.MaxValue)));
+        int[] lengths = new int[reader.Int32(Math.Min(Limits.ProducerBatchEntriesMax, reader.Remaining / sizeof(int)))];
+        for (int index = 0; index < lengths.Length; index++)
         {
-            return false;
+            lengths[index] = reader.Int32();
         }
 
-        int first = BinaryPrimitives.ReadInt32LittleEndian(bytes[FirstAt..]);
-        int count = BinaryPrimitives.ReadInt32LittleEndian(bytes[CountAt..]);
-        if (first < 0 || count is < 1 or > Limits.ProducerBatchEntriesMax || bytes.Length < HeadBytes(count))
-        {
-            return false;
-        }
-
-        int[] lengths = new int[count];
-        for (int index = 0; index < count; index++)
-        {
-            lengths[index] = BinaryPrimitives.ReadInt32LittleEndian(bytes[HeadBytes(index)..]);
-        }
-
-        ProducerStamp stamp = new(
-            new ProducerId(BinaryPrimitives.ReadInt64LittleEndian(bytes[ProducerAt..])),
-            new ProducerEpoch(BinaryPrimitives.ReadInt16LittleEndian(bytes[EpochAt..])),
-            new SequenceNumber(first));
-        entries = new SequencedEntries(stamp, lengths, request[HeadBytes(count)..]);
-        return entries.IsSound;
+        entries = new SequencedEntries(stamp, lengths, request[^reader.Remaining..]);
+        return hasHeader && !reader.IsFailed && entries.IsSound;
     }
 }

@@ -86,7 +86,7 @@ public sealed class CursorTableTests
         CursorTable table = new(isWhole: true);
         Records(random, 200).ForEach(record => table.Apply(record.Segment, record));
         CursorTable again = new(isWhole: false);
-        foreach (CursorRecord record in CursorSnapshot.Records(Segment(9), 4, [.. table.Cursors], random.Next(1, 500)))
+        foreach (CursorRecord record in CursorSnapshot.Records(Segment(9), 4, [.. table.Cursors], [], random.Next(1, 500)))
         {
             again.IsWhole.ShouldBeFalse();
             again.Apply(Segment(9), CursorRecordCodec.Decode(CursorRecordCodec.Encode(record))!);
@@ -100,7 +100,7 @@ public sealed class CursorTableTests
     public void Records_OfManyCursors_StayWithinABoundedPiece()
     {
         CursorPosition[] cursors = [.. Enumerable.Range(0, 20_000).Select(i => new CursorPosition(Key(i + 1, new string('n', Limits.NameCharsMax)), new Offset(Limits.MetadataNumberMax)))];
-        foreach (CursorRecord record in CursorSnapshot.Records(One, 1, cursors, Limits.CursorSnapshotPieceBytes))
+        foreach (CursorRecord record in CursorSnapshot.Records(One, 1, cursors, [], Limits.CursorSnapshotPieceBytes))
         {
             CursorRecordCodec.Encode(record).Length.ShouldBeLessThan(Limits.CursorSnapshotPieceBytes + 512);
         }

@@ -81,7 +81,7 @@ internal sealed partial class CursorModel
     private static void AddSnapshot(CursorState state, CursorNode node, List<Step<CursorState>> into)
     {
         CursorPosition[] cursors = node.Loaded < 0 ? [] : [new CursorPosition(Key, new Offset(node.Loaded))];
-        CursorRecord[] records = [.. CursorSnapshot.Records(new SegmentNumber(node.Segment), node.Loads, cursors, Limits.CursorSnapshotPieceBytes)];
+        CursorRecord[] records = [.. CursorSnapshot.Records(new SegmentNumber(node.Segment), node.Loads, cursors, [], Limits.CursorSnapshotPieceBytes)];
         if (node.Written < records.Length)
         {
             (CursorState appended, int segment, _) = Append(state, records[node.Written]);

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
@@ -51,20 +50,39 @@ internal static class CursorRecordCodec
             case CursorsPiece piece:
                 WriteHead(writer, Kind.Piece, record.Segment);
                 writer.Number(piece.Snapshot);
-                writer.Number(piece.Cursors.Length);
-                foreach (CursorPosition cursor in piece.Cursors)
-                {
-                    WritePosition(writer, cursor);
-                }
-
+                writer.List(piece.Cursors, WritePosition);
                 break;
             case CursorsEnd end:
                 WriteHead(writer, Kind.End, record.Segment);
                 writer.Number(end.Snapshot);
                 writer.Number(end.Cursors);
                 break;
-            default:
-                WriteGroups(writer, record);
+            case GroupCreated created:
+                WriteHead(writer, Kind.GroupCreated, record.Segment);
+                GroupRecordCodec.WriteKey(writer, created.Key);
+                GroupRecordCodec.WriteStamp(writer, created.Stamp);
+                break;
+            case GroupAcknowledged acknowledged:
+                WriteHead(writer, Kind.GroupAcknowledged, record.Segment);
+                GroupRecordCodec.WriteKey(writer, acknowledged.Key);
+                writer.List(acknowledged.Parts, GroupRecordCodec.WritePart);
+                break;
+            case GroupPlaced placed:
+                WriteHead(writer, Kind.GroupPlaced, record.Segment);
+                GroupRecordCodec.WriteKey(writer, placed.Key);
+                writer.Number(placed.Partition.Value);
+                GroupRecordCodec.WriteStamp(writer, placed.Stamp);
+                writer.Number(placed.Position.Value);
+                writer.Number(placed.Newest.Value);
+                break;
+            case GroupDropped dropped:
+                WriteHead(writer, Kind.GroupDropped, record.Segment);
+                GroupRecordCodec.WriteKey(writer, dropped.Key);
+                break;
+            case GroupsPiece piece:
+                WriteHead(writer, Kind.GroupsPiece, record.Segment);
+                writer.Number(piece.Snapshot);
+                writer.List(piece.Items, GroupRecordCodec.WriteItem);
                 break;
         }
     }
@@ -96,9 +114,21 @@ internal static class CursorRecordCodec
             Kind.Placed => new CursorPlaced(segment, ReadPosition(ref reader, hasNewest)),
             Kind.Dropped => new CursorDropped(segment, ReadKey(ref reader)),
             Kind.Begin => new CursorsBegin(segment, reader.Number(), reader.Number(int.MaxValue)),
-            Kind.Piece => new CursorsPiece(segment, reader.Number(), ReadPositions(ref reader, hasNewest)),
+            Kind.Piece => new CursorsPiece(segment, reader.Number(), reader.List(int.MaxValue, (ref from) => ReadPosition(ref from, hasNewest))),
             Kind.End => new CursorsEnd(segment, reader.Number(), reader.Number(int.MaxValue)),
-            _ => ReadGroups(ref reader, kind, segment, hasNewest),
+            Kind.GroupCreated => new GroupCreated(segment, GroupRecordCodec.ReadKey(ref reader), GroupRecordCodec.ReadStamp(ref reader)),
+            Kind.GroupAcknowledged => new GroupAcknowledged(
+                segment, GroupRecordCodec.ReadKey(ref reader), reader.List(Limits.TopicPartitionsMax, (ref from) => GroupRecordCodec.ReadPart(ref from, hasNewest))),
+            Kind.GroupPlaced => new GroupPlaced(
+                segment,
+                GroupRecordCodec.ReadKey(ref reader),
+                GroupRecordCodec.ReadPartition(ref reader),
+                GroupRecordCodec.ReadStamp(ref reader),
+                new Offset(reader.Number()),
+                ReadNewest(ref reader, hasNewest)),
+            Kind.GroupDropped => new GroupDropped(segment, GroupRecordCodec.ReadKey(ref reader)),
+            Kind.GroupsPiece => new GroupsPiece(segment, reader.Number(), reader.List(int.MaxValue, (ref from) => GroupRecordCodec.ReadItem(ref from, hasNewest))),
+            _ => null,
         };
         return reader.IsAtEnd && segment.Value > 0 ? record : null;
     }
@@ -112,63 +142,23 @@ internal static class CursorRecordCodec
     internal static CursorKey ReadKey(ref MetadataReader reader)
     {
         PartitionId partition = reader.ReadPartitionId();
-        if (!CursorName.TryParse(reader.Name(), out CursorName name) || partition.Topic < TopicId.First || partition.Number.Value >= Limits.TopicPartitionsMax)
+        if (partition.Topic < TopicId.First || partition.Number.Value >= Limits.TopicPartitionsMax)
         {
             reader.Break();
         }
 
-        return new CursorKey(partition, name);
+        return new CursorKey(partition, ReadName(ref reader));
     }
 
-    private static void WriteGroups(MetadataWriter writer, CursorRecord record)
+    internal static CursorName ReadName(ref MetadataReader reader)
     {
-        switch (record)
+        if (!CursorName.TryParse(reader.Name(), out CursorName name))
         {
-            case GroupCreated created:
-                WriteHead(writer, Kind.GroupCreated, record.Segment);
-                GroupRecordCodec.WriteKey(writer, created.Key);
-                GroupRecordCodec.WriteStamp(writer, created.Stamp);
-                break;
-            case GroupAcknowledged acknowledged:
-                WriteHead(writer, Kind.GroupAcknowledged, record.Segment);
-                GroupRecordCodec.WriteKey(writer, acknowledged.Key);
-                GroupRecordCodec.WriteParts(writer, acknowledged.Parts);
-                break;
-            case GroupPlaced placed:
-                WriteHead(writer, Kind.GroupPlaced, record.Segment);
-                GroupRecordCodec.WriteKey(writer, placed.Key);
-                writer.Number(placed.Partition.Value);
-                GroupRecordCodec.WriteStamp(writer, placed.Stamp);
-                writer.Number(placed.Position.Value);
-                writer.Number(placed.Newest.Value);
-                break;
-            case GroupDropped dropped:
-                WriteHead(writer, Kind.GroupDropped, record.Segment);
-                GroupRecordCodec.WriteKey(writer, dropped.Key);
-                break;
-            case GroupsPiece piece:
-                WriteHead(writer, Kind.GroupsPiece, record.Segment);
-                writer.Number(piece.Snapshot);
-                GroupRecordCodec.WriteItems(writer, piece.Items);
-                break;
+            reader.Break();
         }
-    }
 
-    private static CursorRecord? ReadGroups(ref MetadataReader reader, Kind kind, SegmentNumber segment, bool hasNewest) => kind switch
-    {
-        Kind.GroupCreated => new GroupCreated(segment, GroupRecordCodec.ReadKey(ref reader), GroupRecordCodec.ReadStamp(ref reader)),
-        Kind.GroupAcknowledged => new GroupAcknowledged(segment, GroupRecordCodec.ReadKey(ref reader), GroupRecordCodec.ReadParts(ref reader, hasNewest)),
-        Kind.GroupPlaced => new GroupPlaced(
-            segment,
-            GroupRecordCodec.ReadKey(ref reader),
-            GroupRecordCodec.ReadPartition(ref reader),
-            GroupRecordCodec.ReadStamp(ref reader),
-            new Offset(reader.Number()),
-            ReadNewest(ref reader, hasNewest)),
-        Kind.GroupDropped => new GroupDropped(segment, GroupRecordCodec.ReadKey(ref reader)),
-        Kind.GroupsPiece => new GroupsPiece(segment, reader.Number(), GroupRecordCodec.ReadItems(ref reader, hasNewest)),
-        _ => null,
-    };
+        return name;
+    }
 
     private static void WriteHead(MetadataWriter writer, Kind kind, SegmentNumber segment)
     {
@@ -178,7 +168,7 @@ internal static class CursorRecordCodec
 
     internal static SegmentNumber ReadNewest(ref MetadataReader reader, bool hasNewest) => hasNewest ? reader.ReadSegmentNumber() : default;
 
-    private static void WritePosition(MetadataWriter writer, in CursorPosition cursor)
+    private static void WritePosition(MetadataWriter writer, CursorPosition cursor)
     {
         WriteKey(writer, cursor.Key);
         writer.Number(cursor.Position.Value);
@@ -187,16 +177,4 @@ internal static class CursorRecordCodec
 
     private static CursorPosition ReadPosition(ref MetadataReader reader, bool hasNewest) =>
         new(ReadKey(ref reader), new Offset(reader.Number()), ReadNewest(ref reader, hasNewest));
-
-    private static ImmutableArray<CursorPosition> ReadPositions(ref MetadataReader reader, bool hasNewest)
-    {
-        int count = reader.Count(int.MaxValue);
-        ImmutableArray<CursorPosition>.Builder cursors = ImmutableArray.CreateBuilder<CursorPosition>(count);
-        for (int i = 0; i < count && !reader.IsBroken; i++)
-        {
-            cursors.Add(ReadPosition(ref reader, hasNewest));
-        }
-
-        return cursors.ToImmutable();
-    }
 }

@@ -107,18 +107,8 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
         }
     }
 
-    private static bool Add(PendingSnapshot pending, CursorsPiece piece)
-    {
-        foreach (CursorPosition cursor in piece.Cursors)
-        {
-            if (!pending.Positions.TryAdd(cursor.Key, cursor))
-            {
-                return false;
-            }
-        }
-
-        return pending.Count <= pending.Cursors;
-    }
+    private static bool Add(PendingSnapshot pending, CursorsPiece piece) =>
+        piece.Cursors.All(cursor => pending.Positions.TryAdd(cursor.Key, cursor)) && pending.Count <= pending.Cursors;
 
     private static bool Add(PendingSnapshot pending, GroupsPiece piece)
     {

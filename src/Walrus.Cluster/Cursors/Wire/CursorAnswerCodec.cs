@@ -1,6 +1,3 @@
-using System.Buffers.Binary;
-using System.Text;
-using System.Text.Unicode;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
@@ -11,62 +8,40 @@ internal static class CursorAnswerCodec
     private const byte Version = 1;
     private const byte PositionFlag = 1;
     private const byte EntryFlag = 2;
-    private const int FateAt = sizeof(byte);
-    private const int FlagsAt = FateAt + sizeof(byte);
-    private const int PositionAt = FlagsAt + sizeof(byte);
-    private const int OffsetAt = PositionAt + sizeof(long);
-    private const int TimestampAt = OffsetAt + sizeof(long);
-
-    /// <summary>Bytes before the value or the reason.</summary>
-    public const int HeadBytes = TimestampAt + sizeof(long);
+    private const int HeadBytes = (3 * sizeof(byte)) + (3 * sizeof(long)); // Before the value or the reason.
 
     /// <summary>The bytes of an answer before the entry's value, which follows when there is an entry.</summary>
     public static byte[] EncodeHead(in CursorAnswer answer)
     {
-        Span<byte> reason = stackalloc byte[Limits.PeerRefusalTextBytesMax];
-        int reasonBytes = 0;
-        if (answer.Entry is null)
-        {
-            _ = Utf8.FromUtf16(answer.Reason ?? "", reason, out _, out reasonBytes); // What does not fit is cut between two characters.
-        }
-
-        byte[] head = new byte[HeadBytes + reasonBytes];
-        head[0] = Version;
-        head[FateAt] = (byte)answer.Fate;
-        head[FlagsAt] = (byte)((answer.Position is null ? 0 : PositionFlag) | (answer.Entry is null ? 0 : EntryFlag));
-        BinaryPrimitives.WriteInt64LittleEndian(head.AsSpan(PositionAt), answer.Position?.Value ?? 0);
-        BinaryPrimitives.WriteInt64LittleEndian(head.AsSpan(OffsetAt), answer.Entry?.Offset.Value ?? 0);
-        BinaryPrimitives.WriteInt64LittleEndian(head.AsSpan(TimestampAt), answer.Entry?.Timestamp.UnixMilliseconds ?? 0);
-        reason[..reasonBytes].CopyTo(head.AsSpan(HeadBytes));
+        byte[] reason = answer.Entry is null ? ClusterFields.ReasonBytes(answer.Reason) : [];
+        byte[] head = new byte[HeadBytes + reason.Length];
+        SpanWriter writer = new(head);
+        writer.Byte(Version);
+        writer.Byte((byte)answer.Fate);
+        writer.Byte((byte)((answer.Position is null ? 0 : PositionFlag) | (answer.Entry is null ? 0 : EntryFlag)));
+        writer.Int64(answer.Position?.Value ?? 0);
+        writer.Int64(answer.Entry?.Offset.Value ?? 0);
+        writer.Int64(answer.Entry?.Timestamp.UnixMilliseconds ?? 0);
+        writer.Bytes(reason);
         return head;
     }
 
     /// <summary>False when these are not the bytes of an answer. What it returns is its own.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out CursorAnswer answer)
     {
-        answer = default;
-        if (bytes.Length < HeadBytes || bytes[0] != Version || bytes[FateAt] > (byte)CursorFate.TopicGone || bytes[FlagsAt] > (PositionFlag | EntryFlag))
-        {
-            return false;
-        }
+        SpanReader reader = new(bytes);
+        reader.Require(Version);
+        CursorFate fate = (CursorFate)reader.Byte((byte)CursorFate.TopicGone);
+        byte flags = reader.Byte(PositionFlag | EntryFlag);
+        Offset position = new(reader.Natural());
+        Offset offset = new(reader.Natural());
+        EntryTimestamp timestamp = new(reader.Int64());
+        ReadOnlySpan<byte> rest = reader.Bytes(reader.Remaining);
+        Entry? entry = (flags & EntryFlag) == 0 ? null : new Entry(offset, timestamp, rest.ToArray());
+        string? reason = entry is null ? ClusterFields.ReasonOf(rest) : null;
+        answer = new CursorAnswer(fate, (flags & PositionFlag) == 0 ? null : position, entry, reason is "" ? null : reason);
 
-        bool hasPosition = (bytes[FlagsAt] & PositionFlag) != 0;
-        bool hasEntry = (bytes[FlagsAt] & EntryFlag) != 0;
-        long position = BinaryPrimitives.ReadInt64LittleEndian(bytes[PositionAt..]);
-        long offset = BinaryPrimitives.ReadInt64LittleEndian(bytes[OffsetAt..]);
-        long timestamp = BinaryPrimitives.ReadInt64LittleEndian(bytes[TimestampAt..]);
-        ReadOnlySpan<byte> rest = bytes[HeadBytes..];
-        if (position < 0 || offset < 0 || (!hasPosition && position != 0) || (!hasEntry && !IsReason(rest, offset, timestamp)))
-        {
-            return false;
-        }
-
-        Entry? entry = hasEntry ? new Entry(new Offset(offset), new EntryTimestamp(timestamp), rest.ToArray()) : null;
-        string? reason = hasEntry || rest.IsEmpty ? null : Encoding.UTF8.GetString(rest);
-        answer = new CursorAnswer((CursorFate)bytes[FateAt], hasPosition ? new Offset(position) : null, entry, reason);
-        return true;
+        // What a flag does not announce is 0.
+        return !reader.IsFailed && (answer.Position is not null || position == default) && (entry is not null || (reason is not null && offset == default && timestamp == default));
     }
-
-    private static bool IsReason(ReadOnlySpan<byte> rest, long offset, long timestamp) =>
-        rest.Length <= Limits.PeerRefusalTextBytesMax && Utf8.IsValid(rest) && offset == 0 && timestamp == 0;
 }

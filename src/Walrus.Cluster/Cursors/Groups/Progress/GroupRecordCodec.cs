@@ -15,12 +15,12 @@ internal static class GroupRecordCodec
     public static GroupKey ReadKey(ref MetadataReader reader)
     {
         TopicId topic = new(reader.Number());
-        if (!CursorName.TryParse(reader.Name(), out CursorName name) || topic < TopicId.First)
+        if (topic < TopicId.First)
         {
             reader.Break();
         }
 
-        return new GroupKey(topic, name);
+        return new GroupKey(topic, CursorRecordCodec.ReadName(ref reader));
     }
 
     public static void WriteStamp(MetadataWriter writer, HandOutStamp stamp)
@@ -31,7 +31,7 @@ internal static class GroupRecordCodec
 
     public static HandOutStamp ReadStamp(ref MetadataReader reader) => new(reader.ReadSegmentNumber(), reader.Number());
 
-    public static void WritePart(MetadataWriter writer, in AckedPart part)
+    public static void WritePart(MetadataWriter writer, AckedPart part)
     {
         writer.Number(part.Partition.Value);
         writer.Number(part.Position.Value);
@@ -73,53 +73,17 @@ internal static class GroupRecordCodec
 
     public static PartitionNumber ReadPartition(ref MetadataReader reader) => new(reader.Number(Limits.TopicPartitionsMax - 1));
 
-    public static void WriteParts(MetadataWriter writer, ImmutableArray<AckedPart> parts)
+    public static void WriteItem(MetadataWriter writer, GroupItem item)
     {
-        writer.Number(parts.Length);
-        foreach (AckedPart part in parts)
+        WriteKey(writer, item.Key);
+        WriteStamp(writer, item.Stamp);
+        writer.Flag(item.Part is not null);
+        if (item.Part is { } part)
         {
             WritePart(writer, part);
         }
     }
 
-    public static ImmutableArray<AckedPart> ReadParts(ref MetadataReader reader, bool hasNewest)
-    {
-        int count = reader.Count(Limits.TopicPartitionsMax);
-        ImmutableArray<AckedPart>.Builder parts = ImmutableArray.CreateBuilder<AckedPart>(count);
-        for (int i = 0; i < count && !reader.IsBroken; i++)
-        {
-            parts.Add(ReadPart(ref reader, hasNewest));
-        }
-
-        return parts.ToImmutable();
-    }
-
-    public static void WriteItems(MetadataWriter writer, ImmutableArray<GroupItem> items)
-    {
-        writer.Number(items.Length);
-        foreach (GroupItem item in items)
-        {
-            WriteKey(writer, item.Key);
-            WriteStamp(writer, item.Stamp);
-            writer.Flag(item.Part is not null);
-            if (item.Part is { } part)
-            {
-                WritePart(writer, part);
-            }
-        }
-    }
-
-    public static ImmutableArray<GroupItem> ReadItems(ref MetadataReader reader, bool hasNewest)
-    {
-        int count = reader.Count(int.MaxValue);
-        ImmutableArray<GroupItem>.Builder items = ImmutableArray.CreateBuilder<GroupItem>();
-        for (int i = 0; i < count && !reader.IsBroken; i++)
-        {
-            GroupKey key = ReadKey(ref reader);
-            HandOutStamp stamp = ReadStamp(ref reader);
-            items.Add(new GroupItem(key, stamp, reader.Flag() ? ReadPart(ref reader, hasNewest) : null));
-        }
-
-        return items.ToImmutable();
-    }
+    public static GroupItem ReadItem(ref MetadataReader reader, bool hasNewest) =>
+        new(ReadKey(ref reader), ReadStamp(ref reader), reader.Flag() ? ReadPart(ref reader, hasNewest) : null);
 }

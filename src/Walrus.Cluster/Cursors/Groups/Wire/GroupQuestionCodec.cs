@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
@@ -36,11 +35,7 @@ internal static class GroupQuestionCodec
 
         if (question.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
         {
-            writer.Number(question.Receipts.Length);
-            foreach (DeliveryReceipt receipt in question.Receipts)
-            {
-                WriteReceipt(writer, receipt);
-            }
+            writer.List(question.Receipts, WriteReceipt);
         }
         else if (question.Verb == GroupVerb.Place)
         {
@@ -68,7 +63,7 @@ internal static class GroupQuestionCodec
         return reader.IsAtEnd ? question : null;
     }
 
-    public static void WriteReceipt(MetadataWriter writer, in DeliveryReceipt receipt)
+    public static void WriteReceipt(MetadataWriter writer, DeliveryReceipt receipt)
     {
         writer.Number(receipt.Partition.Value);
         writer.Number(receipt.Offset.Value);
@@ -98,14 +93,7 @@ internal static class GroupQuestionCodec
 
         if (question.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
         {
-            int count = reader.Count(Limits.GroupReceiptsMax);
-            ImmutableArray<DeliveryReceipt>.Builder receipts = ImmutableArray.CreateBuilder<DeliveryReceipt>(count);
-            for (int i = 0; i < count && !reader.IsBroken; i++)
-            {
-                receipts.Add(ReadReceipt(ref reader));
-            }
-
-            return question with { Receipts = receipts.ToImmutable() };
+            return question with { Receipts = reader.List(Limits.GroupReceiptsMax, ReadReceipt) };
         }
 
         return question.Verb == GroupVerb.Place
