@@ -26,34 +26,12 @@ internal sealed class OwnedPartition<TOwner>(PartitionId partition)
     /// <summary>True while a proposal to trim is on its way.</summary>
     public bool IsTrimming { get; set; }
 
-    public void BeginLoad(OwnedSegment segment, CancellationTokenSource cancellation)
+    /// <summary>From here on it is in <paramref name="state"/>, with the load or the owner that belongs to that; without a segment when it does nothing.</summary>
+    public void Become(OwnershipState state, OwnedSegment? segment, CancellationTokenSource? loading = null, TOwner? owner = null)
     {
-        State = OwnershipState.Loading;
+        State = state;
         Segment = segment;
-        Loading = cancellation;
-        _owner = null;
-    }
-
-    public void Serve(TOwner owner)
-    {
-        State = OwnershipState.Serving;
-        Loading = null;
+        Loading = loading;
         _owner = owner;
-    }
-
-    public void Fail(long retryAt)
-    {
-        State = OwnershipState.Broken;
-        Loading = null;
-        _owner = null;
-        RetryAt = retryAt;
-    }
-
-    public void Release()
-    {
-        State = OwnershipState.None;
-        Segment = null;
-        Loading = null;
-        _owner = null;
     }
 }

@@ -9,7 +9,7 @@ namespace Walrus.Cluster;
 public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment, IClusterView view, IPartitionAppender appender)
 {
     private readonly Lock _gate = new();
-    private Offset _acknowledgedEnd = segment.Base;
+    private long _acknowledgedEnd = segment.Base.Value;
 
     /// <summary>The partition.</summary>
     public PartitionId Partition => partition;
@@ -24,16 +24,7 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     public bool WasWritten { get; private set; }
 
     /// <summary>After the last entry that is known to be acknowledged.</summary>
-    public Offset AcknowledgedEnd
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _acknowledgedEnd;
-            }
-        }
-    }
+    public Offset AcknowledgedEnd => new(Volatile.Read(ref _acknowledgedEnd));
 
     /// <summary>Appends to the partition's open segment, whichever that is by then; <see cref="TryAcknowledge"/> says whether it was this one.</summary>
     public ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> record)
@@ -43,19 +34,20 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     }
 
     /// <summary>
-    /// Notes an acknowledged entry; false when it does not lie in this segment. The view is at least as new as the lease by which the entry went to another one,
+    /// Notes the end of an append; false when it is not acknowledged in this segment. The view is at least as new as the lease by which the entry went to another one,
     /// so an owner that was not told yet learns here that it is one no longer.
     /// </summary>
-    public bool TryAcknowledge(Offset at)
+    public bool TryAcknowledge(in AppendOutcome outcome)
     {
-        if (at < Base || view.State.FindPartition(partition)?.At(at)?.Number != Number)
+        Offset at = outcome.Offset;
+        if (outcome.Fate != AppendFate.Acknowledged || at < Base || view.State.FindPartition(partition)?.At(at)?.Number != Number)
         {
             return false;
         }
 
         lock (_gate)
         {
-            _acknowledgedEnd = Offset.Max(_acknowledgedEnd, at.Next);
+            Volatile.Write(ref _acknowledgedEnd, Math.Max(_acknowledgedEnd, at.Next.Value));
         }
 
         return true;

@@ -9,44 +9,23 @@ namespace Walrus.Cluster;
 /// </summary>
 /// <typeparam name="TState">What the records of a partition come to.</typeparam>
 /// <typeparam name="TOwner">What serves by it.</typeparam>
-public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
+/// <param name="topic">The internal topic.</param>
+/// <param name="parts">What they work with.</param>
+/// <param name="newState">A state without records; true when the partition's first one comes next.</param>
+/// <param name="newOwner">Serves by a state whose snapshot is acknowledged in the segment.</param>
+public sealed class PartitionOwners<TState, TOwner>(TopicName topic, CoordinationParts parts, Func<bool, TState> newState, Func<OwnedSegment, TState, TOwner> newOwner) : IAsyncDisposable
     where TState : class, IPartitionState
     where TOwner : class, IPartitionOwner<TState>
 {
     private readonly Lock _gate = new();
-    private readonly TopicName _topic;
-    private readonly IClusterView _view;
-    private readonly IPartitionAppender _appender;
-    private readonly IMetadataProposer _proposer;
-    private readonly TimeProvider _time;
-    private readonly StateLoader<TState> _loader;
-    private readonly Func<OwnedSegment, TState, TOwner> _newOwner;
-    private readonly CoordinationLog _log;
+    private readonly StateLoader<TState> _loader = new(parts.Reader, parts.View, newState);
+    private readonly CoordinationLog _log = new(parts.Log, parts.View.Own.Node);
     private readonly HashSet<Task> _tasks = [];
     private readonly CancellationTokenSource _stopping = new();
     private ImmutableArray<OwnedPartition<TOwner>> _partitions = [];
     private long _snapshots;
-    private long _sweptAt;
+    private long _sweptAt = parts.Time.GetTimestamp();
     private bool _isStopped;
-
-    /// <summary>Owners of nothing before <see cref="Reconcile(ClusterMetadata)"/>.</summary>
-    /// <param name="topic">The internal topic.</param>
-    /// <param name="parts">What they work with.</param>
-    /// <param name="newState">A state without records; true when the partition's first one comes next.</param>
-    /// <param name="newOwner">Serves by a state whose snapshot is acknowledged in the segment.</param>
-    public PartitionOwners(TopicName topic, CoordinationParts parts, Func<bool, TState> newState, Func<OwnedSegment, TState, TOwner> newOwner)
-    {
-        ArgumentNullException.ThrowIfNull(parts);
-        _topic = topic;
-        _view = parts.View;
-        _appender = parts.Appender;
-        _proposer = parts.Proposer;
-        _time = parts.Time;
-        _loader = new StateLoader<TState>(parts.Reader, parts.View, newState);
-        _newOwner = newOwner;
-        _log = new CoordinationLog(parts.Log, parts.View.Own.Node);
-        _sweptAt = _time.GetTimestamp();
-    }
 
     /// <summary>How many partitions the topic has; 0 while this node does not know it.</summary>
     public int Count => _partitions.Length;
@@ -68,22 +47,26 @@ public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
         List<Action> effects = [];
         lock (_gate)
         {
-            if (_isStopped || state.FindTopic(_topic) is not { } topic)
+            if (_isStopped || state.FindTopic(topic) is not { } known)
             {
                 return;
             }
 
-            if (_partitions.Length != topic.Partitions.Length)
+            if (_partitions.Length != known.Partitions.Length)
             {
-                _partitions = [.. Enumerable.Range(0, topic.Partitions.Length).Select(number => new OwnedPartition<TOwner>(topic.PartitionId(number)))];
+                _partitions = [.. Enumerable.Range(0, known.Partitions.Length).Select(number => new OwnedPartition<TOwner>(known.PartitionId(number)))];
             }
 
             foreach (OwnedPartition<TOwner> owned in _partitions)
             {
-                Reconcile(state, owned, topic.Partitions[owned.Partition.Number.Value], effects);
+                Reconcile(state, owned, known.Partitions[owned.Partition.Number.Value], effects);
             }
 
-            Sweep(effects);
+            if (parts.Time.GetElapsedTime(_sweptAt) >= Limits.CursorIdleMax)
+            {
+                _sweptAt = parts.Time.GetTimestamp();
+                effects.AddRange(Serving.Select(owner => (Action)owner.Sweep));
+            }
         }
 
         effects.ForEach(effect => effect());
@@ -106,7 +89,6 @@ public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
             foreach (OwnedPartition<TOwner> owned in _partitions)
             {
                 Retire(owned, effects);
-                owned.Release();
             }
         }
 
@@ -120,26 +102,25 @@ public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
     {
         if (owned is { State: OwnershipState.Serving, Owner.IsBroken: true })
         {
-            owned.Fail(RetryAt());
+            Fail(owned);
         }
 
-        bool mayRetry = _time.GetTimestamp() >= owned.RetryAt;
-        SegmentMetadata? held = OwnershipRules.Held(state, partition, _view.Own);
+        bool mayRetry = parts.Time.GetTimestamp() >= owned.RetryAt;
+        SegmentMetadata? held = OwnershipRules.Held(state, partition, parts.View.Own);
         switch (OwnershipRules.Decide(held?.Number, owned.State, owned.Segment?.Number ?? default, mayRetry))
         {
             case OwnershipStep.Release:
                 _log.Released(owned.Partition, owned.Segment!.Number);
                 Retire(owned, effects);
-                owned.Release();
                 break;
             case OwnershipStep.Load:
                 TState? handedOn = owned.Owner?.TryHandOn(held!.Base);
                 OwnedSegment segment = owned.Segment is { } same && same.Number == held!.Number
                     ? same
-                    : new OwnedSegment(owned.Partition, held!, _view, _appender);
+                    : new OwnedSegment(owned.Partition, held!, parts.View, parts.Appender);
                 Retire(owned, effects);
                 CancellationTokenSource cancellation = new();
-                owned.BeginLoad(segment, cancellation);
+                owned.Become(OwnershipState.Loading, segment, cancellation);
                 effects.Add(() => Run(LoadAsync(owned, segment, partition, handedOn, cancellation)));
                 break;
             case OwnershipStep.Stay when owned.State == OwnershipState.Serving && partition.First.Number != owned.Segment!.Number && !owned.IsTrimming && mayRetry:
@@ -149,10 +130,12 @@ public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
         }
     }
 
+    /// <summary>Leaves the partition; what served or loaded is ended by <paramref name="effects"/>, outside the lock.</summary>
     private static void Retire(OwnedPartition<TOwner> owned, List<Action> effects)
     {
         TOwner? owner = owned.Owner;
         CancellationTokenSource? loading = owned.Loading;
+        owned.Become(OwnershipState.None, segment: null);
         effects.Add(() =>
         {
             owner?.Dispose();
@@ -160,48 +143,28 @@ public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
         });
     }
 
-    private void Sweep(List<Action> effects)
-    {
-        if (_time.GetElapsedTime(_sweptAt) >= Limits.CursorIdleMax)
-        {
-            _sweptAt = _time.GetTimestamp();
-            effects.AddRange(Serving.Select(owner => (Action)owner.Sweep));
-        }
-    }
-
     private async Task LoadAsync(OwnedPartition<TOwner> owned, OwnedSegment segment, PartitionMetadata chain, TState? handedOn, CancellationTokenSource cancellation)
     {
-        string? problem;
         try
         {
-            StateLoad<TState> load = handedOn is not null ? StateLoad<TState>.Of(handedOn) : await _loader.ReadAsync(chain, segment, cancellation.Token);
-            problem = load.Problem;
-            if (load.State is { } state)
+            TState state = handedOn ?? await _loader.ReadAsync(chain, segment, cancellation.Token);
+            await _loader.WriteAsync(state, segment, Interlocked.Increment(ref _snapshots), cancellation.Token);
+            if (TryServe(owned, segment, state))
             {
-                problem = await _loader.WriteAsync(state, segment, Interlocked.Increment(ref _snapshots), cancellation.Token);
-                if (problem is null && TryServe(owned, segment, state))
-                {
-                    _log.Owns(segment.Partition, segment.Number, handedOn is null ? "read from the log" : "remembered");
-                    return;
-                }
+                _log.Owns(segment.Partition, segment.Number, handedOn is null ? "read from the log" : "remembered");
             }
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            problem = null; // Another load is under way, or nothing is to be loaded any more.
+            // Another load is under way, or nothing is to be loaded any more.
         }
         catch (Exception e)
         {
-            problem = e.Message;
+            _log.LoadFailed(segment.Partition, segment.Number, e.Message);
         }
         finally
         {
             EndLoad(owned, cancellation);
-        }
-
-        if (problem is not null)
-        {
-            _log.LoadFailed(segment.Partition, segment.Number, problem);
         }
     }
 
@@ -214,7 +177,7 @@ public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
                 return false;
             }
 
-            owned.Serve(_newOwner(segment, state));
+            owned.Become(OwnershipState.Serving, segment, owner: newOwner(segment, state));
             return true;
         }
     }
@@ -226,7 +189,7 @@ public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
         {
             if (owned.State == OwnershipState.Loading && owned.Loading == cancellation)
             {
-                owned.Fail(RetryAt());
+                Fail(owned);
             }
         }
     }
@@ -237,9 +200,9 @@ public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
         string? problem = null;
         try
         {
-            using CancellationTokenSource timeout = new(Limits.CursorTrimMax, _time);
+            using CancellationTokenSource timeout = new(Limits.CursorTrimMax, parts.Time);
             using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
-            ProposalOutcome outcome = await _proposer.ProposeAsync(new TrimSegments(owned.Partition, through), either.Token);
+            ProposalOutcome outcome = await parts.Proposer.ProposeAsync(new TrimSegments(owned.Partition, through), either.Token);
             problem = outcome.IsSuccess ? null : outcome.Result is { } result ? RefusalTexts.Describe(result) : outcome.Fate.ToString();
         }
         catch (OperationCanceledException)
@@ -263,7 +226,13 @@ public sealed class PartitionOwners<TState, TOwner> : IAsyncDisposable
         }
     }
 
-    private long RetryAt() => _time.GetTimestamp() + (long)(Limits.CursorLoadPause.TotalSeconds * _time.TimestampFrequency);
+    private void Fail(OwnedPartition<TOwner> owned)
+    {
+        owned.Become(OwnershipState.Broken, owned.Segment);
+        owned.RetryAt = RetryAt();
+    }
+
+    private long RetryAt() => parts.Time.GetTimestamp() + (long)(Limits.CursorLoadPause.TotalSeconds * parts.Time.TimestampFrequency);
 
     private void Run(Task task)
     {

@@ -17,7 +17,8 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     /// segment, or an operator has given up what was lost (TRIM).
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<StateLoad<TState>> ReadAsync(PartitionMetadata chain, OwnedSegment segment, CancellationToken cancellationToken)
+    /// <exception cref="IOException">Something cannot be read, at least not now.</exception>
+    public async Task<TState> ReadAsync(PartitionMetadata chain, OwnedSegment segment, CancellationToken cancellationToken)
     {
         List<SegmentMetadata> before = [.. chain.Segments.Where(item => item.Number.Value < segment.Number.Value)];
         TState state = newState(before.Count == 0);
@@ -26,111 +27,93 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         {
             SegmentMetadata start = before[--next];
             state = newState(start.Number == SegmentNumber.First);
-            if (await ReplayAsync(state, segment.Partition, start, cancellationToken) is { } problem)
-            {
-                return StateLoad<TState>.Failed(problem);
-            }
+            await ReplayAsync(state, segment.Partition, start, cancellationToken);
         }
 
         for (int i = next + 1; i < before.Count; i++)
         {
-            if (await ReplayAsync(state, segment.Partition, before[i], cancellationToken) is { } problem)
-            {
-                return StateLoad<TState>.Failed(problem);
-            }
+            await ReplayAsync(state, segment.Partition, before[i], cancellationToken);
         }
 
         // An earlier owner of this very life may have got some way in this segment.
-        if (segment.WasWritten && await ReplayOwnAsync(state, segment, cancellationToken) is { } own)
+        if (segment.WasWritten)
         {
-            return StateLoad<TState>.Failed(own);
+            Offset acknowledged = segment.AcknowledgedEnd;
+            Offset reached = await ReplayAsync(state, new SegmentId(segment.Partition, segment.Number), segment.Base, new Offset(Limits.MetadataNumberMax), cancellationToken);
+            if (reached < acknowledged)
+            {
+                throw new IOException($"segment {segment.Number} was acknowledged up to {acknowledged}, but could only be read up to {reached}");
+            }
         }
 
-        return state.IsWhole ? StateLoad<TState>.Of(state) : StateLoad<TState>.Failed("no complete snapshot is left");
+        return state.IsWhole ? state : throw new IOException("no complete snapshot is left");
     }
 
-    /// <summary>Writes all that belongs to topics that are still there as a snapshot, and waits until it is acknowledged. Null, or why it is not whole; then nothing may be served.</summary>
-    public async Task<string?> WriteAsync(TState state, OwnedSegment segment, long snapshot, CancellationToken cancellationToken)
+    /// <summary>Writes all that belongs to topics that are still there as a snapshot, and waits until it is acknowledged.</summary>
+    /// <exception cref="IOException">The snapshot is not whole: nothing may be served.</exception>
+    public async Task WriteAsync(TState state, OwnedSegment segment, long snapshot, CancellationToken cancellationToken)
     {
         state.ForgetGone(view.State);
         Queue<Task<AppendOutcome>> appends = [];
         foreach (byte[] record in state.Snapshot(segment.Number, snapshot))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (appends.Count == Limits.CursorSnapshotPiecesInFlight && await EndAsync(appends, segment, cancellationToken) is { } early)
+            if (appends.Count == Limits.CursorSnapshotPiecesInFlight)
             {
-                return early;
+                Acknowledge(segment, await appends.Dequeue().WaitAsync(cancellationToken));
             }
 
             appends.Enqueue(segment.AppendAsync(record).AsTask());
         }
 
-        while (appends.Count > 0)
+        foreach (Task<AppendOutcome> append in appends)
         {
-            if (await EndAsync(appends, segment, cancellationToken) is { } late)
-            {
-                return late;
-            }
+            Acknowledge(segment, await append.WaitAsync(cancellationToken));
         }
-
-        return null;
     }
 
-    private static async Task<string?> EndAsync(Queue<Task<AppendOutcome>> appends, OwnedSegment segment, CancellationToken cancellationToken)
+    private static void Acknowledge(OwnedSegment segment, in AppendOutcome outcome)
     {
-        AppendOutcome outcome = await appends.Dequeue().WaitAsync(cancellationToken);
-        return outcome.Fate != AppendFate.Acknowledged
-            ? $"the snapshot was not acknowledged: {outcome.Failure?.Message ?? outcome.Fate.ToString()}"
-            : segment.TryAcknowledge(outcome.Offset) ? null : "the snapshot went to another segment";
-    }
-
-    private async Task<string?> ReplayAsync(TState state, PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
-    {
-        if (segment.SealedEnd is not { } end)
+        if (!segment.TryAcknowledge(outcome))
         {
-            return $"segment {segment.Number} is not sealed";
+            throw new IOException(outcome.Fate == AppendFate.Acknowledged
+                ? "the snapshot went to another segment"
+                : $"the snapshot was not acknowledged: {outcome.Failure?.Message ?? outcome.Fate.ToString()}");
         }
-
-        (Offset reached, string? problem) = await ReplayAsync(state, new SegmentId(partition, segment.Number), segment.Base, end, cancellationToken);
-        return problem ?? (reached == end ? null : $"segment {segment.Number} ends at {end}, but could only be read up to {reached}");
     }
 
-    private async Task<string?> ReplayOwnAsync(TState state, OwnedSegment segment, CancellationToken cancellationToken)
+    private async Task ReplayAsync(TState state, PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
     {
-        Offset acknowledged = segment.AcknowledgedEnd;
-        (Offset reached, string? problem) = await ReplayAsync(
-            state, new SegmentId(segment.Partition, segment.Number), segment.Base, new Offset(Limits.MetadataNumberMax), cancellationToken);
-        return problem ?? (reached >= acknowledged ? null : $"segment {segment.Number} was acknowledged up to {acknowledged}, but could only be read up to {reached}");
-    }
-
-    private async Task<(Offset Reached, string? Problem)> ReplayAsync(
-        TState state, SegmentId segment, Offset from, Offset end, CancellationToken cancellationToken)
-    {
-        while (from < end)
+        Offset end = segment.SealedEnd ?? throw new IOException($"segment {segment.Number} is not sealed");
+        Offset reached = await ReplayAsync(state, new SegmentId(partition, segment.Number), segment.Base, end, cancellationToken);
+        if (reached != end)
         {
-            PartitionRead read = await ReadAsync(segment, from, cancellationToken);
-            if (read.Fate == ReadFate.AtEnd)
-            {
-                break;
-            }
+            throw new IOException($"segment {segment.Number} ends at {end}, but could only be read up to {reached}");
+        }
+    }
 
+    /// <summary>Returns how far it came.</summary>
+    private async Task<Offset> ReplayAsync(TState state, SegmentId segment, Offset from, Offset end, CancellationToken cancellationToken)
+    {
+        while (from < end && await ReadAsync(segment, from, cancellationToken) is { Fate: not ReadFate.AtEnd } read)
+        {
             if (read.Fate != ReadFate.Entries)
             {
-                return (from, $"segment {segment.Number} cannot be read at {from}: {read.Reason ?? read.Fate.ToString()}");
+                throw new IOException($"segment {segment.Number} cannot be read at {from}: {read.Reason ?? read.Fate.ToString()}");
             }
 
             foreach (Entry entry in read.Entries)
             {
                 if (entry.Offset != from || !state.TryApply(segment.Number, entry.Value))
                 {
-                    return (from, $"segment {segment.Number} has no valid record at {from}");
+                    throw new IOException($"segment {segment.Number} has no valid record at {from}");
                 }
 
                 from = from.Next;
             }
         }
 
-        return (from, null);
+        return from;
     }
 
     private async Task<PartitionRead> ReadAsync(SegmentId segment, Offset from, CancellationToken cancellationToken)
@@ -144,13 +127,4 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
             return new PartitionRead(ReadFate.Unavailable, [], default, e.Message);
         }
     }
-}
-
-/// <summary>The end of a load: a state, or why there is none yet.</summary>
-internal readonly record struct StateLoad<TState>(TState? State, string? Problem)
-    where TState : class
-{
-    public static StateLoad<TState> Of(TState state) => new(state, null);
-
-    public static StateLoad<TState> Failed(string problem) => new(null, problem);
 }

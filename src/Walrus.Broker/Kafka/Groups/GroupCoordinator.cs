@@ -177,7 +177,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         try
         {
             AppendOutcome outcome = await append.ConfigureAwait(false);
-            isHere = outcome.Fate == AppendFate.Acknowledged && _segment.TryAcknowledge(outcome.Offset);
+            isHere = _segment.TryAcknowledge(outcome);
         }
         finally
         {

@@ -161,7 +161,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     /// </summary>
     public bool Finish(CursorRecord record, in AppendOutcome outcome)
     {
-        bool isHere = outcome.Fate == AppendFate.Acknowledged && _segment.TryAcknowledge(outcome.Offset);
+        bool isHere = _segment.TryAcknowledge(outcome);
         bool holds;
         lock (_gate)
         {
