@@ -25,13 +25,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         {
             lock (_lock)
             {
-                _over ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                if (_isOver)
-                {
-                    _over.TrySetResult();
-                }
-
-                return _over.Task;
+                return _isOver ? Task.CompletedTask : (_over ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             }
         }
     }

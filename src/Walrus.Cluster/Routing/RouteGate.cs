@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Calls to one place that wait, by their tickets, because an attempt did nothing. Guarded by the lock of its <see cref="WaitingCalls{TKey}"/>.</summary>
+/// <summary>Calls to one place that wait, by their tickets, because an attempt did nothing. Guarded by the lock of its <see cref="RouteGates{TKey}"/>, save for the obstacle.</summary>
 internal sealed class RouteGate<TKey>(TKey key)
 {
     private readonly LinkedList<RoutedCall> _waiting = [];
@@ -9,14 +9,14 @@ internal sealed class RouteGate<TKey>(TKey key)
     /// <summary>The place.</summary>
     public TKey Key => key;
 
-    /// <summary>True once its queue has emptied: later calls are tried at once, or wait at another gate.</summary>
-    public bool IsGone { get; set; }
+    /// <summary>Retries the calls; it ends with the gate.</summary>
+    public Task Pump { get; set; } = Task.CompletedTask;
 
     /// <summary>How many wait.</summary>
     public int Count => _waiting.Count;
 
     /// <summary>True once an attempt did nothing since <see cref="TakeObstacle"/>.</summary>
-    public bool IsBlocked => _obstacle is not null;
+    public bool IsBlocked => Volatile.Read(ref _obstacle) is not null;
 
     /// <summary>The first in order; null when no call waits.</summary>
     public RoutedCall? Head => _waiting.First?.Value;
@@ -24,7 +24,11 @@ internal sealed class RouteGate<TKey>(TKey key)
     /// <summary>Takes a call in at its place.</summary>
     public void Add(RoutedCall call, RetryReason? obstacle)
     {
-        _obstacle = obstacle ?? _obstacle;
+        if (obstacle is not null)
+        {
+            Volatile.Write(ref _obstacle, obstacle);
+        }
+
         LinkedListNode<RoutedCall>? after = _waiting.Last;
         while (after is not null && after.Value.Ticket > call.Ticket)
         {
@@ -45,10 +49,5 @@ internal sealed class RouteGate<TKey>(TKey key)
     public void RemoveHead() => _waiting.RemoveFirst();
 
     /// <summary>What is in the way, once.</summary>
-    public RetryReason? TakeObstacle()
-    {
-        RetryReason? obstacle = _obstacle;
-        _obstacle = null;
-        return obstacle;
-    }
+    public RetryReason? TakeObstacle() => Interlocked.Exchange(ref _obstacle, null);
 }

@@ -3,16 +3,6 @@ namespace Walrus.Cluster;
 /// <content>The pump of a gate: retries the waiting calls, from the first one's arrival until none is left.</content>
 internal sealed partial class RouteGates<TKey>
 {
-    private void Start(RouteGate<TKey> gate)
-    {
-        Task pump = PumpAsync(gate);
-        lock (_pumpsLock)
-        {
-            _pumps.RemoveWhere(static done => done.IsCompleted);
-            _pumps.Add(pump);
-        }
-    }
-
     private async Task PumpAsync(RouteGate<TKey> gate)
     {
         try
@@ -25,7 +15,7 @@ internal sealed partial class RouteGates<TKey>
         }
         catch (Exception e)
         {
-            _log.PumpDied(e);
+            log.PumpDied(e);
             EndAll(gate, $"routing failed: {e.Message}");
         }
     }
@@ -33,16 +23,16 @@ internal sealed partial class RouteGates<TKey>
     private async Task TryAllAsync(RouteGate<TKey> gate)
     {
         RetryReason? last = null;
-        for (int round = 0; !_waiting.IsGone(gate); round++)
+        for (int round = 0; ; round++)
         {
-            last = _waiting.TakeObstacle(gate) ?? last;
+            last = gate.TakeObstacle() ?? last;
             await WaitAsync(last, round);
             if (TakeNext(gate, last) is not { } first)
             {
                 return;
             }
 
-            Task<RetryReason?> attempt = first.TryAsync(first.AnswerTime(_time));
+            Task<RetryReason?> attempt = first.TryAsync(first.AnswerTime(time));
             if (!await SettlesAsync(attempt))
             {
                 _ = WatchAsync(gate.Key, first, attempt);
@@ -54,8 +44,21 @@ internal sealed partial class RouteGates<TKey>
                 continue;
             }
 
-            // It got through, or is on its way.
-            await FollowAsync(gate, last);
+            // It got through, or is on its way: the others are sent as fast as they can be, until one of them comes back.
+            while (!gate.IsBlocked)
+            {
+                if (TakeNext(gate, last) is not { } next)
+                {
+                    return;
+                }
+
+                Task watched = WatchAsync(gate.Key, next, next.TryAsync(next.AnswerTime(time)));
+                if (watched.IsCompleted)
+                {
+                    await watched;
+                }
+            }
+
             round = 0;
         }
     }
@@ -65,9 +68,9 @@ internal sealed partial class RouteGates<TKey>
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
         TimeSpan pause = Limits.RoutePauseMin * (1 << Math.Min(round, 10));
-        Task due = Task.Delay(pause < Limits.RoutePauseMax ? pause : Limits.RoutePauseMax, _time, over.Token);
-        Task changed = obstacle is null ? due : _view.ChangedAsync(obstacle.Seen, over.Token);
-        Task linked = obstacle is { Unlinked.IsNone: false } ? _calls.ConnectedAsync(obstacle.Unlinked, _lane, over.Token) : due;
+        Task due = Task.Delay(pause < Limits.RoutePauseMax ? pause : Limits.RoutePauseMax, time, over.Token);
+        Task changed = obstacle is null ? due : view.ChangedAsync(obstacle.Seen, over.Token);
+        Task linked = obstacle is { Unlinked.IsNone: false } ? calls.ConnectedAsync(obstacle.Unlinked, lane, over.Token) : due;
         await Task.WhenAny(due, changed, linked, obstacle?.Before ?? due);
         await over.CancelAsync();
         Stopping.ThrowIfCancellationRequested();
@@ -79,24 +82,11 @@ internal sealed partial class RouteGates<TKey>
         if (!attempt.IsCompleted)
         {
             using CancellationTokenSource settled = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
-            await Task.WhenAny(attempt, Task.Delay(Limits.RouteProbeMax, _time, settled.Token));
+            await Task.WhenAny(attempt, Task.Delay(Limits.RouteProbeMax, time, settled.Token));
             await settled.CancelAsync();
         }
 
         return attempt.IsCompleted;
-    }
-
-    /// <summary>Sends the others as fast as they can be sent, until one of them comes back.</summary>
-    private async Task FollowAsync(RouteGate<TKey> gate, RetryReason? last)
-    {
-        while (!_waiting.IsBlocked(gate) && TakeNext(gate, last) is { } next)
-        {
-            Task watched = WatchAsync(gate.Key, next, next.TryAsync(next.AnswerTime(_time)));
-            if (watched.IsCompleted)
-            {
-                await watched;
-            }
-        }
     }
 
     /// <summary>The next that is still worth trying. When there is none the gate is gone: a later call is tried at once. Throws when the node stops.</summary>
@@ -105,7 +95,7 @@ internal sealed partial class RouteGates<TKey>
         while (true)
         {
             Stopping.ThrowIfCancellationRequested();
-            if (_waiting.TakeHead(gate) is not { } head)
+            if (TakeHead(gate) is not { } head)
             {
                 return null;
             }
@@ -117,7 +107,7 @@ internal sealed partial class RouteGates<TKey>
 
             if (end != Abandoned)
             {
-                _log.GaveUp(gate.Key, last?.Reason ?? "");
+                log.GaveUp(gate.Key, last?.Reason ?? "");
             }
 
             head.GiveUp(end);
@@ -126,7 +116,7 @@ internal sealed partial class RouteGates<TKey>
 
     private void EndAll(RouteGate<TKey> gate, string reason)
     {
-        while (_waiting.TakeHead(gate) is { } head)
+        while (TakeHead(gate) is { } head)
         {
             head.GiveUp(reason);
         }

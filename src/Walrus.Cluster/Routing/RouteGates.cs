@@ -5,47 +5,45 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Keeps the order of calls to one place while attempts do nothing. Without trouble a call is tried at once and nothing is kept. Once an attempt did
 /// nothing, the call and all later ones of its place wait in order; the first is tried again after a change of metadata, the return of a link or a
-/// pause, and when it got through the others follow without waiting for one another.
+/// pause, and when it got through the others follow without waiting for one another. A place has a gate from its first waiting call until its queue is found empty.
 /// </summary>
 /// <typeparam name="TKey">The place: within one, calls keep their order.</typeparam>
-internal sealed partial class RouteGates<TKey> : IAsyncDisposable
+internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls calls, PeerLane lane, TimeProvider time, RoutingLog log) : IAsyncDisposable
     where TKey : notnull
 {
     private const string Stops = "this node is stopping";
     private const string Abandoned = "the caller stopped waiting";
 
-    private readonly WaitingCalls<TKey> _waiting = new();
-    private readonly Lock _pumpsLock = new();
-    private readonly HashSet<Task> _pumps = [];
+    private readonly Lock _lock = new();
+    private readonly Dictionary<TKey, RouteGate<TKey>> _gates = [];
     private readonly CancellationTokenSource _stopping = new();
-    private readonly IClusterView _view;
-    private readonly INodeCalls _calls;
-    private readonly PeerLane _lane;
-    private readonly TimeProvider _time;
-    private readonly RoutingLog _log;
     private long _tickets;
-
-    public RouteGates(IClusterView view, INodeCalls calls, PeerLane lane, TimeProvider time, RoutingLog log)
-    {
-        _view = view;
-        _calls = calls;
-        _lane = lane;
-        _time = time;
-        _log = log;
-        Stopping = _stopping.Token;
-    }
+    private long _bytes;
+    private volatile int _gateCount;
+    private bool _isStopped;
 
     /// <summary>Ends attempts of a node that stops.</summary>
-    public CancellationToken Stopping { get; }
+    public CancellationToken Stopping => _stopping.Token;
 
     /// <summary>True while calls to that place wait, so that the next one must, too. Costs a read while nothing waits anywhere.</summary>
-    public bool IsClosed(TKey key) => _waiting.IsClosed(key);
+    public bool IsClosed(TKey key) => IsBehind(key, call: null);
 
     /// <summary>
     /// Whether a call that is about to go must let others go first: one that has not waited, while any other waits; else one that was asked for after the first that waits,
     /// which came back only just now.
     /// </summary>
-    public bool IsBehind(TKey key, RoutedCall call) => _waiting.IsBehind(key, call);
+    public bool IsBehind(TKey key, RoutedCall? call)
+    {
+        if (_gateCount == 0)
+        {
+            return false;
+        }
+
+        lock (_lock)
+        {
+            return _gates.TryGetValue(key, out RouteGate<TKey>? gate) && (call is not { HasWaited: true } || gate.Head?.Ticket < call.Ticket);
+        }
+    }
 
     /// <summary>Tries a new call now, or after those of its place that wait.</summary>
     public void Submit(TKey key, RoutedCall call)
@@ -57,7 +55,7 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
         }
         else if (!IsClosed(key) || !TryWait(key, call, obstacle: null))
         {
-            _ = WatchAsync(key, call, call.TryAsync(call.AnswerTime(_time)));
+            _ = WatchAsync(key, call, call.TryAsync(call.AnswerTime(time)));
         }
     }
 
@@ -71,26 +69,26 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
     /// <summary>Ends everything that waits as not done, and what is on its way as unknown.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (!_waiting.TryClose(Stops))
-        {
-            return;
-        }
-
-        await _stopping.CancelAsync();
         Task[] pumps;
-        lock (_pumpsLock)
+        lock (_lock)
         {
-            pumps = [.. _pumps];
+            if (_isStopped)
+            {
+                return;
+            }
+
+            _isStopped = true;
+            pumps = [.. _gates.Values.Select(static gate => gate.Pump)];
         }
 
+        await _stopping.CancelAsync(); // Never disposed: it has no timer, and late calls still ask for its token.
         await Task.WhenAll(pumps);
-        _stopping.Dispose();
     }
 
     private void Admit(RoutedCall call)
     {
         call.Ticket = Interlocked.Increment(ref _tickets);
-        call.StartedAt = _time.GetTimestamp();
+        call.StartedAt = time.GetTimestamp();
     }
 
     /// <summary>Sees to a call that is on its way: it waits again when the attempt did nothing.</summary>
@@ -107,9 +105,22 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
     {
         RouteGate<TKey>? opened = null;
         string? end = FindEnd(call, obstacle);
-        if (end is null && !_waiting.TryAdd(key, call, obstacle, out opened, out end))
+        lock (_lock)
         {
-            return false;
+            if (!_gates.TryGetValue(key, out RouteGate<TKey>? gate) && obstacle is null && end is null)
+            {
+                return false;
+            }
+
+            end ??= _isStopped ? Stops : gate?.Count >= Limits.RouteWaitersMax || _bytes + call.Bytes > Limits.RouteWaitingBytesMax ? "too many calls are already waiting" : null;
+            if (end is null)
+            {
+                gate ??= _gates[key] = opened = new RouteGate<TKey>(key);
+                _gateCount = _gates.Count;
+                gate.Add(call, obstacle);
+                call.HasWaited = true;
+                _bytes += call.Bytes;
+            }
         }
 
         if (end is not null)
@@ -118,11 +129,29 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
         }
         else if (opened is not null)
         {
-            Start(opened);
+            opened.Pump = PumpAsync(opened);
         }
 
         obstacle?.Run?.LeaveToWait();
         return true;
+    }
+
+    /// <summary>Takes out the first that waits at a gate. When there is none the gate is gone, and its pump must end.</summary>
+    private RoutedCall? TakeHead(RouteGate<TKey> gate)
+    {
+        lock (_lock)
+        {
+            if (gate.Head is not { } head)
+            {
+                _gates.Remove(gate.Key);
+                _gateCount = _gates.Count;
+                return null;
+            }
+
+            gate.RemoveHead();
+            _bytes -= head.Bytes;
+            return head;
+        }
     }
 
     /// <summary>Why a call is not worth another attempt; null while it is.</summary>
@@ -133,7 +162,7 @@ internal sealed partial class RouteGates<TKey> : IAsyncDisposable
             return Abandoned;
         }
 
-        return call.TimeLeft(_time) > TimeSpan.Zero ? null
+        return call.TimeLeft(time) > TimeSpan.Zero ? null
             : $"no leader accepted it within {Limits.RouteWaitMax.TotalSeconds:0} s" + (last is null ? "" : $": {last.Reason}");
     }
 }
