@@ -34,44 +34,29 @@ public sealed class PartitionReader : IPartitionReader
     }
 
     /// <inheritdoc/>
-    public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) => PersistAsync(
-        partition,
-        new Place(from, bytesMax),
-        (chain, place) => chain.At(place.From),
-        cancellationToken);
+    public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+        PersistAsync(partition, new Place(from, bytesMax), cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) => PersistAsync(
-        partition,
-        new Place(from, bytesMax) { IsLent = true },
-        (chain, place) => chain.At(place.From),
-        cancellationToken);
+    public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+        PersistAsync(partition, new Place(from, bytesMax) { IsLent = true }, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) => PersistAsync(
-        segment.Partition,
-        new Place(from, bytesMax) { IsWithinSegment = true },
-        (chain, _) => chain.Find(segment.Number),
-        cancellationToken);
+    public ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+        PersistAsync(segment.Partition, new Place(from, bytesMax) { Within = segment.Number }, cancellationToken);
 
     /// <summary>
     /// Committed batches, whole ones with their offsets, from the one that holds <paramref name="from"/> on; about <paramref name="bytesMax"/> bytes, one batch at least. With <paramref name="areStored"/> compressed ones stay
     /// so. The caller lets go of <see cref="PartitionRead.Lent"/> when it has used them.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public ValueTask<PartitionRead> ReadBatchesAsync(PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) => PersistAsync(
-        partition,
-        new Place(from, bytesMax) { AreBatches = true, AreStored = areStored },
-        (chain, place) => chain.At(place.From),
-        cancellationToken);
+    public ValueTask<PartitionRead> ReadBatchesAsync(PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) =>
+        PersistAsync(partition, new Place(from, bytesMax) { AreBatches = true, AreStored = areStored }, cancellationToken);
 
     /// <summary>As <see cref="ReadBatchesAsync"/>, but never beyond <paramref name="segment"/>: at its sealed end the fate is <see cref="ReadFate.AtEnd"/>.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public ValueTask<PartitionRead> ReadSegmentBatchesAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) => PersistAsync(
-        segment.Partition,
-        new Place(from, bytesMax) { IsWithinSegment = true, AreBatches = true },
-        (chain, _) => chain.Find(segment.Number),
-        cancellationToken);
+    public ValueTask<PartitionRead> ReadSegmentBatchesAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+        PersistAsync(segment.Partition, new Place(from, bytesMax) { Within = segment.Number, AreBatches = true }, cancellationToken);
 
     /// <summary>
     /// The first committed entry, in the order of offsets, that is as new as <paramref name="time"/> by the time that its producer gave it; null when there is none.
@@ -140,8 +125,7 @@ public sealed class PartitionReader : IPartitionReader
     /// Reads, and waits while the end of an unsealed segment is unknown (its leader died and the seal is in progress): answering "nothing" would deny entries that were
     /// acknowledged.
     /// </summary>
-    private async ValueTask<PartitionRead> PersistAsync(
-        PartitionId partition, Place place, Func<PartitionMetadata, Place, SegmentMetadata?> find, CancellationToken cancellationToken)
+    private async ValueTask<PartitionRead> PersistAsync(PartitionId partition, Place place, CancellationToken cancellationToken)
     {
         long began = _time.GetTimestamp();
         while (true)
@@ -152,9 +136,9 @@ public sealed class PartitionReader : IPartitionReader
                 return Ended(ReadFate.Gone, Offset.Zero);
             }
 
-            if (find(chain, place) is not { } segment)
+            if ((place.Within is { } number ? chain.Find(number) : chain.At(place.From)) is not { } segment)
             {
-                return Ended(place.From < chain.Start || !place.IsWithinSegment ? ReadFate.OutOfRange : ReadFate.Gone, chain.Start);
+                return Ended(place.From < chain.Start || place.Within is null ? ReadFate.OutOfRange : ReadFate.Gone, chain.Start);
             }
 
             if (place.From < Offset.Max(segment.Base, chain.Start))
@@ -162,7 +146,7 @@ public sealed class PartitionReader : IPartitionReader
                 return Ended(ReadFate.OutOfRange, chain.Start);
             }
 
-            if (place.IsWithinSegment && segment.SealedEnd is { } end && place.From >= end)
+            if (place.Within is not null && segment.SealedEnd is { } end && place.From >= end)
             {
                 return Ended(ReadFate.AtEnd, chain.Start);
             }
@@ -191,14 +175,9 @@ public sealed class PartitionReader : IPartitionReader
         foreach (NodeId node in Sources(segment, _view.Own.Node))
         {
             using SegmentPiece? piece = await _peers.ReadAsync(node, request, cancellationToken);
-            if (place.AreBatches && piece is { Header.Fate: CopyFate.Batches } && Batches(node, request, piece) is { IsEmpty: false } batches)
+            if (piece is { Header.Fate: CopyFate.Batches } && Unpack(node, request, piece, place) is { } read)
             {
-                return new PartitionRead(ReadFate.Entries, [], chain.Start) { Batches = batches, Lent = piece.Lend() };
-            }
-
-            if (!place.AreBatches && piece is { Header.Fate: CopyFate.Batches } && Entries(node, request, piece, place.IsLent) is { } entries)
-            {
-                return new PartitionRead(ReadFate.Entries, entries, chain.Start) { Lent = place.IsLent ? piece.Lend() : null };
+                return read with { Start = chain.Start };
             }
 
             // Its leader alone knows what is acknowledged, and only by its copy: one that cannot read it does not know that there is no more.
@@ -243,44 +222,38 @@ public sealed class PartitionReader : IPartitionReader
         }
     }
 
-    /// <summary>The batches that are committed as a whole; of a first one that is not, what is committed of it.</summary>
-    private ReadOnlyMemory<byte> Batches(NodeId node, in ReadRequest request, SegmentPiece piece)
+    /// <summary>What is committed of a piece, in the form that is wanted: of batches the whole ones, or the committed part of the first. Null when there is nothing, or the piece is damaged.</summary>
+    private PartitionRead? Unpack(NodeId node, in ReadRequest request, SegmentPiece piece, in Place place)
     {
-        Offset until = request.Until ?? piece.Header.Committed;
-        string fault = "";
-        if (node == _view.Own.Node || RecordBatches.TryMeasure(piece.Batches.Span, out _, out fault))
+        if (node != _view.Own.Node && !RecordBatches.TryMeasure(piece.Batches.Span, out _, out string fault))
         {
-            return RecordBatches.Until(piece.Batches, until);
+            _log.Nonsense(node, request.Segment, fault);
+            return null;
         }
 
-        _log.Nonsense(node, request.Segment, fault);
-        return default;
-    }
-
-    private IReadOnlyList<Entry>? Entries(NodeId node, in ReadRequest request, SegmentPiece piece, bool areLent)
-    {
         Offset until = request.Until ?? piece.Header.Committed;
-        string fault = "";
-        if (node == _view.Own.Node || RecordBatches.TryMeasure(piece.Batches.Span, out _, out fault))
+        if (place.AreBatches)
         {
-            IReadOnlyList<Entry> entries = areLent
-                ? RecordBatches.LendChecked(piece.Batches, request.From, until)
-                : RecordBatches.ReadChecked(piece.Batches.Span, request.From, until);
-            if (entries.Count > 0)
-            {
-                return entries;
-            }
+            return RecordBatches.Until(piece.Batches, until) is { IsEmpty: false } batches ? Ended(ReadFate.Entries, default) with { Batches = batches, Lent = piece.Lend() } : null;
         }
 
-        _log.Nonsense(node, request.Segment, fault.Length > 0 ? fault : "there is no entry at the requested offset");
-        return null;
+        IReadOnlyList<Entry> entries = place.IsLent
+            ? RecordBatches.LendChecked(piece.Batches, request.From, until)
+            : RecordBatches.ReadChecked(piece.Batches.Span, request.From, until);
+        if (entries.Count == 0)
+        {
+            _log.Nonsense(node, request.Segment, "there is no entry at the requested offset");
+            return null;
+        }
+
+        return new PartitionRead(ReadFate.Entries, entries, default) { Lent = place.IsLent ? piece.Lend() : null };
     }
 
     /// <summary>What is wanted of a segment.</summary>
     private readonly record struct Place(Offset From, int BytesMax)
     {
-        /// <summary>True when the read ends with its segment.</summary>
-        public bool IsWithinSegment { get; init; }
+        /// <summary>The segment with which the read ends; null when it goes on in the next.</summary>
+        public SegmentNumber? Within { get; init; }
 
         /// <summary>True when whole batches are wanted in place of entries.</summary>
         public bool AreBatches { get; init; }

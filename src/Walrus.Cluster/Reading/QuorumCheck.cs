@@ -9,7 +9,7 @@ namespace Walrus.Cluster;
 internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<StandRequest, Rounds> _open = [];
+    private readonly Dictionary<StandRequest, TaskCompletionSource<bool>?> _open = []; // Rounds in progress, with the callers that wait for the next one.
 
     /// <summary>Segments with a check in progress.</summary>
     public int Open
@@ -33,52 +33,36 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
         StandRequest request = new(new SegmentId(partition, segment.Number), segment.Epoch);
         lock (_gate)
         {
-            if (!_open.TryGetValue(request, out Rounds? rounds))
+            if (_open.TryAdd(request, null))
             {
-                rounds = new Rounds { Running = AskAsync(segment, request) };
-                _open.Add(request, rounds);
-                _ = GoOnAsync(request, rounds, segment);
-                return rounds.Running.WaitAsync(cancellationToken);
+                Task<bool> round = AskAsync(segment, request);
+                _ = GoOnAsync(request, round, segment);
+                return round.WaitAsync(cancellationToken);
             }
 
-            rounds.Next ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-            return rounds.Next.Task.WaitAsync(cancellationToken);
+            return (_open[request] ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)).Task.WaitAsync(cancellationToken);
         }
     }
 
     /// <summary>Runs another round as long as a caller arrived during the last one.</summary>
-    private async Task GoOnAsync(StandRequest request, Rounds rounds, SegmentMetadata segment)
+    private async Task GoOnAsync(StandRequest request, Task<bool> round, SegmentMetadata segment)
     {
+        TaskCompletionSource<bool>? callers = null;
         while (true)
         {
-            await ((Task)rounds.Running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            TaskCompletionSource<bool>? next;
+            await ((Task)round).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            callers?.SetFromTask(round);
             lock (_gate)
             {
-                next = rounds.Next;
-                rounds.Next = null;
-                if (next is null)
+                _open.Remove(request, out callers);
+                if (callers is null)
                 {
-                    _open.Remove(request);
                     return;
                 }
 
-                rounds.Running = AskAsync(segment, request);
+                _open.Add(request, null);
+                round = AskAsync(segment, request);
             }
-
-            _ = PassOnAsync(rounds.Running, next);
-        }
-    }
-
-    private static async Task PassOnAsync(Task<bool> round, TaskCompletionSource<bool> next)
-    {
-        try
-        {
-            next.SetResult(await round);
-        }
-        catch (Exception defect)
-        {
-            next.SetException(defect);
         }
     }
 
@@ -109,13 +93,5 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
         }
 
         return missing <= 0;
-    }
-
-    /// <summary>The round in progress, and the waiters for the next one.</summary>
-    private sealed class Rounds
-    {
-        public required Task<bool> Running { get; set; }
-
-        public TaskCompletionSource<bool>? Next { get; set; }
     }
 }

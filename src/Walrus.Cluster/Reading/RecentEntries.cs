@@ -24,12 +24,8 @@ internal sealed class RecentEntries
                 Stretch stretch = _stretches[i];
                 if (stretch.Segment == segment && at >= stretch.Entries[0].Offset && at <= stretch.Entries[^1].Offset)
                 {
-                    if (i > 0)
-                    {
-                        _stretches.RemoveAt(i);
-                        _stretches.Insert(0, stretch);
-                    }
-
+                    _stretches.RemoveAt(i);
+                    _stretches.Insert(0, stretch);
                     return stretch.Entries[EntryOrder.Find(stretch.Entries, at)];
                 }
             }

@@ -21,32 +21,10 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
         sizeof(int); // ages
 
     /// <summary>From which offset on entries are there for less than <paramref name="age"/>; the end when none is.</summary>
-    public Offset FindYounger(TimeSpan age)
-    {
-        foreach (StoredAge stored in Ages)
-        {
-            if (stored.Age <= age)
-            {
-                return Offset.Min(stored.From, End);
-            }
-        }
-
-        return End;
-    }
+    public Offset FindYounger(TimeSpan age) => FirstWithin(age) is { } stored ? Offset.Min(stored.From, End) : End;
 
     /// <summary>How long until the next entry is as old as that; null when there is none.</summary>
-    public TimeSpan? Until(TimeSpan age)
-    {
-        foreach (StoredAge stored in Ages)
-        {
-            if (stored.Age <= age)
-            {
-                return age - stored.Age;
-            }
-        }
-
-        return null;
-    }
+    public TimeSpan? Until(TimeSpan age) => age - FirstWithin(age)?.Age;
 
     /// <summary>The answer of a node; null when it has no copy that is whole as far as it should be.</summary>
     internal static byte[] Encode(CopyAges? ages)
@@ -68,32 +46,21 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
     /// <summary>False when the bytes are no such answer.</summary>
     internal static bool TryDecode(ReadOnlySpan<byte> bytes, out CopyAges? ages)
     {
-        ages = null;
         SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);
         bool isThere = code == 1;
         Offset end = reader.Offset();
         long length = reader.Number();
         Offset within = reader.Offset();
         int count = reader.Int32(Limits.StoredSpansMax + 1);
-        if (count < 0 || (long)count * AgeBytes != Math.Max(0, bytes.Length - FixedBytes))
+        ImmutableArray<StoredAge>.Builder all = ImmutableArray.CreateBuilder<StoredAge>();
+        while (all.Count < count && !reader.IsFailed)
         {
-            return false;
+            all.Add(new StoredAge(reader.Offset(), TimeSpan.FromMilliseconds(reader.Natural(MillisecondsMax))));
         }
 
-        ImmutableArray<StoredAge>.Builder all = ImmutableArray.CreateBuilder<StoredAge>(count);
-        for (int i = 0; i < count; i++)
-        {
-            Offset from = reader.Offset();
-            long age = reader.Number();
-            if (age > MillisecondsMax)
-            {
-                return false;
-            }
-
-            all.Add(new StoredAge(from, TimeSpan.FromMilliseconds(age)));
-        }
-
-        ages = isThere ? new CopyAges(end, length, within, all.MoveToImmutable()) : null;
+        ages = isThere ? new CopyAges(end, length, within, all.ToImmutable()) : null;
         return reader.IsComplete && (isThere || (count == 0 && end == Offset.Zero && length == 0 && within == Offset.Zero));
     }
+
+    private StoredAge? FirstWithin(TimeSpan age) => Ages.Where(stored => stored.Age <= age).Cast<StoredAge?>().FirstOrDefault();
 }
