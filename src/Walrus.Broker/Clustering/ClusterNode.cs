@@ -203,7 +203,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         MembershipKeeper members = new(Group, View, _parts.Logging.CreateLogger<MembershipKeeper>());
         Reconciler reconciler = new(
             View,
-            [state => _dismissal.Reconcile(state, Group.Status), state => directory.Reconcile(state), Data.Reconcile, _records.Reconcile, _rollover.Reconcile, members.Reconcile],
+            [state => _dismissal.Reconcile(state, Group.Status), directory.Reconcile, Data.Reconcile, _records.Reconcile, _rollover.Reconcile, members.Reconcile],
             _parts.Time,
             _parts.Logging.CreateLogger<Reconciler>());
         Liveness.Changed += (_, _) => Data.Trigger();

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster.Producers;
 using Walrus.Cluster.Replication;
@@ -26,7 +25,8 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     private readonly ProducerService _service;
     private readonly ProducerLog _log;
     private readonly ProducerMeter _meter;
-    private readonly ConcurrentDictionary<SegmentId, Task> _preparing = new();
+    private readonly Lock _gate = new();
+    private readonly Dictionary<SegmentId, Task> _preparing = [];
     private readonly CancellationTokenSource _stop = new();
     private ClusterMetadata _known = ClusterMetadata.Empty;
     private int _isDisposed;
@@ -79,7 +79,13 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
         {
             await _stop.CancelAsync();
-            await Task.WhenAll(_preparing.Values);
+            Task preparing;
+            lock (_gate)
+            {
+                preparing = Task.WhenAll(_preparing.Values);
+            }
+
+            await preparing;
             _meter.Dispose();
         }
     }
@@ -87,20 +93,12 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     /// <inheritdoc/>
     void ISequencePreparer.Prepare(SegmentLeader leader)
     {
-        if (_stop.IsCancellationRequested || _preparing.ContainsKey(leader.Segment))
+        lock (_gate)
         {
-            return;
-        }
-
-        TaskCompletionSource begin = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Task preparing = PrepareAsync(leader, begin.Task);
-        if (_preparing.TryAdd(leader.Segment, preparing))
-        {
-            begin.SetResult();
-        }
-        else
-        {
-            begin.SetCanceled();
+            if (!_stop.IsCancellationRequested && !_preparing.ContainsKey(leader.Segment))
+            {
+                _preparing.Add(leader.Segment, BackgroundWork.Start(() => PrepareAsync(leader, _stop.Token), CancellationToken.None));
+            }
         }
     }
 
@@ -129,18 +127,8 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
     }
 
-    private async Task PrepareAsync(SegmentLeader leader, Task begin)
+    private async Task PrepareAsync(SegmentLeader leader, CancellationToken stop)
     {
-        try
-        {
-            await begin;
-        }
-        catch (OperationCanceledException)
-        {
-            return; // Already in progress.
-        }
-
-        CancellationToken stop = _stop.Token;
         try
         {
             for (int round = 0; !leader.IsEnded && !await TryPrepareAsync(leader, round, stop); round++)
@@ -158,7 +146,10 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
         finally
         {
-            _ = _preparing.TryRemove(leader.Segment, out _);
+            lock (_gate)
+            {
+                _ = _preparing.Remove(leader.Segment);
+            }
         }
     }
 
@@ -224,7 +215,7 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
         // A segment that ended empty has no batches, and no copy if it was never written to.
         ProducerKnowledge known = last.SealedLength == 0 ? ProducerKnowledge.Batches : ProducerKnowledge.None;
-        known |= Take(table, await OwnAsync(ask, stop));
+        known |= Take(table, await HereAsync(_service.AnswerAsync(ask, stop)));
         if (known == ProducerKnowledge.All)
         {
             return table;
@@ -263,11 +254,13 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         return given.Knowledge;
     }
 
-    private async Task<ProducerAnswer?> OwnAsync(ProducerAsk ask, CancellationToken stop)
+    /// <summary>This node's own answer; null when its store failed.</summary>
+    private async Task<T?> HereAsync<T>(Task<T> answer)
+        where T : struct
     {
         try
         {
-            return await _service.AnswerAsync(ask, stop);
+            return await answer;
         }
         catch (StorageException failure)
         {
@@ -287,32 +280,19 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     private async Task<bool> KeepAsync(Lease lease, byte[] table, TimeSpan patience, CancellationToken stop)
     {
         SegmentId segment = new(lease.Partition, lease.Segment);
-        List<Task<bool>> keeping = [.. lease.Replicas.Nodes.Select(node => node == _view.Own.Node ? KeepHereAsync(segment, table, stop) : KeepThereAsync(node, segment, table, patience, stop))];
+        List<Task<bool?>> keeping = [.. lease.Replicas.Nodes.Select(node => node == _view.Own.Node ? HereAsync(_service.KeepAsync(segment, table, stop)) : KeepThereAsync(node, segment, table, patience, stop))];
         int kept = 0;
         while (keeping.Count > 0 && kept < lease.Replicas.AckQuorum)
         {
-            Task<bool> done = await Task.WhenAny(keeping);
+            Task<bool?> done = await Task.WhenAny(keeping);
             _ = keeping.Remove(done);
-            kept += await done ? 1 : 0;
+            kept += await done is true ? 1 : 0;
         }
 
         return kept >= lease.Replicas.AckQuorum;
     }
 
-    private async Task<bool> KeepHereAsync(SegmentId segment, byte[] table, CancellationToken stop)
-    {
-        try
-        {
-            return await _service.KeepAsync(segment, table, stop);
-        }
-        catch (StorageException failure)
-        {
-            _log.StoreFailed(failure.Message);
-            return false;
-        }
-    }
-
-    private async Task<bool> KeepThereAsync(NodeId node, SegmentId segment, byte[] table, TimeSpan patience, CancellationToken stop)
+    private async Task<bool?> KeepThereAsync(NodeId node, SegmentId segment, byte[] table, TimeSpan patience, CancellationToken stop)
     {
         using NodeAnswer answer = await _calls.AskAsync(
             node, ClusterChannels.Appends, ProducerService.Keep, new PeerPayload(new ProducerKeep(segment).Encode(), table), patience, stop);

@@ -25,8 +25,8 @@ public sealed class PeerDirectory(NodeId own, PeerNetwork network, Func<NodeId, 
         }
     }
 
-    /// <summary>Makes the links as <paramref name="state"/> says. Nodes that it does not know are left alone: it may be old. True when something changed.</summary>
-    public bool Reconcile(ClusterMetadata state)
+    /// <summary>Makes the links as <paramref name="state"/> says. Nodes that it does not know are left alone: it may be old.</summary>
+    public void Reconcile(ClusterMetadata state)
     {
         ArgumentNullException.ThrowIfNull(state);
         if (state.Level != _level)
@@ -37,42 +37,31 @@ public sealed class PeerDirectory(NodeId own, PeerNetwork network, Func<NodeId, 
 
         if (ReferenceEquals(_seen, state.Nodes))
         {
-            return false;
+            return;
         }
 
         _seen = state.Nodes;
-        bool isChanged = false;
         foreach (NodeMetadata node in state.Nodes.Values.Where(node => node.Id != own))
         {
             if (node.Status == NodeStatus.Removed && !isMember(node.Id))
             {
-                isChanged |= Remove(node.Id);
+                _ = network.RemovePeer(node.Id);
+                _ = _known.Remove(node.Id);
             }
             else
             {
                 _seen = node.Status == NodeStatus.Removed ? null : _seen; // The metadata does not tell when it is gone.
-                isChanged |= Set(node.Id, new PeerAddress(node.PeerAddress.Host, node.PeerAddress.Port), node.Incarnation);
+                Set(node.Id, new PeerAddress(node.PeerAddress.Host, node.PeerAddress.Port), node.Incarnation);
             }
         }
-
-        return isChanged;
     }
 
-    private bool Set(NodeId node, PeerAddress address, Incarnation incarnation)
+    private void Set(NodeId node, PeerAddress address, Incarnation incarnation)
     {
-        if (_known.TryGetValue(node, out (PeerAddress Address, Incarnation Incarnation) known) && known == (address, incarnation))
+        if (!_known.TryGetValue(node, out (PeerAddress Address, Incarnation Incarnation) known) || known != (address, incarnation))
         {
-            return false;
+            _known[node] = (address, incarnation);
+            _ = network.SetPeer(node, address, incarnation);
         }
-
-        _known[node] = (address, incarnation);
-        _ = network.SetPeer(node, address, incarnation);
-        return true;
-    }
-
-    private bool Remove(NodeId node)
-    {
-        _ = network.RemovePeer(node);
-        return _known.Remove(node);
     }
 }

@@ -93,7 +93,7 @@ internal sealed class ChangingMembership : NodeMembership
     public override void Reconcile(ClusterMetadata state)
     {
         _dismissal.Reconcile(state, _group!.Status);
-        _ = _directory!.Reconcile(state);
+        _directory!.Reconcile(state);
         _keeper!.Reconcile(state);
         _members!.Reconcile(state);
     }
