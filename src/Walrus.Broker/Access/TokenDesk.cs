@@ -42,7 +42,7 @@ internal sealed class TokenDesk
         }
     }
 
-    /// <summary>Those with a key that only the issuer has: with the others, whoever can check a token can make one.</summary>
+    /// <summary>Those with a key that only the issuer has: with the others, the key that checks a token can also make one.</summary>
     private static IEnumerable<string> Algorithms =>
     [
         SecurityAlgorithms.RsaSha256, SecurityAlgorithms.RsaSha384, SecurityAlgorithms.RsaSha512, SecurityAlgorithms.RsaSsaPssSha256, SecurityAlgorithms.RsaSsaPssSha384,

@@ -4,7 +4,7 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// One file of the ring in one of its uses (a generation). Written by the committer only; read by anyone. A recycled file becomes a new <see cref="JournalFile"/> over the
+/// One file of the ring in one of its uses (a generation). Written by the committer only; read by any thread. A recycled file becomes a new <see cref="JournalFile"/> over the
 /// same <see cref="IJournalFile"/>, so a reader that still holds the old one notices.
 /// </summary>
 /// <remarks>
@@ -53,7 +53,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         set => Volatile.Write(ref _wasCut, value);
     }
 
-    /// <summary>Recovery found that the records end here already. Before anyone else sees the file.</summary>
+    /// <summary>Recovery found that the records end here already. Called before the file is shared.</summary>
     public void EndAt(int position)
     {
         _written = position;
@@ -100,7 +100,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         }
     }
 
-    /// <summary>Writes to the file what stands in the stage. On return all that was published before the call is in the file. Anyone may call it.</summary>
+    /// <summary>Writes to the file what stands in the stage. On return all that was published before the call is in the file. Thread-safe.</summary>
     /// <exception cref="StorageException">The file cannot be written.</exception>
     public void Drain()
     {

@@ -24,7 +24,7 @@ internal sealed unsafe class JournalStage : IDisposable
     private readonly byte* _bytes;
     private int _origin;
 
-    /// <summary>A stage in this process's memory only: every group goes to the file before anyone hears of it.</summary>
+    /// <summary>A stage in this process's memory only: every group goes to the file before it is acknowledged or read.</summary>
     public JournalStage()
         : this(null)
     {

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Journal;
 
 /// <summary>
 /// Puts records at the end of the journal and goes on to the next file of the ring when one is full. Only the holder of the committer's
-/// role calls it; <see cref="End"/> may be read by anyone.
+/// role calls it; <see cref="End"/> may be read by any thread.
 /// </summary>
 /// <remarks>
 /// Each generation begins with a checkpoint of all that is not entries, so that any older file can go once its entries are packed. The
@@ -356,7 +356,7 @@ internal sealed class JournalWriter
         }
     }
 
-    /// <summary>Makes a file durable that takes no more records. Beside appends; anyone may call it.</summary>
+    /// <summary>Makes a file durable that takes no more records. Thread-safe; runs beside appends.</summary>
     /// <exception cref="StorageException">Final.</exception>
     public void FlushFull(JournalFile file)
     {

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Topics;
 
 /// <summary>
 /// All that a store knows besides its entries: topics, partitions, cursors, segments, packs, values, and the next ids. This is what a checkpoint
-/// holds. Changed under the committer's role; looked up by anyone.
+/// holds. Changed under the committer's role; read by any thread.
 /// </summary>
 /// <param name="journalFileBytes">Bytes of each new journal file.</param>
 /// <param name="reserveBytes">What each keeps for records that make room (<see cref="Journal.JournalWriter.ReserveBytes"/>).</param>

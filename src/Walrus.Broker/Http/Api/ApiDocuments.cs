@@ -13,7 +13,7 @@ internal sealed record ErrorDocument(string Error);
 /// <param name="Name">How people call it.</param>
 /// <param name="Cluster">Which cluster.</param>
 /// <param name="Version">The node's build.</param>
-/// <param name="User">Who has logged in; null for nobody.</param>
+/// <param name="User">The user that has logged in; null without a login.</param>
 /// <param name="NeedsLogin">True when only clients that log in are served.</param>
 /// <param name="MayChange">False when this console only shows.</param>
 internal sealed record SessionDocument(long Node, string Name, string Cluster, string Version, string? User, bool NeedsLogin, bool MayChange);

@@ -8,7 +8,7 @@ namespace Walrus.Broker.Http.Api;
 internal static class TopicShapes
 {
     /// <summary>A page of the topics that <paramref name="shows"/> lets through, by name.</summary>
-    /// <param name="state">The newest metadata: what somebody has just changed is there.</param>
+    /// <param name="state">The newest metadata: it has the change that was just made.</param>
     /// <param name="sample">How far the partitions are, which may be a second old.</param>
     /// <param name="shows">Whether the client may know of a topic.</param>
     /// <param name="find">Part of the names; null for all.</param>

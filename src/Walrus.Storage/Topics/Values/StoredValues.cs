@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Walrus.Storage.Topics.Values;
 
-/// <summary>The store's durable values as the journal tells of them. Changed under the committer's role; looked up by anyone.</summary>
+/// <summary>The store's durable values as the journal tells of them. Changed under the committer's role; read by any thread.</summary>
 internal sealed class StoredValues
 {
     private readonly ConcurrentDictionary<ValueName, ReadOnlyMemory<byte>> _values = new();
