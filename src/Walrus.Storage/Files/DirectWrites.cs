@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Storage.Files;
@@ -7,30 +6,13 @@ namespace Walrus.Storage.Files;
 /// Writes whole blocks of a file past the page cache (O_DIRECT, man 2 open), over a descriptor of its own. Measured in docs/decisions/0002:
 /// a large file costs a twentieth of the processor time that way. What is written is not durable before a flush of the file.
 /// </summary>
-internal sealed class DirectWrites : IDisposable
+internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
 {
-    private readonly SafeFileHandle _handle;
     private bool _isRefused;
 
-    private DirectWrites(SafeFileHandle handle) => _handle = handle;
-
     /// <summary>Opens an existing file a second time. Null when that is not possible, for whatever reason: the page cache serves all the same.</summary>
-    public static DirectWrites? TryOpen(string path)
-    {
-        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess || LibC.OpenDirect is not { } flags)
-        {
-            return null;
-        }
-
-        int descriptor;
-        do
-        {
-            descriptor = LibC.Open(path, flags);
-        }
-        while (descriptor < 0 && Marshal.GetLastPInvokeError() == FileFaults.Interrupted);
-
-        return descriptor < 0 ? null : new DirectWrites(new SafeFileHandle(descriptor, ownsHandle: true));
-    }
+    public static DirectWrites? TryOpen(string path) =>
+        OperatingSystem.IsLinux() && Environment.Is64BitProcess && LibC.OpenDirect is { } flags && LibC.TryOpen(path, flags, out _) is { } opened ? new DirectWrites(opened) : null;
 
     /// <summary>
     /// Writes the leading whole blocks of the buffer's first <paramref name="count"/> bytes and returns how many bytes they were: 0 where the
@@ -48,7 +30,7 @@ internal sealed class DirectWrites : IDisposable
 
         try
         {
-            RandomAccess.Write(_handle, buffer.Span[..whole], position);
+            RandomAccess.Write(handle, buffer.Span[..whole], position);
             return whole;
         }
         catch (IOException e) when (FileFaults.Classify(e) is { Code: FileFaults.InvalidArgument } or { Kind: FileFaultKind.NotSupported })
@@ -61,5 +43,5 @@ internal sealed class DirectWrites : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _handle.Dispose();
+    public void Dispose() => handle.Dispose();
 }

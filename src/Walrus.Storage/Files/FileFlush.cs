@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Storage.Files;
@@ -20,9 +18,9 @@ internal static class FileFlush
         }
 
         // .NET's own FlushToDisk is an fsync, which writes the modification time too, and it takes some errors for success.
-        while (LibC.FlushData(file) < 0)
+        if (LibC.ErrorOf(file, LibC.FlushData) is { } errno)
         {
-            ThrowUnlessInterrupted(path);
+            throw FileFaults.FlushFailure(errno, path);
         }
     }
 
@@ -34,39 +32,19 @@ internal static class FileFlush
             return;
         }
 
-        using SafeFileHandle handle = OpenDirectory(directory);
+        // Without O_DIRECTORY, whose value differs between processors: flushing a plain file here does no harm.
+        using SafeFileHandle handle = LibC.TryOpen(directory, LibC.OpenReadOnly, out int unopened) ?? throw FileFaults.FromErrno(unopened, "open", directory);
         if (!OperatingSystem.IsLinux())
         {
             Portable(handle, directory);
             return;
         }
 
-        while (LibC.Flush(handle) < 0)
+        // EINVAL is "a special file which does not support synchronization" (man 2 fsync): directories of some FUSE and SMB mounts.
+        if (LibC.ErrorOf(handle, LibC.Flush) is { } errno and not FileFaults.InvalidArgument)
         {
-            if (Marshal.GetLastPInvokeError() == FileFaults.InvalidArgument)
-            {
-                return; // "A special file which does not support synchronization" (man 2 fsync): directories of some FUSE and SMB mounts.
-            }
-
-            ThrowUnlessInterrupted(directory);
+            throw FileFaults.FlushFailure(errno, directory);
         }
-    }
-
-    [UnsupportedOSPlatform("windows")]
-    private static SafeFileHandle OpenDirectory(string directory)
-    {
-        // Without O_DIRECTORY, whose value differs between processors: flushing a plain file here does no harm.
-        int descriptor;
-        while ((descriptor = LibC.Open(directory, LibC.OpenReadOnly)) < 0)
-        {
-            int errno = Marshal.GetLastPInvokeError();
-            if (errno != FileFaults.Interrupted)
-            {
-                throw FileFaults.FromErrno(errno, "open", directory);
-            }
-        }
-
-        return new SafeFileHandle(descriptor, ownsHandle: true);
     }
 
     private static void Portable(SafeFileHandle file, string path)
@@ -78,15 +56,6 @@ internal static class FileFlush
         catch (Exception e) when (FileFaults.IsFault(e))
         {
             throw FileFaults.FlushFailure(e, path);
-        }
-    }
-
-    private static void ThrowUnlessInterrupted(string path)
-    {
-        int errno = Marshal.GetLastPInvokeError();
-        if (errno != FileFaults.Interrupted)
-        {
-            throw FileFaults.FlushFailure(errno, path);
         }
     }
 }

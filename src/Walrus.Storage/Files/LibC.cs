@@ -40,6 +40,35 @@ internal static partial class LibC
         _ => null,
     };
 
+    /// <summary>Makes a call, again while a signal interrupts it: the kernel did nothing then. Returns errno of its failure; null when it succeeded.</summary>
+    public static int? ErrorOf<T>(T with, Func<T, int> call)
+    {
+        while (call(with) < 0)
+        {
+            if (Marshal.GetLastPInvokeError() is var errno and not FileFaults.Interrupted)
+            {
+                return errno;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary><see cref="Reserve"/>, as <see cref="ErrorOf"/> makes calls.</summary>
+    [SupportedOSPlatform("linux")]
+    public static int? ErrorOfReserve(SafeFileHandle file, int mode, long offset, long length) => ErrorOf(file, handle => Reserve(handle, mode, offset, length));
+
+    /// <summary><see cref="Lock"/>, as <see cref="ErrorOf"/> makes calls.</summary>
+    public static int? ErrorOfLock(SafeFileHandle file, int operation) => ErrorOf(file, handle => Lock(handle, operation));
+
+    /// <summary><see cref="Open"/>, again while it is interrupted. Null with <paramref name="errno"/> when it fails.</summary>
+    public static SafeFileHandle? TryOpen(string path, int flags, out int errno)
+    {
+        int descriptor = -1;
+        errno = ErrorOf(path, name => descriptor = Open(name, flags)) ?? 0;
+        return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
+    }
+
     /// <summary>man 2 fdatasync: data, and the metadata that reading it needs (the length).</summary>
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     [SupportedOSPlatform("linux")]

@@ -4,23 +4,15 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Storage.Files;
 
-/// <summary>A file of the operating system. Calls may run at the same time; disposing beside a running call is safe (the handle is counted).</summary>
-internal sealed class OsFile : IFile
+/// <summary>A file of the operating system; takes <paramref name="handle"/> over. Calls may run at the same time; disposing beside a running call is safe (the handle is counted).</summary>
+internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
 {
     private const int ZeroBytes = 1024 * 1024;
 
-    private readonly SafeFileHandle _handle;
     private volatile bool _cannotProbe;
 
-    /// <summary>Takes <paramref name="handle"/> over.</summary>
-    public OsFile(SafeFileHandle handle, string path)
-    {
-        _handle = handle;
-        Path = path;
-    }
-
     /// <inheritdoc/>
-    public string Path { get; }
+    public string Path => path;
 
     /// <inheritdoc/>
     public long Length
@@ -29,7 +21,7 @@ internal sealed class OsFile : IFile
         {
             try
             {
-                return RandomAccess.GetLength(_handle);
+                return RandomAccess.GetLength(handle);
             }
             catch (Exception e) when (FileFaults.IsFault(e))
             {
@@ -50,12 +42,12 @@ internal sealed class OsFile : IFile
             byte[] zeros = new byte[(int)Math.Min(length, ZeroBytes)];
             for (long at = 0; at < length; at += zeros.Length)
             {
-                RandomAccess.Write(_handle, zeros.AsSpan(0, (int)Math.Min(zeros.Length, length - at)), at);
+                RandomAccess.Write(handle, zeros.AsSpan(0, (int)Math.Min(zeros.Length, length - at)), at);
             }
 
-            if (RandomAccess.GetLength(_handle) != length)
+            if (RandomAccess.GetLength(handle) != length)
             {
-                RandomAccess.SetLength(_handle, length);
+                RandomAccess.SetLength(handle, length);
             }
         }
         catch (Exception e) when (FileFaults.IsFault(e))
@@ -83,7 +75,7 @@ internal sealed class OsFile : IFile
         {
             while (done < into.Length)
             {
-                int read = RandomAccess.Read(_handle, into[done..], position + done);
+                int read = RandomAccess.Read(handle, into[done..], position + done);
                 if (read == 0)
                 {
                     break;
@@ -105,7 +97,7 @@ internal sealed class OsFile : IFile
     {
         try
         {
-            RandomAccess.Write(_handle, bytes, position);
+            RandomAccess.Write(handle, bytes, position);
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
@@ -123,25 +115,16 @@ internal sealed class OsFile : IFile
             return false;
         }
 
-        while (LibC.Reserve(_handle, LibC.PunchHole, position, bytes) < 0)
+        return LibC.ErrorOfReserve(handle, LibC.PunchHole, position, bytes) switch
         {
-            int errno = Marshal.GetLastPInvokeError();
-            if (errno is FileFaults.NotSupported or FileFaults.NoSuchCall)
-            {
-                return false; // ramfs, NFS before 4.2, some FUSE; kernels without the call.
-            }
-
-            if (errno != FileFaults.Interrupted)
-            {
-                throw FileFaults.FromErrno(errno, "punch a hole into", Path);
-            }
-        }
-
-        return true;
+            null => true,
+            FileFaults.NotSupported or FileFaults.NoSuchCall => false, // ramfs, NFS before 4.2, some FUSE; kernels without the call.
+            int errno => throw FileFaults.FromErrno(errno, "punch a hole into", Path),
+        };
     }
 
     /// <inheritdoc/>
-    public void Flush() => FileFlush.Data(_handle, Path);
+    public void Flush() => FileFlush.Data(handle, Path);
 
     /// <inheritdoc/>
     public void WillNeed(long position, long bytes)
@@ -154,7 +137,7 @@ internal sealed class OsFile : IFile
         // The kernel cuts each request to its own limit for one; what it answers does not matter.
         for (long end = position + bytes; position < end; position += Limits.ReadAheadPieceBytes)
         {
-            _ = LibC.Advise(_handle, position, Math.Min(Limits.ReadAheadPieceBytes, end - position), LibC.AdviceWillNeed);
+            _ = LibC.Advise(handle, position, Math.Min(Limits.ReadAheadPieceBytes, end - position), LibC.AdviceWillNeed);
         }
     }
 
@@ -163,12 +146,12 @@ internal sealed class OsFile : IFile
     {
         if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
         {
-            _ = LibC.Advise(_handle, 0, Length, LibC.AdviceNotNeeded);
+            _ = LibC.Advise(handle, 0, Length, LibC.AdviceNotNeeded);
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _handle.Dispose();
+    public void Dispose() => handle.Dispose();
 
     /// <summary>
     /// Whether reading this byte would not wait for the disk; true also where that cannot be asked. Measured: asking for what is in the cache
@@ -186,7 +169,7 @@ internal sealed class OsFile : IFile
         LibC.Vector into = new() { Start = &read, Length = 1 };
         try
         {
-            if (LibC.ReadVector(_handle, &into, count: 1, position, LibC.ReadWithoutWaiting) >= 0)
+            if (LibC.ReadVector(handle, &into, count: 1, position, LibC.ReadWithoutWaiting) >= 0)
             {
                 return true;
             }
@@ -210,10 +193,10 @@ internal sealed class OsFile : IFile
         }
 
         int flags = 0;
-        if (LibC.Control(_handle, LibC.GetFlags, ref flags) == 0)
+        if (LibC.Control(handle, LibC.GetFlags, ref flags) == 0)
         {
             flags |= LibC.OverwrittenInPlace;
-            _ = LibC.Control(_handle, LibC.SetFlags, ref flags);
+            _ = LibC.Control(handle, LibC.SetFlags, ref flags);
         }
     }
 
@@ -225,20 +208,11 @@ internal sealed class OsFile : IFile
             return false;
         }
 
-        while (LibC.Reserve(_handle, mode: 0, offset: 0, length) < 0)
+        return LibC.ErrorOfReserve(handle, mode: 0, offset: 0, length) switch
         {
-            int errno = Marshal.GetLastPInvokeError();
-            if (errno == FileFaults.NotSupported)
-            {
-                return false; // NFS before 4.2, some FUSE: writing the zeros finds out.
-            }
-
-            if (errno != FileFaults.Interrupted)
-            {
-                throw FileFaults.FromErrno(errno, "allocate", Path);
-            }
-        }
-
-        return true;
+            null => true,
+            FileFaults.NotSupported => false, // NFS before 4.2, some FUSE: writing the zeros finds out.
+            int errno => throw FileFaults.FromErrno(errno, "allocate", Path),
+        };
     }
 }

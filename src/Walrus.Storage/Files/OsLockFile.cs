@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
@@ -97,19 +96,8 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
     /// </summary>
     private static void InsistOnLock(SafeFileHandle handle, string path)
     {
-        if (OperatingSystem.IsWindows())
+        if (!OperatingSystem.IsWindows() && LibC.ErrorOfLock(handle, LibC.LockExclusive | LibC.LockNonBlocking) is { } errno)
         {
-            return;
-        }
-
-        while (LibC.Lock(handle, LibC.LockExclusive | LibC.LockNonBlocking) < 0)
-        {
-            int errno = Marshal.GetLastPInvokeError();
-            if (errno == FileFaults.Interrupted)
-            {
-                continue;
-            }
-
             throw FileFaults.ClassifyErrno(errno).Kind == FileFaultKind.InUse
                 ? new DirectoryInUseException(path, ReadHolder(path))
                 : FileFaults.FromErrno(errno, "lock", path);

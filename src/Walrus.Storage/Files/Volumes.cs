@@ -8,7 +8,6 @@ namespace Walrus.Storage.Files;
 internal static class Volumes
 {
     private const long Fuse = 0x65735546;
-    private const int InvalidArgument = 22;
     private const long Overlay = 0x794C7630;
 
     /// <summary>File systems that may write what is overwritten to another place, and so may lack room for it: btrfs, XFS (after a copy by reference), ZFS, bcachefs, F2FS, NILFS2 (linux/magic.h).</summary>
@@ -43,7 +42,7 @@ internal static class Volumes
         try
         {
             using SafeFileHandle handle = File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-            return OperatingSystem.IsLinux() && (LibC.ShareBlocks(handle, LibC.ShareBlocksRequest, handle) == 0 || Marshal.GetLastPInvokeError() == InvalidArgument);
+            return OperatingSystem.IsLinux() && (LibC.ShareBlocks(handle, LibC.ShareBlocksRequest, handle) == 0 || Marshal.GetLastPInvokeError() == FileFaults.InvalidArgument);
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
