@@ -6,17 +6,10 @@ namespace Walrus.Storage.Files;
 /// Bytes outside of the managed heap, at a multiple of <see cref="Limits.DirectIoBlockBytes"/>: the kernel may read them while the garbage collector runs. There is no
 /// finalizer on purpose: only the owner frees it, once no I/O is in flight.
 /// </summary>
-internal sealed unsafe class AlignedBuffer : IDisposable
+/// <param name="bytes">How many. Their content is undefined.</param>
+internal sealed unsafe class AlignedBuffer(int bytes) : IDisposable
 {
-    private readonly int _bytes;
-    private byte* _start;
-
-    /// <summary>A buffer of so many bytes. Their content is undefined.</summary>
-    public AlignedBuffer(int bytes)
-    {
-        _bytes = bytes;
-        _start = (byte*)NativeMemory.AlignedAlloc((nuint)bytes, Limits.DirectIoBlockBytes);
-    }
+    private byte* _start = (byte*)NativeMemory.AlignedAlloc((nuint)bytes, Limits.DirectIoBlockBytes);
 
     /// <summary>All of it; not to be used after <see cref="Dispose"/>.</summary>
     public Span<byte> Span
@@ -24,7 +17,7 @@ internal sealed unsafe class AlignedBuffer : IDisposable
         get
         {
             ObjectDisposedException.ThrowIf(_start is null, this);
-            return new Span<byte>(_start, _bytes);
+            return new Span<byte>(_start, bytes);
         }
     }
 

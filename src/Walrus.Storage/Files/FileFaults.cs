@@ -54,13 +54,9 @@ internal static class FileFaults
             byCode = ClassifyCode(exception.HResult);
         }
 
-        if (byCode.Kind != FileFaultKind.Other)
-        {
-            return byCode;
-        }
-
         return exception switch
         {
+            _ when byCode.Kind != FileFaultKind.Other => byCode,
             FileNotFoundException or DirectoryNotFoundException => new FileFault(FileFaultKind.NotFound, byCode.Code),
             UnauthorizedAccessException => new FileFault(FileFaultKind.PermissionDenied, byCode.Code),
             PathTooLongException => new FileFault(FileFaultKind.NameTooLong, byCode.Code),

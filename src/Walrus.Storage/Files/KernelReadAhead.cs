@@ -46,25 +46,15 @@ internal static class KernelReadAhead
     /// </summary>
     public static string? FindDevice(IEnumerable<string> mounts, string directory)
     {
-        string? device = null;
-        int longest = -1;
-        foreach (string line in mounts)
-        {
-            string[] fields = line.Split(' ');
-            if (fields.Length <= MountPointField)
-            {
-                continue;
-            }
-
-            string point = fields[MountPointField].Replace("\\040", " ", StringComparison.Ordinal);
-            if (point.Length >= longest && IsAtOrAbove(point, directory))
-            {
-                longest = point.Length;
-                device = fields[DeviceField];
-            }
-        }
-
-        return device;
+        IEnumerable<string> nearestLast =
+            from line in mounts
+            let fields = line.Split(' ')
+            where fields.Length > MountPointField
+            let point = fields[MountPointField].Replace("\\040", " ", StringComparison.Ordinal)
+            where IsAtOrAbove(point, directory)
+            orderby point.Length
+            select fields[DeviceField];
+        return nearestLast.LastOrDefault();
     }
 
     private static bool IsAtOrAbove(string point, string directory) =>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using System.Threading.Channels;
 
 namespace Walrus.Storage.Telemetry;
 
@@ -11,12 +12,11 @@ internal sealed class EngineEvents(TimeProvider time)
 {
     private readonly Lock _gate = new();
     private ImmutableArray<EngineEvent> _opening = [];
-    private ImmutableArray<EventWatch> _watches = [];
-    private EngineEvents? _watched;
+    private volatile ChannelWriter<EngineEvent>[] _watches = [];
     private bool _isEnded;
 
     /// <summary>This object while there is a watcher, else null.</summary>
-    public EngineEvents? Watched => Volatile.Read(ref _watched);
+    public EngineEvents? Watched => _watches.Length > 0 ? this : null;
 
     /// <summary>Hands an event to every watcher that is there now. Never blocks, never throws, runs no callback.</summary>
     public void Raise(EngineEvent happened)
@@ -24,9 +24,9 @@ internal sealed class EngineEvents(TimeProvider time)
         happened.Time = time.GetUtcNow();
         lock (_gate)
         {
-            foreach (EventWatch watch in _watches)
+            foreach (ChannelWriter<EngineEvent> watch in _watches)
             {
-                watch.Offer(happened);
+                watch.TryWrite(happened);
             }
         }
     }
@@ -47,18 +47,22 @@ internal sealed class EngineEvents(TimeProvider time)
         lock (_gate)
         {
             _isEnded = true;
-            foreach (EventWatch watch in _watches)
+            foreach (ChannelWriter<EngineEvent> watch in _watches)
             {
-                watch.Offer(closed);
-                watch.End();
+                watch.TryWrite(closed);
+                watch.TryComplete();
             }
         }
     }
 
-    /// <summary>Events from the first step of the enumeration on, until the engine is closed.</summary>
+    /// <summary>Events from the first step of the enumeration on, until the engine is closed. At most <see cref="Limits.EventsPerWatcherMax"/> wait; the oldest go first and are counted.</summary>
     public async IAsyncEnumerable<EngineEvent> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        EventWatch watch = Add();
+        long dropped = 0;
+        Channel<EngineEvent> watch = Channel.CreateBounded<EngineEvent>(
+            new BoundedChannelOptions(Limits.EventsPerWatcherMax) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true },
+            _ => Interlocked.Increment(ref dropped));
+        Add(watch);
         try
         {
             foreach (EngineEvent before in _opening)
@@ -66,11 +70,12 @@ internal sealed class EngineEvents(TimeProvider time)
                 yield return before;
             }
 
-            while (await watch.NextAsync(cancellationToken) is { } next)
+            while (await watch.Reader.WaitToReadAsync(cancellationToken) && watch.Reader.TryRead(out EngineEvent? next))
             {
-                if (watch.TakeDropped() is var dropped and > 0)
+                // What was dropped lies before the event that was read.
+                if (Interlocked.Exchange(ref dropped, 0) is var missed and > 0)
                 {
-                    yield return new EngineEvent.EventsDropped(dropped) { Time = next.Time };
+                    yield return new EngineEvent.EventsDropped(missed) { Time = next.Time };
                 }
 
                 yield return next;
@@ -82,31 +87,25 @@ internal sealed class EngineEvents(TimeProvider time)
         }
     }
 
-    private EventWatch Add()
+    private void Add(ChannelWriter<EngineEvent> watch)
     {
-        EventWatch watch = new();
         lock (_gate)
         {
             if (_isEnded)
             {
-                watch.End();
+                watch.Complete();
+                return;
             }
-            else
-            {
-                _watches = _watches.Add(watch);
-                Volatile.Write(ref _watched, this);
-            }
-        }
 
-        return watch;
+            _watches = [.. _watches, watch];
+        }
     }
 
-    private void Remove(EventWatch watch)
+    private void Remove(ChannelWriter<EngineEvent> watch)
     {
         lock (_gate)
         {
-            _watches = _watches.Remove(watch);
-            Volatile.Write(ref _watched, _watches.IsEmpty ? null : this);
+            _watches = [.. _watches.Where(other => other != watch)];
         }
     }
 }

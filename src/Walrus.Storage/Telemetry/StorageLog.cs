@@ -8,83 +8,76 @@ namespace Walrus.Storage;
 internal sealed partial class StorageLog(ILogger logger)
 {
     [LoggerMessage(1, LogLevel.Information, "Opened {Directory}: {Topics} topics, {Records} journal records, {Packs} packs in {Milliseconds} ms (closed cleanly before: {WasClean})")]
-    private static partial void LogOpened(ILogger logger, string directory, int topics, long records, int packs, double milliseconds, bool wasClean);
+    private partial void LogOpened(string directory, int topics, long records, int packs, double milliseconds, bool wasClean);
 
     [LoggerMessage(2, LogLevel.Warning, "Cut {Bytes} bytes of a torn, never acknowledged tail at byte {Position} of {Path}")]
-    private static partial void LogCut(ILogger logger, long bytes, long position, string path);
+    private partial void LogCut(long bytes, long position, string path);
 
     [LoggerMessage(3, LogLevel.Warning, "Ignored a file in the data directory that does not belong to the engine: {Path}")]
-    private static partial void LogForeign(ILogger logger, string path);
+    private partial void LogForeign(string path);
 
     [LoggerMessage(4, LogLevel.Error, "The engine has failed and takes no more writes: {Reason}")]
-    private static partial void LogFailed(ILogger logger, string reason);
+    private partial void LogFailed(string reason);
 
     [LoggerMessage(5, LogLevel.Warning, "{Reason} Appends fail until there is space; checking again every second.")]
-    private static partial void LogRoomLacks(ILogger logger, string reason);
+    public partial void RoomLacks(string reason);
 
     [LoggerMessage(10, LogLevel.Information, "There is disk space again; appends are accepted")]
-    private static partial void LogRoomIsBack(ILogger logger);
+    private partial void LogRoomIsBack();
 
     [LoggerMessage(6, LogLevel.Warning, "The journal was not packed at shutdown ({Reason}); it will be after the next start. Nothing is lost.")]
-    private static partial void LogNotPacked(ILogger logger, string reason);
+    public partial void NotPacked(string reason);
 
     [LoggerMessage(9, LogLevel.Error, "{Codec} produced a batch that does not decompress to its input; packs are written uncompressed until the next open. Nothing is lost.")]
-    private static partial void LogCodecDistrusted(ILogger logger, CompressionCode codec);
+    public partial void CodecDistrusted(CompressionCode codec);
+
     [LoggerMessage(20, LogLevel.Warning, "The journal is written with backend {Backend} instead of {Wanted}: {Reason}")]
-    private static partial void LogBackendReplaced(ILogger logger, JournalBackend backend, JournalBackend wanted, string reason);
+    private partial void LogBackendReplaced(JournalBackend backend, JournalBackend wanted, string reason);
 
     /// <summary>Once per opening, if at all.</summary>
     public void BackendReplaced(JournalBackendInUse backend)
     {
         if (backend is { Instead: { } wanted, Because: { } reason })
         {
-            LogBackendReplaced(logger, backend.Backend, wanted, reason);
+            LogBackendReplaced(backend.Backend, wanted, reason);
         }
     }
 
     [LoggerMessage(11, LogLevel.Warning, "This machine's clock is {Days:0.#} days after the newest entry. If it is wrong, correct it now: retention by age is suspended for an hour, then the clock is trusted")]
-    private static partial void LogClockDoubted(ILogger logger, double days);
+    private partial void LogClockDoubted(double days);
 
     /// <summary>The machine's clock is so far from what the store last wrote down that it may be wrong.</summary>
-    public void ClockDoubted(TimeSpan gap) => LogClockDoubted(logger, gap.TotalDays);
+    public void ClockDoubted(TimeSpan gap) => LogClockDoubted(gap.TotalDays);
 
     [LoggerMessage(7, LogLevel.Warning, "Background work on packs failed and will be retried later: {Reason}")]
-    private static partial void LogTendingFailed(ILogger logger, string reason);
-
-    public void TendingFailed(string reason) => LogTendingFailed(logger, reason);
+    public partial void TendingFailed(string reason);
 
     public void Opened(string directory, int topics, RecoveryReport report)
     {
-        LogOpened(logger, directory, topics, report.RecordsValid, report.PacksOpened, report.Duration.TotalMilliseconds, report.WasClean);
+        LogOpened(directory, topics, report.RecordsValid, report.PacksOpened, report.Duration.TotalMilliseconds, report.WasClean);
         if (report.CutAt is { } cut)
         {
-            LogCut(logger, report.BytesCut, cut.Position, cut.Path);
+            LogCut(report.BytesCut, cut.Position, cut.Path);
         }
 
         foreach (string path in report.ForeignFiles)
         {
-            LogForeign(logger, path);
+            LogForeign(path);
         }
     }
 
-    public void Failed(StorageException cause) => LogFailed(logger, cause.Message);
-
-    public void RoomLacks(string reason) => LogRoomLacks(logger, reason);
+    public void Failed(StorageException cause) => LogFailed(cause.Message);
 
     /// <summary>Null when there is room again.</summary>
     public void RoomChanged(string? reason)
     {
         if (reason is null)
         {
-            LogRoomIsBack(logger);
+            LogRoomIsBack();
         }
         else
         {
-            LogRoomLacks(logger, reason);
+            RoomLacks(reason);
         }
     }
-
-    public void CodecDistrusted(CompressionCode codec) => LogCodecDistrusted(logger, codec);
-
-    public void NotPacked(string reason) => LogNotPacked(logger, reason);
 }

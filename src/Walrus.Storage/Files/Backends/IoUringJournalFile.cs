@@ -10,27 +10,15 @@ namespace Walrus.Storage.Files.Backends;
 /// there what was just written (docs/decisions/0002).
 /// </summary>
 [SupportedOSPlatform("linux")]
-internal sealed class IoUringJournalFile : IJournalFile
+internal sealed class IoUringJournalFile(MappedJournalFile file, SafeFileHandle handle, UringWriter writer, SharedUring share) : IJournalFile
 {
-    private readonly MappedJournalFile _file;
-    private readonly SafeFileHandle _handle;
-    private readonly UringWriter _writer;
-    private readonly SharedUring _share;
     private int _isDisposed;
 
-    private IoUringJournalFile(MappedJournalFile file, SafeFileHandle handle, UringWriter writer, SharedUring share)
-    {
-        _file = file;
-        _handle = handle;
-        _writer = writer;
-        _share = share;
-    }
+    /// <inheritdoc/>
+    public string Path => file.Path;
 
     /// <inheritdoc/>
-    public string Path => _file.Path;
-
-    /// <inheritdoc/>
-    public long Length => _file.Length;
+    public long Length => file.Length;
 
     /// <inheritdoc/>
     public bool LinksFlush => true;
@@ -50,13 +38,13 @@ internal sealed class IoUringJournalFile : IJournalFile
     }
 
     /// <inheritdoc/>
-    public void Write(long position, ReadOnlySpan<byte> bytes) => _file.Write(position, bytes);
+    public void Write(long position, ReadOnlySpan<byte> bytes) => file.Write(position, bytes);
 
     /// <inheritdoc/>
-    public void Read(long position, Span<byte> into) => _file.Read(position, into);
+    public void Read(long position, Span<byte> into) => file.Read(position, into);
 
     /// <inheritdoc/>
-    public void Flush() => _file.Flush();
+    public void Flush() => file.Flush();
 
     /// <inheritdoc/>
     public void WriteAndFlush(long position, ReadOnlySpan<byte> bytes)
@@ -65,7 +53,7 @@ internal sealed class IoUringJournalFile : IJournalFile
         if (bytes.Length > UringWriter.BytesMax)
         {
             int ahead = bytes.Length - UringWriter.BytesMax;
-            _file.Write(position, bytes[..ahead]);
+            file.Write(position, bytes[..ahead]);
             position += ahead;
             bytes = bytes[ahead..];
         }
@@ -80,8 +68,8 @@ internal sealed class IoUringJournalFile : IJournalFile
             case LinkedEnd.FlushFailed:
                 throw FileFaults.FlushFailure(outcome.Errno, Path);
             default:
-                _file.Write(position + outcome.Written, bytes[outcome.Written..]);
-                _file.Flush();
+                file.Write(position + outcome.Written, bytes[outcome.Written..]);
+                file.Flush();
                 return;
         }
     }
@@ -91,8 +79,8 @@ internal sealed class IoUringJournalFile : IJournalFile
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
         {
-            _file.Dispose();
-            _share.Release();
+            file.Dispose();
+            share.Release();
         }
     }
 
@@ -100,7 +88,7 @@ internal sealed class IoUringJournalFile : IJournalFile
     {
         try
         {
-            return _writer.WriteAndFlush(_handle, position, bytes);
+            return writer.WriteAndFlush(handle, position, bytes);
         }
         catch (IOException fault)
         {

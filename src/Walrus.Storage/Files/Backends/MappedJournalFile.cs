@@ -20,7 +20,10 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     private readonly SafeMemoryMappedViewHandle _bytes;
     private readonly long _offset;
     private readonly OsFile? _writes;
-    private readonly WrittenPages? _pages;
+
+    // Says when the kernel writes pages. An open file of its own: the kernel reports a page that it could not write once to each, and the journal's flush must be one of
+    // those that hear of it.
+    private readonly SafeFileHandle? _pages;
     private volatile bool _isOwn;
 
     /// <summary>
@@ -45,7 +48,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
             _view = _mapping.CreateViewAccessor(0, length, MemoryMappedFileAccess.ReadWrite);
             _bytes = _view.SafeMemoryMappedViewHandle;
             _offset = _view.PointerOffset;
-            _pages = !writesThroughMap && OperatingSystem.IsLinux() ? new WrittenPages(path) : null;
+            _pages = !writesThroughMap && OperatingSystem.IsLinux() && Environment.Is64BitProcess ? TryOpenAgain(path) : null;
         }
         catch (Exception e)
         {
@@ -73,23 +76,23 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     public nint Memory => _writes is null ? _bytes.DangerousGetHandle() + (nint)_offset : 0;
 
     /// <inheritdoc/>
-    public bool CanWriteBehind => OperatingSystem.IsLinux() && _pages is { IsOpen: true };
+    public bool CanWriteBehind => _pages is not null;
 
     /// <inheritdoc/>
     public void BeginWriting(long position, long bytes)
     {
-        if (OperatingSystem.IsLinux())
+        if (OperatingSystem.IsLinux() && _pages is not null)
         {
-            _pages?.Begin(position, bytes);
+            _ = LibC.WriteRange(_pages, position, bytes, LibC.StartWrites);
         }
     }
 
     /// <inheritdoc/>
     public void AwaitWriting(long position, long bytes)
     {
-        if (OperatingSystem.IsLinux())
+        if (OperatingSystem.IsLinux() && _pages is not null)
         {
-            _pages?.Await(position, bytes);
+            _ = LibC.WriteRange(_pages, position, bytes, LibC.WaitForWrites);
         }
     }
 
@@ -155,9 +158,18 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         _bytes.Dispose();
         _mapping.Dispose();
         _handle.Dispose();
-        if (OperatingSystem.IsLinux())
+        _pages?.Dispose();
+    }
+
+    private static SafeFileHandle? TryOpenAgain(string path)
+    {
+        try
         {
-            _pages?.Dispose();
+            return File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        }
+        catch (Exception e) when (FileFaults.IsFault(e))
+        {
+            return null; // Only a help.
         }
     }
 

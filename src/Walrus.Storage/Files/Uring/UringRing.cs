@@ -69,9 +69,7 @@ internal sealed unsafe class UringRing : IDisposable
         {
             if ((layout.Features & UringParameters.FeaturesNeeded) != UringParameters.FeaturesNeeded)
             {
-                handle.Dispose();
-                refusal = "the kernel's io_uring is older than 5.5";
-                return false;
+                throw new IOException("the kernel's io_uring is older than 5.5");
             }
 
             ring = new UringRing(handle, layout);
