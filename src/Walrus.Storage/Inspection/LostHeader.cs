@@ -11,7 +11,9 @@ namespace Walrus.Storage.Inspection;
 internal static class LostHeader
 {
     private const int CrcAt = 12;
-    private const int SaltBits = 32;
+
+    /// <summary>The polynomial of CRC-32C, lowest power first.</summary>
+    private const uint Polynomial = 0x82F63B78;
 
     /// <summary>Records that have to agree on a salt: a chance agreement of two is one in four thousand million.</summary>
     private const int VotesNeeded = 2;
@@ -104,57 +106,28 @@ internal static class LostHeader
         return record.IsGood ? record.Frame.PaddedBytes : 0;
     }
 
-    /// <summary>The start that gives the checksum which the frame has. The checksum is linear over single bits in what it starts from.</summary>
+    /// <summary>The start that gives the checksum which the frame has: the checksum is run backwards over the bytes that it covers.</summary>
     private static uint Solve(ReadOnlySpan<byte> record)
     {
-        uint wanted = BinaryPrimitives.ReadUInt32LittleEndian(record[CrcAt..]) ^ Checksum(0, record);
-        Span<uint> results = stackalloc uint[SaltBits];
-        Span<uint> starts = stackalloc uint[SaltBits];
-        uint zero = Checksum(0, record);
-        for (int bit = 0; bit < SaltBits; bit++)
-        {
-            starts[bit] = 1u << bit;
-            results[bit] = Checksum(1u << bit, record) ^ zero;
-        }
-
-        uint solution = 0;
-        for (int bit = 0; bit < SaltBits; bit++)
-        {
-            Eliminate(results, starts, bit);
-            if ((wanted >> bit & 1) != 0)
-            {
-                wanted ^= results[bit];
-                solution ^= starts[bit];
-            }
-        }
-
-        return solution;
+        uint checksum = BinaryPrimitives.ReadUInt32LittleEndian(record[CrcAt..]);
+        return Before(Before(checksum, record[(CrcAt + sizeof(uint))..]), record[..CrcAt]);
     }
 
-    /// <summary>One column of Gauss and Jordan: afterwards only row <paramref name="bit"/> has that bit.</summary>
-    private static void Eliminate(Span<uint> results, Span<uint> starts, int bit)
+    /// <summary>The inverse of <see cref="Crc32C.Append"/>: the checksum before <paramref name="bytes"/> were appended.</summary>
+    private static uint Before(uint checksum, ReadOnlySpan<byte> bytes)
     {
-        int pivot = bit;
-        while ((results[pivot] >> bit & 1) == 0)
+        uint state = ~checksum;
+        for (int at = bytes.Length - 1; at >= 0; at--)
         {
-            pivot++; // The function is one-to-one, so there is one.
-        }
-
-        (results[bit], results[pivot]) = (results[pivot], results[bit]);
-        (starts[bit], starts[pivot]) = (starts[pivot], starts[bit]);
-        for (int row = 0; row < SaltBits; row++)
-        {
-            if (row != bit && (results[row] >> bit & 1) != 0)
+            for (int bit = 0; bit < 8; bit++)
             {
-                results[row] ^= results[bit];
-                starts[row] ^= starts[bit];
+                // A step forwards shifts the lowest bit out and, if that was set, adds the polynomial; only then is the highest bit set.
+                state = state >> 31 == 1 ? ((state ^ Polynomial) << 1) | 1 : state << 1;
             }
-        }
-    }
 
-    private static uint Checksum(uint start, ReadOnlySpan<byte> record)
-    {
-        uint crc = Crc32C.Append(start, record[..CrcAt]);
-        return Crc32C.Append(crc, record[(CrcAt + sizeof(uint))..]);
+            state ^= bytes[at];
+        }
+
+        return ~state;
     }
 }
