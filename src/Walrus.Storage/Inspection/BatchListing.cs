@@ -16,47 +16,33 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
             yield break;
         }
 
-        RecoveredStore store = survey.State.Store;
-        ReadOnlyFiles readOnly = survey.Files;
-        foreach (SurveyedPack pack in survey.Packs.Where(pack => pack.Length is not null && !pack.IsForeign).OrderBy(pack => pack.Id.Value))
+        IEnumerable<BatchInspection> packed = survey.Packs
+            .Where(pack => pack.Length is not null && !pack.IsForeign)
+            .OrderBy(pack => pack.Id.Value)
+            .SelectMany(pack => Walk(survey, pack.Path, pack.Check == HeaderCheck.Good ? pack.Header.Source : null, long.MaxValue, RecordSalt.OfPack(identity.Salt), cancellation));
+        IEnumerable<BatchInspection> journalled = survey.Journals
+            .Where(file => file.Walk is not null)
+            .OrderBy(file => file.Generation!.Value.Value)
+            .SelectMany(file => Walk(survey, file.Path, file.Generation, file.RecordsEnd, RecordSalt.OfJournal(identity.Salt), cancellation));
+        foreach (BatchInspection batch in packed.Concat(journalled).Where(batch => only is null || batch.Topic == only))
         {
-            foreach (BatchInspection batch in Walk(readOnly, pack.Path, pack.Check == HeaderCheck.Good ? pack.Header.Source : null, long.MaxValue, RecordSalt.OfPack(identity.Salt), store, cancellation))
-            {
-                yield return batch;
-            }
-        }
-
-        foreach (SurveyedJournal file in survey.Journals.Where(file => file.Walk is not null).OrderBy(file => file.Generation!.Value.Value))
-        {
-            foreach (BatchInspection batch in Walk(readOnly, file.Path, file.Generation, file.RecordsEnd, RecordSalt.OfJournal(identity.Salt), store, cancellation))
-            {
-                yield return batch;
-            }
+            yield return batch;
         }
     }
 
-    private IEnumerable<BatchInspection> Walk(
-        ReadOnlyFiles from, string path, Generation? generation, long end, RecordSalt salt, RecoveredStore store, CancellationToken cancellation)
+    private static IEnumerable<BatchInspection> Walk(StoreSurvey survey, string path, Generation? generation, long end, RecordSalt salt, CancellationToken cancellation)
     {
-        using IFile? file = TryOpen(from, path);
-        if (file is null)
-        {
-            yield break;
-        }
-
-        using var window = new TolerantWindow(file, end, cancellation);
-        if ((generation ?? LostHeader.FindGeneration(window, salt)) is not { } known)
+        using IFile? file = TryOpen(survey.Files, path);
+        using TolerantWindow? window = file is null ? null : new TolerantWindow(file, end, cancellation);
+        if (window is null || (generation ?? LostHeader.FindGeneration(window, salt)) is not { } known)
         {
             yield break;
         }
 
         var scan = new RecordScan(window, HeaderBlock.Bytes, known, salt);
-        for (ScanStep step = scan.Step(); step != ScanStep.End; step = scan.Step())
+        foreach (BatchHeader header in scan.Batches())
         {
-            if (step == ScanStep.Record && scan.Frame.Kind == RecordKind.Batch && Describe(path, scan, store) is { } batch && (only is null || batch.Topic == only))
-            {
-                yield return batch;
-            }
+            yield return Describe(path, scan, header, survey.State.Store.Find(scan.Frame.Partition));
         }
     }
 
@@ -73,23 +59,18 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
         }
     }
 
-    private static BatchInspection Describe(string path, RecordScan scan, RecoveredStore store)
+    private static BatchInspection Describe(string path, RecordScan scan, BatchHeader header, RecoveredPartition? owner) => new()
     {
-        _ = BatchHeader.TryRead(scan.Body, out BatchHeader header);
-        RecoveredPartition? owner = store.Find(scan.Frame.Partition);
-        return new BatchInspection
-        {
-            Topic = owner?.Topic,
-            Partition = owner?.Number,
-            PartitionId = scan.Frame.Partition.Value,
-            Path = path,
-            Position = scan.Position,
-            Bytes = scan.Frame.BodyBytes,
-            Base = header.BaseOffset,
-            Count = header.Count,
-            BaseTimestamp = header.BaseTimestamp,
-            MaxTimestamp = header.MaxTimestamp,
-            Compression = (int)header.Compression,
-        };
-    }
+        Topic = owner?.Topic,
+        Partition = owner?.Number,
+        PartitionId = scan.Frame.Partition.Value,
+        Path = path,
+        Position = scan.Position,
+        Bytes = scan.Frame.BodyBytes,
+        Base = header.BaseOffset,
+        Count = header.Count,
+        BaseTimestamp = header.BaseTimestamp,
+        MaxTimestamp = header.MaxTimestamp,
+        Compression = (int)header.Compression,
+    };
 }

@@ -7,15 +7,10 @@ namespace Walrus.Storage.Inspection;
 
 /// <summary>
 /// Walks the journal files that count, oldest first: once to judge how each ends, as opening would, and once to gather what they say in a
-/// <see cref="TolerantReplay"/>.
+/// <see cref="TolerantReplay"/>. What is damaged is added to <paramref name="damages"/>.
 /// </summary>
-internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, FrameSalt salt, EntryCheck? entries, CancellationToken cancellation)
+internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List<FoundDamage> damages, FrameSalt salt, EntryCheck? entries, CancellationToken cancellation)
 {
-    private readonly List<FoundDamage> _damages = [];
-
-    /// <summary>What is damaged in the files that were walked.</summary>
-    public IReadOnlyList<FoundDamage> Damages => _damages;
-
     /// <summary>
     /// Walks <paramref name="walked"/>. What lies behind a torn end is taken over only with <paramref name="keepsTorn"/>: it was never confirmed as
     /// durable, and opening cuts it.
@@ -54,9 +49,9 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
         using var window = new TolerantWindow(opened, file.RecordsEnd, cancellation);
         var scan = new RecordScan(window, HeaderBlock.Bytes, file.Generation!.Value, RecordSalt.OfJournal(salt), entries);
         bool isFailed = false;
-        while (true)
+        for (ScanStep step = ScanStep.Record; step != ScanStep.End;)
         {
-            ScanStep step = scan.Step();
+            step = scan.Step();
             if (step == ScanStep.Record)
             {
                 Count(walk, scan, isFailed);
@@ -78,16 +73,11 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
             {
                 walk.Suspicions.Add(new FoundDamage(file.Path, scan.Position, scan.Reason, scan.Owner, scan.Base));
             }
-
-            if (step == ScanStep.End)
-            {
-                break;
-            }
         }
 
         if (window.UnreadableBytes > 0)
         {
-            _damages.Add(new FoundDamage(file.Path, 0, $"the disk can not read {window.UnreadableBytes} bytes of this file"));
+            damages.Add(new FoundDamage(file.Path, 0, $"the disk can not read {window.UnreadableBytes} bytes of this file"));
         }
     }
 
@@ -126,24 +116,24 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
         if (walk.Verdict == JournalVerdict.Corrupt)
         {
             // Data that no record shows to have been flushed is where the journal ends, whole or torn, however much is damaged before it.
-            _damages.AddRange(walk.Suspicions.Where(found => new JournalPosition(stop.Generation, (int)Math.Min(found.Position, int.MaxValue)) < flushed));
+            damages.AddRange(walk.Suspicions.Where(found => new JournalPosition(stop.Generation, (int)Math.Min(found.Position, int.MaxValue)) < flushed));
         }
 
         if (file.State == JournalFileState.HeaderLost && (!isLast || walk.FlushedAnywhere.Generation >= file.Generation.Value))
         {
-            _damages.Add(new FoundDamage(file.Path, 0, $"the journal file's header is damaged ({file.Check})"));
+            damages.Add(new FoundDamage(file.Path, 0, $"the journal file's header is damaged ({file.Check})"));
         }
 
         if (file.Check == HeaderCheck.Good && file.Length < file.Header.FileBytes)
         {
-            _damages.Add(new FoundDamage(file.Path, file.Length, $"the file was cut short: it had {file.Header.FileBytes} bytes when it was made"));
+            damages.Add(new FoundDamage(file.Path, file.Length, $"the file was cut short: it had {file.Header.FileBytes} bytes when it was made"));
         }
     }
 
     /// <summary>A batch that was on the disk is damaged, but for the frame that says where it began: also the last one of a partition is missed then.</summary>
     private void Reach(SurveyedJournal file, RecordScan scan)
     {
-        if (scan is { IsFrameGood: true, Base: { } first } && _damages.Exists(damage => damage.Path == file.Path && damage.Position == scan.Position))
+        if (scan is { IsFrameGood: true, Base: { } first } && damages.Exists(damage => damage.Path == file.Path && damage.Position == scan.Position))
         {
             fold.Reach(scan.Owner, first.Next);
         }
@@ -173,7 +163,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, Fram
             // Behind a gap it is only what follows from the gap.
             if (contradiction is not null && isWhole)
             {
-                _damages.Add(new FoundDamage(file.Path, scan.Position, contradiction, scan.Frame.Partition));
+                damages.Add(new FoundDamage(file.Path, scan.Position, contradiction, scan.Frame.Partition));
             }
         }
 

@@ -8,15 +8,10 @@ namespace Walrus.Storage.Inspection;
 
 /// <summary>
 /// Looks at one pack: its frame (header, footer, trailer) as opening does, and, when asked or when the footer is of no use, every batch. Where
-/// the batches lie goes into the <see cref="TolerantReplay"/>.
+/// the batches lie goes into the <see cref="TolerantReplay"/>, and what is wrong into <paramref name="damages"/>.
 /// </summary>
-internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreIdentity identity, EntryCheck entries, CancellationToken cancellation)
+internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<FoundDamage> damages, StoreIdentity identity, EntryCheck entries, CancellationToken cancellation)
 {
-    private readonly List<FoundDamage> _damages = [];
-
-    /// <summary>What is wrong with the packs seen so far.</summary>
-    public IReadOnlyList<FoundDamage> Damages => _damages;
-
     /// <summary>Looks at <paramref name="pack"/>, of which there is a file, or the journal file that it kept; reads all batches when <paramref name="deep"/>.</summary>
     public void Look(SurveyedPack pack, bool deep)
     {
@@ -68,7 +63,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
         }
         catch (FileAccessException gone)
         {
-            _damages.Add(new FoundDamage(path, 0, gone.Message));
+            damages.Add(new FoundDamage(path, 0, gone.Message));
             return null;
         }
     }
@@ -88,12 +83,12 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
             // A pack that was never published may be half written: no damage.
             if (pack.Published is not null)
             {
-                _damages.Add(new FoundDamage(damage.Path, damage.Position, damage.Reason));
+                damages.Add(new FoundDamage(damage.Path, damage.Position, damage.Reason));
             }
         }
         catch (FileAccessException unreadable)
         {
-            _damages.Add(new FoundDamage(pack.Path, 0, unreadable.Message));
+            damages.Add(new FoundDamage(pack.Path, 0, unreadable.Message));
         }
 
         return null;
@@ -146,7 +141,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
 
         if (unreadable > 0)
         {
-            _damages.Add(new FoundDamage(path, 0, $"the disk can not read {unreadable} bytes of this file"));
+            damages.Add(new FoundDamage(path, 0, $"the disk can not read {unreadable} bytes of this file"));
         }
     }
 
@@ -204,13 +199,13 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
             first = null;
             if (pack.Published is not null)
             {
-                _damages.Add(new FoundDamage(path, scan.Position, scan.Reason, scan.Owner, scan.Base));
+                damages.Add(new FoundDamage(path, scan.Position, scan.Reason, scan.Owner, scan.Base));
             }
         }
 
         if (end is { } wanted && scan.Position < wanted && pack.Published is not null)
         {
-            _damages.Add(new FoundDamage(path, scan.Position, scan.Reason, scan.Owner));
+            damages.Add(new FoundDamage(path, scan.Position, scan.Reason, scan.Owner));
             return null;
         }
 
@@ -229,7 +224,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
 
         if (frame.Kind != RecordKind.Batch || !BatchHeader.TryRead(scan.Body, out BatchHeader batch))
         {
-            _damages.Add(new FoundDamage(path, scan.Position, $"a record of kind {frame.Kind} is out of its place"));
+            damages.Add(new FoundDamage(path, scan.Position, $"a record of kind {frame.Kind} is out of its place"));
             return null;
         }
 
@@ -238,11 +233,11 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
         Offset limit = fold.LimitOf(frame.Partition, frame.Generation);
         if (!fold.PiecesOf(frame.Partition).Add(path, rank, batch, scan.Position, frame, limit, from, isKept))
         {
-            _damages.Add(new FoundDamage(path, scan.Position, "a batch is out of its place", frame.Partition, batch.BaseOffset));
+            damages.Add(new FoundDamage(path, scan.Position, "a batch is out of its place", frame.Partition, batch.BaseOffset));
         }
         else if (!scan.IsPaddingZero && pack.Published is not null)
         {
-            _damages.Add(new FoundDamage(path, scan.Position, "the padding after a batch is not zero", frame.Partition, batch.BaseOffset));
+            damages.Add(new FoundDamage(path, scan.Position, "the padding after a batch is not zero", frame.Partition, batch.BaseOffset));
         }
 
         if (pack.Published is not null && batch.BaseOffset < limit)
@@ -273,7 +268,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, StoreId
         {
             long position = (damage as StoreCorruptException)?.Position ?? run.IndexPosition;
             string reason = (damage as StoreCorruptException)?.Reason ?? damage.Message;
-            _damages.Add(new FoundDamage(pack.Path, position, reason, run.Partition));
+            damages.Add(new FoundDamage(pack.Path, position, reason, run.Partition));
         }
     }
 }

@@ -88,7 +88,7 @@ internal sealed class PartitionPieces(PartitionId id)
 
             Offset reached = at;
             _ = open.RemoveAll(piece => piece.Next <= reached);
-            if (Best(open) is not { } best)
+            if (open.Count == 0)
             {
                 if (upcoming == byFirst.Length)
                 {
@@ -99,31 +99,13 @@ internal sealed class PartitionPieces(PartitionId id)
                 continue;
             }
 
-            // A piece with a better claim that begins meanwhile takes over.
-            Offset to = best.Next;
-            for (int i = upcoming; i < byFirst.Length && byFirst[i].First < to; i++)
-            {
-                if (IsBetter(byFirst[i], best))
-                {
-                    to = byFirst[i].First;
-                    break;
-                }
-            }
+            Piece best = open.Aggregate(static (better, piece) => IsBetter(piece, better) ? piece : better);
 
+            // A piece with a better claim that begins meanwhile takes over.
+            Offset to = byFirst.Skip(upcoming).TakeWhile(later => later.First < best.Next).FirstOrDefault(later => IsBetter(later, best))?.First ?? best.Next;
             takes.Add(new Take(best, at, to));
             at = to;
         }
-    }
-
-    private static Piece? Best(List<Piece> open)
-    {
-        Piece? best = null;
-        foreach (Piece piece in open)
-        {
-            best = best is null || IsBetter(piece, best) ? piece : best;
-        }
-
-        return best;
     }
 
     /// <summary>

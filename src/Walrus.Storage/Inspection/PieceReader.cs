@@ -19,16 +19,8 @@ internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecomp
     private byte[] _record = [];
 
     /// <summary>The batches of <paramref name="take"/>, one enumeration at a time; the first may begin before it, the last end behind it.</summary>
-    public IEnumerable<FoundBatch> Read(Take take)
-    {
-        foreach (FoundBatch batch in Walk(take.Piece))
-        {
-            if (batch.Next > take.From && batch.Header.BaseOffset < take.To)
-            {
-                yield return batch with { Next = Offset.Min(batch.Next, take.To) };
-            }
-        }
-    }
+    public IEnumerable<FoundBatch> Read(Take take) =>
+        Walk(take.Piece).Where(batch => batch.Next > take.From && batch.Header.BaseOffset < take.To).Select(batch => batch with { Next = Offset.Min(batch.Next, take.To) });
 
     /// <summary>
     /// The part of <paramref name="take"/> that can be taken. Of a journal file, only whole batches: two histories of the same offsets never mix
@@ -76,20 +68,9 @@ internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecomp
         RecordSalt salts = piece.Ranges is null ? RecordSalt.OfPack(salt) : RecordSalt.OfJournal(salt);
         foreach ((long from, long to) in piece.Ranges ?? [(piece.Position, piece.End)])
         {
-            foreach (FoundBatch batch in WalkRange(file, piece, new RangeOfRecords(from, to, salts)))
-            {
-                yield return batch;
-            }
-        }
-    }
-
-    private IEnumerable<FoundBatch> WalkRange(IFile file, Piece piece, RangeOfRecords range)
-    {
-        using var window = new TolerantWindow(file, range.To, cancellation);
-        var scan = new RecordScan(window, range.From, piece.Generation, range.Salts);
-        for (ScanStep step = scan.Step(); step != ScanStep.End; step = scan.Step())
-        {
-            if (step == ScanStep.Record && scan.Frame.Kind == RecordKind.Batch && BatchHeader.TryRead(scan.Body, out BatchHeader header))
+            using var window = new TolerantWindow(file, to, cancellation);
+            var scan = new RecordScan(window, from, piece.Generation, salts);
+            foreach (BatchHeader header in scan.Batches())
             {
                 Memory<byte> batch = Room(scan.Body.Length);
                 scan.Body.CopyTo(batch.Span);
@@ -134,7 +115,4 @@ internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecomp
 
         return _file;
     }
-
-    /// <summary>Records that stand together.</summary>
-    private readonly record struct RangeOfRecords(long From, long To, RecordSalt Salts);
 }

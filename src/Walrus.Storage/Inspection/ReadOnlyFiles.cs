@@ -10,18 +10,7 @@ namespace Walrus.Storage.Inspection;
 /// </summary>
 internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
 {
-    private readonly Dictionary<string, ByteOverlay> _overlays = new(StringComparer.Ordinal);
-
-    /// <summary>What lies over the file at <paramref name="path"/>: seen by all later reads of it.</summary>
-    public ByteOverlay OverlayOf(string path)
-    {
-        if (!_overlays.TryGetValue(path, out ByteOverlay? overlay))
-        {
-            _overlays[path] = overlay = new ByteOverlay();
-        }
-
-        return overlay;
-    }
+    private readonly Dictionary<string, List<(long Position, byte[] Bytes)>> _written = new(StringComparer.Ordinal);
 
     /// <inheritdoc/>
     public void CreateDirectory(string directory)
@@ -38,7 +27,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     /// <inheritdoc/>
     public IFile Open(string path, FileOpening opening) => opening is FileOpening.New or FileOpening.NewOutput
         ? throw new InvalidOperationException($"'{path}' cannot be created: the store is opened for inspection only.")
-        : new ReadOnlyFile(inner.Open(path, FileOpening.ExistingReadOnly), OverlayOf(path));
+        : new ReadOnlyFile(inner.Open(path, FileOpening.ExistingReadOnly), _written.GetValueOrDefault(path) ?? (_written[path] = []));
 
     /// <inheritdoc/>
     public void Delete(string path)
@@ -65,7 +54,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     public IJournalFile OpenJournalFile(string path, long length) => new PositionedJournalFile(Open(path, FileOpening.ExistingReadOnly), length);
 
     /// <summary>A file that stays as it is. Its flushes do nothing: on a file that was opened for reading a flush may be refused.</summary>
-    private sealed class ReadOnlyFile(IFile file, ByteOverlay overlay) : IFile
+    private sealed class ReadOnlyFile(IFile file, List<(long Position, byte[] Bytes)> written) : IFile
     {
         public string Path => file.Path;
 
@@ -76,11 +65,20 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
         public int Read(long position, Span<byte> into)
         {
             int read = file.Read(position, into);
-            overlay.Apply(position, into[..read]);
+            foreach ((long at, byte[] bytes) in written)
+            {
+                long from = Math.Max(at, position);
+                long to = Math.Min(at + bytes.Length, position + read);
+                if (from < to)
+                {
+                    bytes.AsSpan((int)(from - at), (int)(to - from)).CopyTo(into[(int)(from - position)..]);
+                }
+            }
+
             return read;
         }
 
-        public void Write(long position, ReadOnlySpan<byte> bytes) => overlay.Lay(position, bytes);
+        public void Write(long position, ReadOnlySpan<byte> bytes) => written.Add((position, bytes.ToArray()));
 
         public bool PunchHole(long position, long bytes) => throw new InvalidOperationException($"'{Path}' is opened for inspection only.");
 

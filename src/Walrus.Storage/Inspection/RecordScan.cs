@@ -26,13 +26,12 @@ internal enum ScanStep
 internal sealed class RecordScan(ByteWindow window, long from, Generation generation, RecordSalt salt, EntryCheck? entries = null)
 {
     private readonly RecordReader _reader = new(window, generation, salt, entries);
-    private long _next = from;
 
     /// <summary>Where the present record, damage or end begins.</summary>
     public long Position { get; private set; } = from;
 
     /// <summary>Where the scan goes on.</summary>
-    public long Next => _next;
+    public long Next { get; private set; } = from;
 
     /// <summary>The present record's frame; of damage only when <see cref="IsFrameGood"/>.</summary>
     public FrameHeader Frame { get; private set; }
@@ -65,10 +64,22 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
         }
     }
 
+    /// <summary>Goes to the end, past whatever else there is; the scan stands at each whole batch while its header is looked at.</summary>
+    public IEnumerable<BatchHeader> Batches()
+    {
+        for (ScanStep step = Step(); step != ScanStep.End; step = Step())
+        {
+            if (step == ScanStep.Record && Frame.Kind == RecordKind.Batch && BatchHeader.TryRead(Body, out BatchHeader header))
+            {
+                yield return header;
+            }
+        }
+    }
+
     /// <summary>Goes on.</summary>
     public ScanStep Step()
     {
-        Position = _next;
+        Position = Next;
         IsFrameGood = false;
         Base = null;
         FoundRecord record = _reader.At(Position);
@@ -82,15 +93,15 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
         // Nothing is written behind the record of an orderly close: a number of an older use may be the same by chance.
         WasBegun = Frame.Kind != RecordKind.Closed && RecordFrame.Names(record.Bytes, generation);
         Owner = record.Bytes.Length >= RecordFrame.Bytes ? RecordFrame.PartitionOf(record.Bytes) : default;
-        _next = _reader.FindFrame(Position + RecordFrame.Alignment, out _);
-        return _next < window.End ? ScanStep.Damage : ScanStep.End;
+        Next = _reader.FindFrame(Position + RecordFrame.Alignment, out _);
+        return Next < window.End ? ScanStep.Damage : ScanStep.End;
     }
 
     /// <summary>A frame that can be believed: whatever it frames, the next record begins at its end.</summary>
     private ScanStep Framed(in FoundRecord record)
     {
         Frame = record.Frame;
-        _next = Position + Frame.PaddedBytes;
+        Next = Position + Frame.PaddedBytes;
         if (record.IsGood)
         {
             return ScanStep.Record;

@@ -31,7 +31,7 @@ internal static class StagedEnd
             }
             else if (tail.TryTake((int)position, (int)window.End, generation, salt, out FoundRecord staged))
             {
-                files.OverlayOf(last.Path).Lay(position, staged.Bytes[..staged.Frame.PaddedBytes]);
+                file.Write(position, staged.Bytes[..staged.Frame.PaddedBytes]); // Into memory only, for later reads.
                 position += staged.Frame.PaddedBytes;
             }
             else

@@ -11,28 +11,18 @@ namespace Walrus.Storage.Inspection;
 /// Everything that can be found out about a store, whatever state it is in, without changing it: what opening refuses at the first wrong byte is
 /// noted here and passed over. Bounded by the number of files, partitions and batches in the journal, not by the store's size.
 /// </summary>
-internal sealed class StoreSurvey
+internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, CancellationToken cancellation)
 {
-    private readonly ReadOnlyFiles _files;
-    private readonly StoreFolders _folders;
-    private readonly CancellationToken _cancellation;
     private readonly List<SurveyedJournal> _journals = [];
     private readonly List<SurveyedPack> _packs = [];
     private readonly List<FoundDamage> _damages = [];
     private readonly List<string> _foreign = [];
 
-    private StoreSurvey(IFileSystem files, StoreFolders folders, CancellationToken cancellation)
-    {
-        _files = new ReadOnlyFiles(files);
-        _folders = folders;
-        _cancellation = cancellation;
-    }
-
     /// <summary>The store's identity; its id is empty when no header tells it. Null when nothing does.</summary>
     public StoreIdentity? Identity { get; private set; }
 
     /// <summary>The store as it was looked at: with what opening would take over from the stage.</summary>
-    public ReadOnlyFiles Files => _files;
+    public ReadOnlyFiles Files { get; } = new(files);
 
     public IReadOnlyList<SurveyedJournal> Journals => _journals;
 
@@ -73,7 +63,7 @@ internal sealed class StoreSurvey
 
     private void Look(bool deep, bool keepsTorn)
     {
-        _foreign.AddRange(_files.List(_folders.Root).Where(name => !StoreFolders.IsKnown(name)).Select(name => Path.Combine(_folders.Root, name)));
+        _foreign.AddRange(Files.List(folders.Root).Where(name => !StoreFolders.IsKnown(name)).Select(name => Path.Combine(folders.Root, name)));
         ReadJournalHeaders();
         ReadPackHeaders();
         CheckVersions();
@@ -86,29 +76,25 @@ internal sealed class StoreSurvey
 
         if (walked.Count > 0)
         {
-            StagedEnd.Lay(_files, _folders.Stage, walked[^1], identity.Salt, _cancellation);
+            StagedEnd.Lay(Files, folders.Stage, walked[^1], identity.Salt, cancellation);
         }
 
         using Codecs codecs = new();
         var entries = new EntryCheck(codecs);
-        var journal = new JournalSurvey(_files, State, identity.Salt, deep ? entries : null, _cancellation);
-        journal.Run(walked, keepsTorn);
-        _damages.AddRange(journal.Damages);
+        new JournalSurvey(Files, State, _damages, identity.Salt, deep ? entries : null, cancellation).Run(walked, keepsTorn);
         MatchPacks();
-        var packs = new PackSurvey(_files, State, identity, entries, _cancellation);
+        var packs = new PackSurvey(Files, State, _damages, identity, entries, cancellation);
         foreach (SurveyedPack pack in _packs.Where(pack => (pack.Length is not null || pack.KeptPath is not null) && !pack.IsForeign))
         {
             packs.Look(pack, deep);
         }
-
-        _damages.AddRange(packs.Damages);
     }
 
     private void ReadJournalHeaders()
     {
-        foreach (string name in _files.List(_folders.Journal).Order(StringComparer.Ordinal))
+        foreach (string name in Files.List(folders.Journal).Order(StringComparer.Ordinal))
         {
-            string path = Path.Combine(_folders.Journal, name);
+            string path = Path.Combine(folders.Journal, name);
             if (JournalFileName.TryParse(name, out _))
             {
                 if (TryReadBlock(path, out long length) is { } block)
@@ -117,7 +103,7 @@ internal sealed class StoreSurvey
                     _journals.Add(new SurveyedJournal(path, length, check, header));
                 }
             }
-            else if (path != _folders.Stage && !name.EndsWith(JournalFileName.UnfinishedSuffix, StringComparison.Ordinal))
+            else if (path != folders.Stage && !name.EndsWith(JournalFileName.UnfinishedSuffix, StringComparison.Ordinal))
             {
                 _foreign.Add(path);
             }
@@ -126,9 +112,9 @@ internal sealed class StoreSurvey
 
     private void ReadPackHeaders()
     {
-        foreach (string name in _files.List(_folders.Packs).Order(StringComparer.Ordinal))
+        foreach (string name in Files.List(folders.Packs).Order(StringComparer.Ordinal))
         {
-            string path = Path.Combine(_folders.Packs, name);
+            string path = Path.Combine(folders.Packs, name);
             if (!PackFile.TryParseName(name, out PackId id))
             {
                 _foreign.Add(path);
@@ -147,9 +133,9 @@ internal sealed class StoreSurvey
         length = 0;
         try
         {
-            using IFile file = _files.Open(path, FileOpening.ExistingReadOnly);
+            using IFile file = Files.Open(path, FileOpening.ExistingReadOnly);
             length = file.Length;
-            using var window = new TolerantWindow(file, HeaderBlock.Bytes, _cancellation);
+            using var window = new TolerantWindow(file, HeaderBlock.Bytes, cancellation);
             return window.From(0, HeaderBlock.Bytes).ToArray();
         }
         catch (FileAccessException fault)
@@ -164,7 +150,7 @@ internal sealed class StoreSurvey
         bool isAnyGood = _journals.Any(file => file.Check == HeaderCheck.Good) || _packs.Any(pack => pack.Check == HeaderCheck.Good);
         if (!isAnyGood && _journals.Find(file => file.Check == HeaderCheck.BadVersion) is { } later)
         {
-            throw new NotAStoreException(_folders.Root, $"'{later.Path}' has a format version that this program does not know");
+            throw new NotAStoreException(folders.Root, $"'{later.Path}' has a format version that this program does not know");
         }
     }
 
@@ -181,8 +167,8 @@ internal sealed class StoreSurvey
 
         foreach ((string path, bool isJournal) in _journals.Select(file => (file.Path, true)).Concat(_packs.Select(pack => (pack.Path, false))))
         {
-            using IFile file = _files.Open(path, FileOpening.ExistingReadOnly);
-            using var window = new TolerantWindow(file, long.MaxValue, _cancellation);
+            using IFile file = Files.Open(path, FileOpening.ExistingReadOnly);
+            using var window = new TolerantWindow(file, long.MaxValue, cancellation);
             if (LostHeader.FindSalt(window, isJournal) is { } salt)
             {
                 return new StoreIdentity(Guid.Empty, salt);
@@ -196,8 +182,8 @@ internal sealed class StoreSurvey
     {
         foreach (SurveyedJournal file in _journals.Where(file => file.Check != HeaderCheck.Good && file.Length > HeaderBlock.Bytes))
         {
-            using IFile opened = _files.Open(file.Path, FileOpening.ExistingReadOnly);
-            using var window = new TolerantWindow(opened, long.MaxValue, _cancellation);
+            using IFile opened = Files.Open(file.Path, FileOpening.ExistingReadOnly);
+            using var window = new TolerantWindow(opened, long.MaxValue, cancellation);
             file.Generation = Identity is { } identity ? LostHeader.FindGeneration(window, RecordSalt.OfJournal(identity.Salt)) : null;
         }
 
@@ -231,7 +217,7 @@ internal sealed class StoreSurvey
         {
             if (!byId.TryGetValue(published.Pack, out SurveyedPack? pack))
             {
-                byId[published.Pack] = pack = new SurveyedPack(Path.Combine(_folders.Packs, PackFile.Name(published.Pack)), published.Pack);
+                byId[published.Pack] = pack = new SurveyedPack(Path.Combine(folders.Packs, PackFile.Name(published.Pack)), published.Pack);
                 _packs.Add(pack);
                 _damages.Add(new FoundDamage(pack.Path, 0, "the pack was published and is missing"));
             }

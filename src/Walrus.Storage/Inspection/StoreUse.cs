@@ -7,35 +7,23 @@ namespace Walrus.Storage.Inspection;
 /// Whether an engine has the store open, found out without writing: a shared lock on the lock file can be had exactly when no engine holds the exclusive one. While it is
 /// held no engine can open the store.
 /// </summary>
-internal sealed class StoreUse : IDisposable
+/// <param name="Held">The shared lock; null when an engine has the store open, or there is no lock file.</param>
+/// <param name="IsInUse">True when an engine has the store open.</param>
+/// <param name="HolderProcessId">Whose engine it is, where that can be read.</param>
+internal sealed record StoreUse(SafeFileHandle? Held, bool IsInUse, int? HolderProcessId) : IDisposable
 {
-    private readonly SafeFileHandle? _held;
-
-    private StoreUse(SafeFileHandle? held, bool isInUse, int? holder)
-    {
-        _held = held;
-        IsInUse = isInUse;
-        HolderProcessId = holder;
-    }
-
-    /// <summary>True when an engine has the store open; then nothing is held here.</summary>
-    public bool IsInUse { get; }
-
-    /// <summary>Whose engine it is, where that can be read.</summary>
-    public int? HolderProcessId { get; }
-
     /// <summary>Looks at, and holds until disposed, the lock file at <paramref name="path"/>. A store without one is not in use.</summary>
     public static StoreUse Take(string path)
     {
         if (!File.Exists(path))
         {
-            return new StoreUse(null, isInUse: false, null);
+            return new StoreUse(null, IsInUse: false, null);
         }
 
         try
         {
             // FileShare.Read: flock(LOCK_SH) in the runtime on Unix; on Windows it shuts out writers, which an engine is.
-            return new StoreUse(File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.Read), isInUse: false, null);
+            return new StoreUse(File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.Read), IsInUse: false, null);
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
@@ -54,5 +42,5 @@ internal sealed class StoreUse : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _held?.Dispose();
+    public void Dispose() => Held?.Dispose();
 }

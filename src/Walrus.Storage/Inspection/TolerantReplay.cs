@@ -27,15 +27,7 @@ internal sealed class TolerantReplay
     public PartitionSequence SequenceOf(RecoveredPartition partition, Func<Take, Offset, Take>? tighten = null) =>
         PartitionSequence.Of(_pieces.GetValueOrDefault(partition.Id), partition.Start, partition.End, tighten);
 
-    public PartitionPieces PiecesOf(PartitionId id)
-    {
-        if (!_pieces.TryGetValue(id, out PartitionPieces? pieces))
-        {
-            _pieces[id] = pieces = new PartitionPieces(id);
-        }
-
-        return pieces;
-    }
+    public PartitionPieces PiecesOf(PartitionId id) => _pieces.GetValueOrDefault(id) ?? (_pieces[id] = new PartitionPieces(id));
 
     /// <summary>True for a partition that no readable record created and none can have deleted: its entries count, its name is lost.</summary>
     public bool IsOrphan(PartitionId id) => Store.Find(id) is null && id >= _unknownFrom && !_known.Contains(id);
@@ -149,15 +141,7 @@ internal sealed class TolerantReplay
         Limit(frame.Partition, frame.Generation, end);
     }
 
-    private void Limit(PartitionId id, Generation since, Offset end)
-    {
-        if (!_ends.TryGetValue(id, out List<(Generation Since, Offset End)>? ends))
-        {
-            _ends[id] = ends = [];
-        }
-
-        ends.Add((since, end));
-    }
+    private void Limit(PartitionId id, Generation since, Offset end) => (_ends.GetValueOrDefault(id) ?? (_ends[id] = [])).Add((since, end));
 
     private string? AddCheckpoint(in FrameHeader frame, ReadOnlySpan<byte> body)
     {
@@ -174,23 +158,20 @@ internal sealed class TolerantReplay
 
         _seen.Clear();
         _restoredAt = new JournalPosition(frame.Generation, 0);
-        Replace(restored);
-        foreach (RecoveredPartition partition in restored.Partitions)
-        {
-            Limit(partition.Id, frame.Generation, partition.End);
-        }
 
-        return null;
-    }
-
-    /// <summary>A whole checkpoint is all that counts of what came before it, and says which entries never did.</summary>
-    private void Replace(RecoveredStore restored)
-    {
+        // A whole checkpoint is all that counts of what came before it, and says which entries never did.
         Store = restored;
         _unknownFrom = restored.NextPartition;
         foreach (PartitionPieces pieces in _pieces.Values)
         {
             pieces.CutTo(restored.Find(pieces.Id)?.End ?? Offset.Zero);
         }
+
+        foreach (RecoveredPartition partition in restored.Partitions)
+        {
+            Limit(partition.Id, frame.Generation, partition.End);
+        }
+
+        return null;
     }
 }

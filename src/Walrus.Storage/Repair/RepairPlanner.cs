@@ -41,33 +41,20 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
             report.Add(new RepairedTopic(created.Name, IsNameLost: false, repaired));
         }
 
-        foreach (PartitionPieces orphan in state.Orphans)
-        {
-            report.Add(PlanOrphan(orphan));
-        }
-
+        report.AddRange(state.Orphans.Select(PlanOrphan));
         return new RepairPlan([.. topics, .. _salvaged], _takes, state.Store.Values, report, _next);
     }
 
     private (CheckpointPartition New, RepairedPartition Report) PlanPartition(RecoveredPartition old, TopicCreatedBody topic, int number)
     {
         PartitionSequence sequence = state.SequenceOf(old, tighten);
-        int chosen = keep == RepairKeep.Oldest ? 0 : sequence.Stretches.Count - 1;
-        Stretch? kept = sequence.Stretches.Count > 0 ? sequence.Stretches[chosen] : null;
+        Stretch? kept = sequence.Stretches.ElementAtOrDefault(keep == RepairKeep.Oldest ? 0 : ^1);
 
         // With nothing left the partition goes on behind what it had: no offset is given twice.
         OffsetRange offsets = kept?.Offsets ?? new OffsetRange(sequence.End, sequence.End);
-        List<SavedRange> saved = [];
-        for (int i = 0; i < sequence.Stretches.Count; i++)
-        {
-            if (i != chosen)
-            {
-                OffsetRange range = sequence.Stretches[i].Offsets;
-                TopicName name = _names.For(topic.Name, topic.Partitions > 1 ? number : null, range.From);
-                saved.Add(Salvage(name, sequence.Stretches[i]));
-            }
-        }
-
+        SavedRange[] saved = [.. sequence.Stretches
+            .Where(stretch => stretch != kept)
+            .Select(stretch => Salvage(_names.For(topic.Name, topic.Partitions > 1 ? number : null, stretch.Offsets.From), stretch))];
         List<CursorMovedBody> cursors = [];
         List<MovedCursor> moved = [];
         foreach ((CursorName name, Offset position) in old.Cursors.OrderBy(pair => pair.Key.Value, StringComparer.Ordinal))
@@ -100,12 +87,7 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
         PartitionSequence sequence = PartitionSequence.Of(pieces, Offset.Zero, Offset.Zero, tighten);
         TopicName name = _names.ForOrphan(pieces.Id.Value);
         Offset first = sequence.Stretches.Count > 0 ? sequence.Stretches[0].Offsets.From : Offset.Zero;
-        List<SavedRange> saved = [];
-        foreach (Stretch stretch in sequence.Stretches)
-        {
-            saved.Add(Salvage(saved.Count == 0 ? name : _names.For(name, null, stretch.Offsets.From), stretch));
-        }
-
+        List<SavedRange> saved = [.. sequence.Stretches.Select((stretch, i) => Salvage(i == 0 ? name : _names.For(name, null, stretch.Offsets.From), stretch))];
         return new RepairedTopic(name, IsNameLost: true, [new RepairedPartition
         {
             Number = 0,

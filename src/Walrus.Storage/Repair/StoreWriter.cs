@@ -42,17 +42,12 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
     {
         _ = BatchHeader.TryRead(batch, out BatchHeader header);
         bool goesOn = _isBegun && header.BaseOffset < _next;
-        if (goesOn || header.NextOffset > to)
+        if (!goesOn && header.NextOffset <= to)
         {
-            AddSlice(partition, batch, header, goesOn ? _next : header.BaseOffset, to);
+            Add(partition, batch);
             return;
         }
 
-        Add(partition, batch);
-    }
-
-    private void AddSlice(PartitionId partition, ReadOnlySpan<byte> batch, in BatchHeader header, Offset from, Offset to)
-    {
         using RecordBuffer records = new();
         if (header.IsCompressed && decompressor.TryDecompress(batch, header, records) == DecompressFault.None)
         {
@@ -60,7 +55,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         }
 
         // What does not parse is missing when the new store is read back, and the repair fails.
-        if (BatchSlicer.TrySlice(batch, from, to) is { } slice)
+        if (BatchSlicer.TrySlice(batch, goesOn ? _next : header.BaseOffset, to) is { } slice)
         {
             Add(partition, slice);
         }
