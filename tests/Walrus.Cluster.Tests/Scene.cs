@@ -70,15 +70,8 @@ internal sealed class Scene : IMetadataListener
     public static CreateTopic Create(string name, params SegmentAssignment[] partitions) => new() { Name = new TopicName(name), Partitions = [.. partitions] };
 
     /// <summary>What the leader of an open segment proposes, or the coordinator of one that is being sealed.</summary>
-    public static CompleteSeal Complete(PartitionId partition, int segment, int epoch, NodeLife proposer, long end, SegmentAssignment next) => new()
-    {
-        Partition = partition,
-        Segment = new SegmentNumber(segment),
-        Epoch = new SegmentEpoch(epoch),
-        Proposer = proposer,
-        End = new Offset(end),
-        Next = next,
-    };
+    public static CompleteSeal Complete(PartitionId partition, int segment, int epoch, NodeLife proposer, long end, SegmentAssignment next) =>
+        new(partition, new SegmentNumber(segment), new SegmentEpoch(epoch), proposer, new Offset(end), next);
 
     /// <summary>Applies what a node of this cluster would propose.</summary>
     public MetadataResult Do(MetadataCommand command) => Do(CommandCodec.Encode(CommandLevels.Fit(command, State.Level) ?? command));

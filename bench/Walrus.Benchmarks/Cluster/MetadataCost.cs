@@ -108,15 +108,7 @@ internal static class MetadataCost
             TopicMetadata found = _machine.State.FindTopic(Create(topic).Name)!;
             SegmentMetadata open = found.Partitions[0].Last;
             DateTimeOffset time = DateTimeOffset.UnixEpoch.AddYears(60).AddMinutes(segment);
-            CompleteSeal seal = new()
-            {
-                Partition = found.PartitionId(0),
-                Segment = open.Number,
-                Epoch = open.Epoch,
-                Proposer = open.Leader,
-                End = new Offset(open.Base.Value + 1_000),
-                Next = new SegmentAssignment(Nodes[(topic + segment) % Nodes.Length], Replicas),
-            };
+            CompleteSeal seal = new(found.PartitionId(0), open.Number, open.Epoch, open.Leader, new Offset(open.Base.Value + 1_000), new SegmentAssignment(Nodes[(topic + segment) % Nodes.Length], Replicas));
             Do(NewestLevel.Of(seal, 1_000, time, time.AddSeconds(59)));
         }
 

@@ -130,7 +130,7 @@ internal sealed class MetadataQuarter
                 SegmentMetadata segment = State.FindPartition(decision.Partition)!.Last;
                 long entries = EntriesOf(decision.Partition);
                 Do(NewestLevel.Of(
-                    new CompleteSeal { Partition = decision.Partition, Segment = decision.Segment, Epoch = decision.Epoch, Proposer = own, End = segment.Base + entries, Next = decision.Next },
+                    new CompleteSeal(decision.Partition, decision.Segment, decision.Epoch, own, segment.Base + entries, decision.Next),
                     entries,
                     _opened[decision.Partition],
                     _now));

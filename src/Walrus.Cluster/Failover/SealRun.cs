@@ -193,15 +193,7 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         {
             if (placement.Next(wanted.Partition, segment) is { } next)
             {
-                CompleteSeal command = new()
-                {
-                    Partition = wanted.Partition,
-                    Segment = segment.Number,
-                    Epoch = segment.Epoch,
-                    Proposer = segment.Coordinator,
-                    End = end,
-                    Next = next,
-                };
+                CompleteSeal command = new(wanted.Partition, segment.Number, segment.Epoch, segment.Coordinator, end, next);
                 described ??= await _contents.DescribeAsync(command, cancellationToken);
                 ProposalOutcome outcome = await proposer.ProposeAsync(described with { Next = next }, cancellationToken);
                 if (outcome.IsSuccess)

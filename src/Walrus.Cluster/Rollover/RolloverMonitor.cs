@@ -211,15 +211,7 @@ public sealed partial class RolloverMonitor
         SegmentAssignment next = decision.Next;
         SegmentId segment = new(decision.Partition, decision.Segment);
         bool mayBeUnderWay = false;
-        CompleteSeal command = new()
-        {
-            Partition = decision.Partition,
-            Segment = decision.Segment,
-            Epoch = decision.Epoch,
-            Proposer = _view.Own,
-            End = end,
-            Next = next,
-        };
+        CompleteSeal command = new(decision.Partition, decision.Segment, decision.Epoch, _view.Own, end, next);
         command = Contents is null ? command : await Contents.DescribeAsync(command, cancellationToken);
         while (true)
         {

@@ -2,6 +2,9 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
+/// <summary>A command about one segment; it is refused when there is no such segment.</summary>
+public abstract record SegmentCommand(PartitionId Partition, SegmentNumber Segment) : MetadataCommand;
+
 /// <summary>
 /// Failover, step 1: from here on the leader and every earlier coordinator are fenced (docs/cluster.md, "Failover"). The segment gets a new epoch, which the coordinator
 /// shows to the replicas. A segment that is being sealed already can be taken over by naming its present epoch.
@@ -10,38 +13,27 @@ namespace Walrus.Cluster;
 /// <param name="Segment">The segment.</param>
 /// <param name="Expected">The epoch that the coordinator has seen; another present one refuses.</param>
 /// <param name="Coordinator">The node that seals; must be registered in this incarnation.</param>
-public sealed record BeginSeal(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Expected, NodeLife Coordinator) : MetadataCommand;
+public sealed record BeginSeal(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Expected, NodeLife Coordinator) : SegmentCommand(Partition, Segment);
 
 /// <summary>
 /// Fixes a segment's length for ever and opens the next segment, in one step. After failover the coordinator proposes it in its epoch; in a clean
 /// rollover the leader itself, in the open epoch, once it takes no more appends and everything is committed. The first commit wins; the others are
 /// told what is so.
 /// </summary>
-public sealed record CompleteSeal : MetadataCommand
+/// <param name="Partition">The partition.</param>
+/// <param name="Segment">The segment that is sealed.</param>
+/// <param name="Epoch">Its epoch: that of the coordinator, or the open one.</param>
+/// <param name="Proposer">The coordinator of a segment that is being sealed, the leader of an open one; any other node is refused.</param>
+/// <param name="End">The offset after its last entry.</param>
+/// <param name="Next">Leader and replicas of the segment that is opened. The leader's incarnation must be the registered one.</param>
+public sealed record CompleteSeal(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Proposer, Offset End, SegmentAssignment Next)
+    : SegmentCommand(Partition, Segment)
 {
-    /// <summary>The partition.</summary>
-    public required PartitionId Partition { get; init; }
-
-    /// <summary>The segment that is sealed.</summary>
-    public required SegmentNumber Segment { get; init; }
-
-    /// <summary>Its epoch: that of the coordinator, or the open one.</summary>
-    public required SegmentEpoch Epoch { get; init; }
-
-    /// <summary>The coordinator of a segment that is being sealed, the leader of an open one; any other node is refused.</summary>
-    public required NodeLife Proposer { get; init; }
-
-    /// <summary>The offset after its last entry.</summary>
-    public required Offset End { get; init; }
-
     /// <summary>Offsets of the segment that have no entry.</summary>
     public long Holes { get; init; }
 
     /// <summary>What its replicas know of its content.</summary>
     public SegmentFacts Facts { get; init; }
-
-    /// <summary>Leader and replicas of the segment that is opened. The leader's incarnation must be the registered one.</summary>
-    public required SegmentAssignment Next { get; init; }
 }
 
 /// <summary>
@@ -53,14 +45,14 @@ public sealed record CompleteSeal : MetadataCommand
 /// <param name="Epoch">The coordinator's.</param>
 /// <param name="Coordinator">The node that has the copy's promise.</param>
 /// <param name="Leader">Its leader from here on: the node that holds it.</param>
-public sealed record ContinueSegment(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Coordinator, NodeLife Leader) : MetadataCommand;
+public sealed record ContinueSegment(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Coordinator, NodeLife Leader) : SegmentCommand(Partition, Segment);
 
 /// <summary>Other nodes hold a sealed segment: after a repair, or to free a node. Those that are new must have it already.</summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The sealed segment.</param>
 /// <param name="Expected">The replicas as the proposer saw them; if they differ, the command is refused unless it is already applied.</param>
 /// <param name="Replicas">The replicas from now on. At least one of the expected stays, since all copies come from them.</param>
-public sealed record SetReplicas(PartitionId Partition, SegmentNumber Segment, ReplicaSet Expected, ReplicaSet Replicas) : MetadataCommand;
+public sealed record SetReplicas(PartitionId Partition, SegmentNumber Segment, ReplicaSet Expected, ReplicaSet Replicas) : SegmentCommand(Partition, Segment);
 
 /// <summary>Gives up a partition's oldest sealed segments. Only after this may a node delete their data.</summary>
 /// <param name="Partition">The partition.</param>
@@ -88,4 +80,4 @@ public readonly record struct PartitionStart(PartitionId Partition, Offset Start
 /// <param name="Segment">The open segment.</param>
 /// <param name="Epoch">Its epoch.</param>
 /// <param name="Leader">Its leader; any other node is refused.</param>
-public sealed record MarkSequenced(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Leader) : MetadataCommand;
+public sealed record MarkSequenced(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, NodeLife Leader) : SegmentCommand(Partition, Segment);

@@ -18,166 +18,81 @@ internal static class AccessCodec
         SetMode = 5,
     }
 
-    public static void Write(this MetadataWriter into, ChangeAccess command)
-    {
-        into.Number(command.Expected);
-        into.Number(command.Changes.Length);
-        foreach (AccessChange change in command.Changes)
-        {
-            Write(change, into);
-        }
-    }
+    public static MetadataWriter Write(this MetadataWriter into, ChangeAccess command) => into.Number(command.Expected).List(command.Changes, Write);
 
-    public static ChangeAccess ReadChangeAccess(this ref MetadataReader from)
-    {
-        long expected = from.Number();
-        int count = from.Count(Limits.AccessChangesMax);
-        ImmutableArray<AccessChange>.Builder changes = ImmutableArray.CreateBuilder<AccessChange>(count);
-        for (int i = 0; i < count && ReadChange(ref from) is { } change; i++)
-        {
-            changes.Add(change);
-        }
-
-        return new ChangeAccess(expected, changes.ToImmutable());
-    }
+    public static ChangeAccess ReadChangeAccess(this ref MetadataReader from) => new(from.Number(), from.List(Limits.AccessChangesMax, ReadChange));
 
     /// <summary>A whole table.</summary>
     public static void Write(this MetadataWriter into, AccessTable table)
     {
         into.Byte((byte)table.Mode);
         into.Number(table.Version);
-        into.Number(table.Users.Count);
-        foreach (User user in table.Users.Values)
-        {
-            Write(user, into);
-        }
-
-        into.Number(table.Grants.Count);
-        foreach (Grant grant in table.Grants)
-        {
-            Write(grant, into);
-        }
+        into.List(table.Users.Values, Write);
+        into.List(table.Grants, Write);
     }
 
     public static AccessTable ReadAccess(this ref MetadataReader from)
     {
         AccessTable table = AccessTable.Empty with { Mode = (AccessMode)from.Byte(), Version = from.Number() };
-        ImmutableSortedDictionary<string, User>.Builder users = table.Users.ToBuilder();
-        int count = from.Count(Limits.UsersMax);
-        for (int i = 0; i < count && !from.IsBroken; i++)
-        {
-            User user = ReadUser(ref from);
-            users[user.Name] = user;
-        }
-
-        ImmutableSortedSet<Grant>.Builder grants = table.Grants.ToBuilder();
-        int grantCount = from.Count(Limits.GrantsMax);
-        for (int i = 0; i < grantCount && !from.IsBroken; i++)
-        {
-            grants.Add(ReadGrant(ref from));
-        }
-
-        if (users.Count != count || grants.Count != grantCount)
-        {
-            from.Break();
-        }
-
-        return table with { Users = users.ToImmutable(), Grants = grants.ToImmutable() };
+        ImmutableArray<User> users = from.List(Limits.UsersMax, ReadUser);
+        ImmutableArray<Grant> grants = from.List(Limits.GrantsMax, ReadGrant);
+        table = table with { Users = table.Users.SetItems(users.Select(static user => KeyValuePair.Create(user.Name, user))), Grants = table.Grants.Union(grants) };
+        return from.Checked(table, table.Users.Count == users.Length && table.Grants.Count == grants.Length);
     }
 
-    private static void Write(AccessChange change, MetadataWriter into)
+    private static MetadataWriter Write(MetadataWriter into, AccessChange change) => change switch
     {
-        switch (change)
-        {
-            case SetUser set:
-                into.Byte((byte)ChangeKind.SetUser);
-                Write(set.User, into);
-                break;
-            case DropUser drop:
-                into.Byte((byte)ChangeKind.DropUser);
-                into.Name(drop.Name);
-                break;
-            case AddGrant add:
-                into.Byte((byte)ChangeKind.AddGrant);
-                Write(add.Grant, into);
-                break;
-            case DropGrant drop:
-                into.Byte((byte)ChangeKind.DropGrant);
-                Write(drop.Grant, into);
-                break;
-            case SetMode set:
-                into.Byte((byte)ChangeKind.SetMode);
-                into.Byte((byte)set.Mode);
-                break;
-        }
-    }
+        SetUser set => into.Byte((byte)ChangeKind.SetUser).Write(set.User),
+        DropUser drop => into.Byte((byte)ChangeKind.DropUser).Name(drop.Name),
+        AddGrant add => into.Byte((byte)ChangeKind.AddGrant).Write(add.Grant),
+        DropGrant drop => into.Byte((byte)ChangeKind.DropGrant).Write(drop.Grant),
+        SetMode set => into.Byte((byte)ChangeKind.SetMode).Byte((byte)set.Mode),
+        _ => into,
+    };
 
-    private static AccessChange? ReadChange(ref MetadataReader from)
+    private static AccessChange ReadChange(ref MetadataReader from) => (ChangeKind)from.Byte() switch
     {
-        switch ((ChangeKind)from.Byte())
-        {
-            case ChangeKind.SetUser:
-                return new SetUser(ReadUser(ref from));
-            case ChangeKind.DropUser:
-                return new DropUser(from.Name());
-            case ChangeKind.AddGrant:
-                return new AddGrant(ReadGrant(ref from));
-            case ChangeKind.DropGrant:
-                return new DropGrant(ReadGrant(ref from));
-            case ChangeKind.SetMode:
-                return new SetMode((AccessMode)from.Byte());
-            default:
-                from.Break();
-                return null;
-        }
-    }
+        ChangeKind.SetUser => new SetUser(ReadUser(ref from)),
+        ChangeKind.DropUser => new DropUser(from.Name()),
+        ChangeKind.AddGrant => new AddGrant(ReadGrant(ref from)),
+        ChangeKind.DropGrant => new DropGrant(ReadGrant(ref from)),
+        ChangeKind.SetMode => new SetMode((AccessMode)from.Byte()),
+        _ => from.Checked(new SetMode(default), isSound: false),
+    };
 
-    private static void Write(User user, MetadataWriter into)
+    private static MetadataWriter Write(this MetadataWriter into, User user) => into
+        .Name(user.Name)
+        .Flag(user.IsAdministrator)
+        .Number(user.SentBytesMax ?? 0)
+        .Number(user.ReceivedBytesMax ?? 0)
+        .List(user.Credentials, Write);
+
+    private static User ReadUser(ref MetadataReader from) => new(from.Name())
     {
-        into.Name(user.Name);
-        into.Flag(user.IsAdministrator);
-        into.Number(user.SentBytesMax ?? 0);
-        into.Number(user.ReceivedBytesMax ?? 0);
-        into.Number(user.Credentials.Length);
-        foreach (ScramCredential credential in user.Credentials)
-        {
-            into.Byte((byte)credential.Mechanism);
-            into.Number(credential.Iterations);
-            into.Blob(credential.Salt.AsSpan());
-            into.Blob(credential.StoredKey.AsSpan());
-            into.Blob(credential.ServerKey.AsSpan());
-        }
-    }
+        IsAdministrator = from.Flag(),
+        SentBytesMax = from.Number() is > 0 and var sent ? sent : null,
+        ReceivedBytesMax = from.Number() is > 0 and var received ? received : null,
+        Credentials = from.List(ScramMechanismsMax, ReadCredential),
+    };
 
-    private static User ReadUser(ref MetadataReader from)
-    {
-        User user = new(from.Name())
-        {
-            IsAdministrator = from.Flag(),
-            SentBytesMax = from.Number() is > 0 and var sent ? sent : null,
-            ReceivedBytesMax = from.Number() is > 0 and var received ? received : null,
-        };
-        int count = from.Count(ScramMechanismsMax);
-        ImmutableArray<ScramCredential>.Builder credentials = ImmutableArray.CreateBuilder<ScramCredential>(count);
-        for (int i = 0; i < count && !from.IsBroken; i++)
-        {
-            credentials.Add(new ScramCredential(
-                (ScramMechanism)from.Byte(), from.Number(Limits.PasswordIterationsMax), [.. from.Blob(Limits.SaltBytesMax)], [.. from.Blob(KeyBytesMax)], [.. from.Blob(KeyBytesMax)]));
-        }
+    private static MetadataWriter Write(MetadataWriter into, ScramCredential credential) => into
+        .Byte((byte)credential.Mechanism)
+        .Number(credential.Iterations)
+        .Blob(credential.Salt.AsSpan())
+        .Blob(credential.StoredKey.AsSpan())
+        .Blob(credential.ServerKey.AsSpan());
 
-        return user with { Credentials = credentials.ToImmutable() };
-    }
+    private static ScramCredential ReadCredential(ref MetadataReader from) => new(
+        (ScramMechanism)from.Byte(), from.Number(Limits.PasswordIterationsMax), [.. from.Blob(Limits.SaltBytesMax)], [.. from.Blob(KeyBytesMax)], [.. from.Blob(KeyBytesMax)]);
 
-    private static void Write(in Grant grant, MetadataWriter into)
-    {
-        into.Name(grant.User);
-        into.Name(grant.Host);
-        into.Byte((byte)grant.Resource);
-        into.Name(grant.Name);
-        into.Byte((byte)grant.Pattern);
-        into.Byte((byte)grant.Operation);
-        into.Flag(grant.IsDenied);
-    }
+    private static MetadataWriter Write(this MetadataWriter into, Grant grant) => into
+        .Name(grant.User)
+        .Name(grant.Host)
+        .Byte((byte)grant.Resource)
+        .Name(grant.Name)
+        .Byte((byte)grant.Pattern)
+        .Byte((byte)grant.Operation)
+        .Flag(grant.IsDenied);
 
     private static Grant ReadGrant(ref MetadataReader from) => new(
         from.Name(),

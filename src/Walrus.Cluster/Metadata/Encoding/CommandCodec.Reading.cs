@@ -19,10 +19,10 @@ public static partial class CommandCodec
         CommandKind.CreateTopic => ReadCreate(version, ref from),
         CommandKind.DeleteTopic => new DeleteTopic(new TopicId(from.Number())),
         CommandKind.ConfigureTopic => new ConfigureTopic(new TopicId(from.Number()), new ConfigurationVersion(from.Number()), from.ReadConfiguration()),
-        CommandKind.AddPartitions => new AddPartitions(new TopicId(from.Number()), (int)from.Number(Limits.TopicPartitionsMax), ReadAssignments(ref from)),
+        CommandKind.AddPartitions => new AddPartitions(new TopicId(from.Number()), from.Number(Limits.TopicPartitionsMax), ReadAssignments(ref from)),
         CommandKind.BeginSeal => new BeginSeal(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadLife()),
         CommandKind.CompleteSeal => ReadComplete(version, ref from),
-        CommandKind.SetReplicas => ReadSetReplicas(ref from),
+        CommandKind.SetReplicas => new SetReplicas(from.ReadPartitionId(), from.ReadSegmentNumber(), from.ReadReplicas(), from.ReadReplicas()),
         CommandKind.TrimSegments => new TrimSegments(from.ReadPartitionId(), from.ReadSegmentNumber()),
         CommandKind.AdvanceStarts => ReadAdvance(ref from),
         CommandKind.MarkSequenced => new MarkSequenced(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadLife()),
@@ -50,93 +50,35 @@ public static partial class CommandCodec
 
     private static CreateTopic ReadCreate(byte version, ref MetadataReader from)
     {
-        TopicUuid uuid = version == First ? TopicUuid.None : from.ReadTopicUuid();
-        TopicName name = from.ReadTopicName();
-        bool acceptsAnyCount = from.Flag();
-        TopicConfiguration configuration = from.ReadConfiguration();
-        CreateTopic create = new() { Uuid = uuid, Name = name, AcceptsAnyCount = acceptsAnyCount, Configuration = configuration, Partitions = ReadAssignments(ref from) };
-        if (version < Third)
+        CreateTopic create = new()
         {
-            return create;
-        }
-
-        ImmutableArray<Offset>.Builder starts = ImmutableArray.CreateBuilder<Offset>(create.Partitions.Length);
-        for (int i = 0; i < create.Partitions.Length; i++)
-        {
-            starts.Add(new Offset(from.Number()));
-        }
-
-        if (starts.Count == 0)
-        {
-            from.Break(); // That is written in an older version.
-        }
-
-        return create with { Starts = starts.ToImmutable() };
+            Uuid = version == First ? TopicUuid.None : from.ReadTopicUuid(),
+            Name = from.ReadTopicName(),
+            AcceptsAnyCount = from.Flag(),
+            Configuration = from.ReadConfiguration(),
+            Partitions = ReadAssignments(ref from),
+        };
+        from.Require(version < Third || !create.Partitions.IsEmpty); // Without starts it is written in an older version.
+        return version < Third ? create : create with { Starts = from.Items(create.Partitions.Length, static (ref from) => new Offset(from.Number())) };
     }
 
-    private static ImmutableArray<SegmentAssignment> ReadAssignments(ref MetadataReader from)
+    private static ImmutableArray<SegmentAssignment> ReadAssignments(ref MetadataReader from) => from.List(Limits.TopicPartitionsMax, PartsCodec.ReadAssignment);
+
+    private static CompleteSeal ReadComplete(byte version, ref MetadataReader from)
     {
-        int count = from.Count(Limits.TopicPartitionsMax);
-        ImmutableArray<SegmentAssignment>.Builder partitions = ImmutableArray.CreateBuilder<SegmentAssignment>(count);
-        for (int i = 0; i < count && from.ReadAssignment() is { } assignment; i++)
-        {
-            partitions.Add(assignment);
-        }
-
-        return partitions.ToImmutable();
-    }
-
-    private static CompleteSeal? ReadComplete(byte version, ref MetadataReader from)
-    {
-        PartitionId partition = from.ReadPartitionId();
-        SegmentNumber segment = from.ReadSegmentNumber();
-        SegmentEpoch epoch = new(from.Number());
-        NodeLife proposer = from.ReadLife();
-        Offset end = new(from.Number());
-        if (from.ReadAssignment() is not { } next)
-        {
-            return null;
-        }
-
-        CompleteSeal complete = new() { Partition = partition, Segment = segment, Epoch = epoch, Proposer = proposer, End = end, Next = next };
+        CompleteSeal complete = new(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadLife(), new Offset(from.Number()), from.ReadAssignment());
         if (version == First)
         {
             return complete;
         }
 
         complete = complete with { Holes = from.Number(), Facts = from.ReadFacts() };
-        if (complete is { Holes: 0, Facts.IsUnknown: true })
-        {
-            from.Break(); // That is written in the first version.
-        }
-
-        return complete;
+        return from.Checked(complete, complete is not { Holes: 0, Facts.IsUnknown: true }); // That is written in the first version.
     }
 
     private static AdvanceStarts ReadAdvance(ref MetadataReader from)
     {
-        int count = from.Count(Limits.StartsAtOnceMax);
-        ImmutableArray<PartitionStart>.Builder starts = ImmutableArray.CreateBuilder<PartitionStart>(count);
-        for (int i = 0; i < count && !from.IsBroken; i++)
-        {
-            PartitionStart start = new(from.ReadPartitionId(), new Offset(from.Number()));
-            if (i > 0 && start.Partition <= starts[^1].Partition)
-            {
-                from.Break();
-            }
-
-            starts.Add(start);
-        }
-
-        return new AdvanceStarts(starts.ToImmutable());
-    }
-
-    private static SetReplicas? ReadSetReplicas(ref MetadataReader from)
-    {
-        PartitionId partition = from.ReadPartitionId();
-        SegmentNumber segment = from.ReadSegmentNumber();
-        return from.ReadReplicas() is { } expected && from.ReadReplicas() is { } replicas
-            ? new SetReplicas(partition, segment, expected, replicas)
-            : null;
+        ImmutableArray<PartitionStart> starts = from.List(Limits.StartsAtOnceMax, static (ref from) => new PartitionStart(from.ReadPartitionId(), new Offset(from.Number())));
+        return from.Checked(new AdvanceStarts(starts), starts.AscendBy(static start => start.Partition));
     }
 }

@@ -1,209 +1,81 @@
-using System.Collections.Immutable;
-
 namespace Walrus.Cluster;
 
-/// <content>Commands to bytes.</content>
+/// <content>Commands to bytes: a row for each row of the table that reads them.</content>
 public static partial class CommandCodec
 {
-    private static void Encode(MetadataCommand command, MetadataWriter into)
+    private static MetadataWriter Encode(MetadataCommand command, MetadataWriter into) => command switch
     {
-        switch (command)
+        FoundCluster found => WriteFound(found, into),
+        RaiseLevel raise => into.Begin(CommandKind.RaiseLevel).Number(raise.Level.Value).Guid(raise.Seed),
+        SetClusterConfiguration set => into.Begin(CommandKind.SetClusterConfiguration).Number(set.Expected.Value).Write(set.Configuration.TopicDefaults),
+        ChangeAccess change => into.Begin(CommandKind.ChangeAccess).Write(change),
+        RegisterNode register => WriteRegister(register, into),
+        ActivateNode activate => into.Begin(CommandKind.ActivateNode).Write(activate.Life),
+        DrainNode drain => into.Begin(CommandKind.DrainNode).Number(drain.Node.Value).Flag(drain.IsDraining),
+        RemoveNode remove => into.Begin(CommandKind.RemoveNode).Number(remove.Node.Value).Flag(remove.IsForced),
+        ReserveProducers reserve => into.Begin(CommandKind.ReserveProducers).Number(reserve.Count),
+        CreateTopic create => WriteCreate(create, into),
+        DeleteTopic delete => into.Begin(CommandKind.DeleteTopic).Number(delete.Topic.Value),
+        ConfigureTopic configure => into.Begin(CommandKind.ConfigureTopic).Number(configure.Topic.Value).Number(configure.Expected.Value).Write(configure.Configuration),
+        AddPartitions add => into.Begin(CommandKind.AddPartitions).Number(add.Topic.Value).Number(add.Present).List(add.Partitions, PartsCodec.Write),
+        BeginSeal begin => into.Begin(CommandKind.BeginSeal, begin).Number(begin.Expected.Value).Write(begin.Coordinator),
+        CompleteSeal complete => WriteComplete(complete, into),
+        SetReplicas set => into.Begin(CommandKind.SetReplicas, set).Write(set.Expected).Write(set.Replicas),
+        TrimSegments trim => into.Begin(CommandKind.TrimSegments).Write(trim.Partition).Number(trim.Through.Value),
+        AdvanceStarts advance => into.Begin(CommandKind.AdvanceStarts).List(advance.Starts, static (into, start) => into.Write(start.Partition).Number(start.Start.Value)),
+        MarkSequenced mark => into.Begin(CommandKind.MarkSequenced, mark).Number(mark.Epoch.Value).Write(mark.Leader),
+        ContinueSegment next => into.Begin(CommandKind.ContinueSegment, next).Number(next.Epoch.Value).Write(next.Coordinator).Write(next.Leader),
+        _ => throw new ArgumentException($"{command.GetType().Name} has no encoding.", nameof(command)),
+    };
+
+    private static MetadataWriter WriteFound(FoundCluster found, MetadataWriter into)
+    {
+        byte version = found.Level > FormatLevel.First ? Second : First;
+        into.Begin(CommandKind.FoundCluster, version)
+            .Guid(found.Cluster.Value)
+            .Write(found.Configuration.TopicDefaults);
+        return version == First ? into : into.Number(found.Level.Value).Guid(found.Seed);
+    }
+
+    private static MetadataWriter WriteRegister(RegisterNode register, MetadataWriter into) => into.Begin(CommandKind.RegisterNode)
+        .Guid(register.Cluster.Value)
+        .Number(register.Node.Value)
+        .Guid(register.Store.Value)
+        .Flag(register.ReplacesStore)
+        .Number(register.Incarnation.Value)
+        .Text(register.Name)
+        .Write(register.ClientAddress)
+        .Write(register.PeerAddress);
+
+    private static MetadataWriter WriteCreate(CreateTopic create, MetadataWriter into)
+    {
+        byte version = !create.Starts.IsEmpty ? Third : create.Uuid != TopicUuid.None ? Second : First;
+        into.Begin(CommandKind.CreateTopic, version);
+        if (version > First)
         {
-            case FoundCluster found:
-                Begin(CommandKind.FoundCluster, into, found.Level > FormatLevel.First ? Second : First);
-                into.Guid(found.Cluster.Value);
-                into.Write(found.Configuration.TopicDefaults);
-                if (found.Level > FormatLevel.First)
-                {
-                    into.Number(found.Level.Value);
-                    into.Guid(found.Seed);
-                }
-
-                break;
-            case RaiseLevel raise:
-                Begin(CommandKind.RaiseLevel, into);
-                into.Number(raise.Level.Value);
-                into.Guid(raise.Seed);
-                break;
-            case SetClusterConfiguration set:
-                Begin(CommandKind.SetClusterConfiguration, into);
-                into.Number(set.Expected.Value);
-                into.Write(set.Configuration.TopicDefaults);
-                break;
-            case ChangeAccess change:
-                Begin(CommandKind.ChangeAccess, into);
-                into.Write(change);
-                break;
-            case ReserveProducers reserve:
-                Begin(CommandKind.ReserveProducers, into);
-                into.Number(reserve.Count);
-                break;
-            case RegisterNode or ActivateNode or DrainNode or RemoveNode:
-                EncodeNode(command, into);
-                break;
-            case CreateTopic or DeleteTopic or ConfigureTopic or AddPartitions:
-                EncodeTopic(command, into);
-                break;
-            default:
-                EncodeSegment(command, into);
-                break;
+            into.Guid(create.Uuid.Value);
         }
+
+        return into.Name(create.Name.Value)
+            .Flag(create.AcceptsAnyCount)
+            .Write(create.Configuration)
+            .List(create.Partitions, PartsCodec.Write)
+            .Items(create.Starts, static (into, start) => into.Number(start.Value));
     }
 
-    private static void EncodeNode(MetadataCommand command, MetadataWriter into)
+    private static MetadataWriter WriteComplete(CompleteSeal complete, MetadataWriter into)
     {
-        switch (command)
-        {
-            case RegisterNode register:
-                Begin(CommandKind.RegisterNode, into);
-                into.Guid(register.Cluster.Value);
-                into.Number(register.Node.Value);
-                into.Guid(register.Store.Value);
-                into.Flag(register.ReplacesStore);
-                into.Number(register.Incarnation.Value);
-                into.Text(register.Name);
-                into.Write(register.ClientAddress);
-                into.Write(register.PeerAddress);
-                break;
-            case ActivateNode activate:
-                Begin(CommandKind.ActivateNode, into);
-                into.Write(activate.Life);
-                break;
-            case DrainNode drain:
-                Begin(CommandKind.DrainNode, into);
-                into.Number(drain.Node.Value);
-                into.Flag(drain.IsDraining);
-                break;
-            case RemoveNode remove:
-                Begin(CommandKind.RemoveNode, into);
-                into.Number(remove.Node.Value);
-                into.Flag(remove.IsForced);
-                break;
-        }
+        byte version = complete is { Holes: 0, Facts.IsUnknown: true } ? First : Second;
+        into.Begin(CommandKind.CompleteSeal, complete, version)
+            .Number(complete.Epoch.Value)
+            .Write(complete.Proposer)
+            .Number(complete.End.Value)
+            .Write(complete.Next);
+        return version == First ? into : into.Number(complete.Holes).Write(complete.Facts);
     }
 
-    private static void EncodeTopic(MetadataCommand command, MetadataWriter into)
-    {
-        switch (command)
-        {
-            case CreateTopic create:
-                byte version = !create.Starts.IsEmpty ? Third : create.Uuid != TopicUuid.None ? Second : First;
-                Begin(CommandKind.CreateTopic, into, version);
-                if (version > First)
-                {
-                    into.Guid(create.Uuid.Value);
-                }
+    private static MetadataWriter Begin(this MetadataWriter into, CommandKind kind, byte version = First) => into.Byte((byte)kind).Byte(version);
 
-                into.Name(create.Name.Value);
-                into.Flag(create.AcceptsAnyCount);
-                into.Write(create.Configuration);
-                WriteAssignments(create.Partitions, into);
-                foreach (Offset start in create.Starts)
-                {
-                    into.Number(start.Value);
-                }
-
-                break;
-            case AddPartitions add:
-                Begin(CommandKind.AddPartitions, into);
-                into.Number(add.Topic.Value);
-                into.Number(add.Present);
-                WriteAssignments(add.Partitions, into);
-                break;
-            case DeleteTopic delete:
-                Begin(CommandKind.DeleteTopic, into);
-                into.Number(delete.Topic.Value);
-                break;
-            case ConfigureTopic configure:
-                Begin(CommandKind.ConfigureTopic, into);
-                into.Number(configure.Topic.Value);
-                into.Number(configure.Expected.Value);
-                into.Write(configure.Configuration);
-                break;
-        }
-    }
-
-    private static void WriteAssignments(ImmutableArray<SegmentAssignment> assignments, MetadataWriter into)
-    {
-        into.Number(assignments.Length);
-        foreach (SegmentAssignment assignment in assignments)
-        {
-            into.Write(assignment);
-        }
-    }
-
-    private static void EncodeSegment(MetadataCommand command, MetadataWriter into)
-    {
-        switch (command)
-        {
-            case BeginSeal begin:
-                Begin(CommandKind.BeginSeal, into);
-                into.Write(begin.Partition);
-                into.Number(begin.Segment.Value);
-                into.Number(begin.Expected.Value);
-                into.Write(begin.Coordinator);
-                break;
-            case CompleteSeal complete:
-                bool isPlain = complete is { Holes: 0, Facts.IsUnknown: true };
-                Begin(CommandKind.CompleteSeal, into, isPlain ? First : Second);
-                into.Write(complete.Partition);
-                into.Number(complete.Segment.Value);
-                into.Number(complete.Epoch.Value);
-                into.Write(complete.Proposer);
-                into.Number(complete.End.Value);
-                into.Write(complete.Next);
-                if (!isPlain)
-                {
-                    into.Number(complete.Holes);
-                    into.Write(complete.Facts);
-                }
-
-                break;
-            case AdvanceStarts advance:
-                Begin(CommandKind.AdvanceStarts, into);
-                into.Number(advance.Starts.Length);
-                foreach (PartitionStart start in advance.Starts)
-                {
-                    into.Write(start.Partition);
-                    into.Number(start.Start.Value);
-                }
-
-                break;
-            case SetReplicas replicas:
-                Begin(CommandKind.SetReplicas, into);
-                into.Write(replicas.Partition);
-                into.Number(replicas.Segment.Value);
-                into.Write(replicas.Expected);
-                into.Write(replicas.Replicas);
-                break;
-            case TrimSegments trim:
-                Begin(CommandKind.TrimSegments, into);
-                into.Write(trim.Partition);
-                into.Number(trim.Through.Value);
-                break;
-            case MarkSequenced mark:
-                Begin(CommandKind.MarkSequenced, into);
-                into.Write(mark.Partition);
-                into.Number(mark.Segment.Value);
-                into.Number(mark.Epoch.Value);
-                into.Write(mark.Leader);
-                break;
-            case ContinueSegment next:
-                Begin(CommandKind.ContinueSegment, into);
-                into.Write(next.Partition);
-                into.Number(next.Segment.Value);
-                into.Number(next.Epoch.Value);
-                into.Write(next.Coordinator);
-                into.Write(next.Leader);
-                break;
-            default:
-                throw new ArgumentException($"{command.GetType().Name} has no encoding.", nameof(command));
-        }
-    }
-
-    private static void Begin(CommandKind kind, MetadataWriter into, byte version = First)
-    {
-        into.Byte((byte)kind);
-        into.Byte(version);
-    }
+    private static MetadataWriter Begin(this MetadataWriter into, CommandKind kind, SegmentCommand command, byte version = First) =>
+        into.Begin(kind, version).Write(command.Partition).Number(command.Segment.Value);
 }

@@ -14,7 +14,7 @@ internal static class ConfigurationCodec
     private const byte HasRetentionBytes = 2;
     private const byte AllBounds = 3;
 
-    public static void Write(this MetadataWriter into, TopicSettings settings) => into.Write(new TopicConfiguration
+    public static MetadataWriter Write(this MetadataWriter into, TopicSettings settings) => into.Write(new TopicConfiguration
     {
         ReplicationFactor = settings.ReplicationFactor,
         Acks = settings.Acks,
@@ -27,16 +27,12 @@ internal static class ConfigurationCodec
     public static TopicSettings ReadSettings(this ref MetadataReader from)
     {
         TopicConfiguration all = from.ReadConfiguration();
-        if (all is { ReplicationFactor: { } copies, Acks: { } acks, SegmentEntriesMax: { } entries, SegmentBytesMax: { } bytes, Retention: { } retention })
-        {
-            return new TopicSettings(copies, acks, entries, bytes, retention);
-        }
-
-        from.Break();
-        return TopicSettings.Default;
+        return all is { ReplicationFactor: { } copies, Acks: { } acks, SegmentEntriesMax: { } entries, SegmentBytesMax: { } bytes, Retention: { } retention }
+            ? new TopicSettings(copies, acks, entries, bytes, retention)
+            : from.Checked(TopicSettings.Default, isSound: false);
     }
 
-    public static void Write(this MetadataWriter into, TopicConfiguration configuration)
+    public static MetadataWriter Write(this MetadataWriter into, TopicConfiguration configuration)
     {
         into.Byte((byte)(
             (configuration.ReplicationFactor is null ? 0 : HasReplicationFactor)
@@ -74,20 +70,17 @@ internal static class ConfigurationCodec
         {
             into.Text(configuration.Kept.Text);
         }
+
+        return into;
     }
 
     public static TopicConfiguration ReadConfiguration(this ref MetadataReader from)
     {
-        byte fields = from.Byte();
-        if ((fields & ~AllFields) != 0)
-        {
-            from.Break();
-        }
-
+        byte fields = from.Byte(AllFields);
         return new TopicConfiguration
         {
             ReplicationFactor = (fields & HasReplicationFactor) != 0 ? from.Number(int.MaxValue) : null,
-            Acks = (fields & HasAcks) != 0 ? from.ReadAcks() : null,
+            Acks = (fields & HasAcks) != 0 ? (AckPolicy)from.Byte((byte)AckPolicy.Quorum) : null,
             SegmentEntriesMax = (fields & HasEntries) != 0 ? from.Number() : null,
             SegmentBytesMax = (fields & HasBytes) != 0 ? from.Number() : null,
             Retention = (fields & HasRetention) != 0 ? from.ReadRetention() : null,
@@ -97,24 +90,8 @@ internal static class ConfigurationCodec
 
     private static KeptSettings ReadKept(this ref MetadataReader from)
     {
-        KeptSettings? kept = KeptSettings.TryParse(from.Text(Limits.KeptSettingsCharsMax));
-        if (kept is null || kept == KeptSettings.None)
-        {
-            from.Break(); // Where there is nothing, nothing is written.
-        }
-
-        return kept ?? KeptSettings.None;
-    }
-
-    private static AckPolicy ReadAcks(this ref MetadataReader from)
-    {
-        byte acks = from.Byte();
-        if (acks > (byte)AckPolicy.Quorum)
-        {
-            from.Break();
-        }
-
-        return (AckPolicy)acks;
+        KeptSettings kept = KeptSettings.TryParse(from.Text(Limits.KeptSettingsCharsMax)) ?? KeptSettings.None;
+        return from.Checked(kept, kept != KeptSettings.None); // Where there is nothing, nothing is written.
     }
 
     private static void Write(this MetadataWriter into, RetentionBounds retention)
@@ -133,25 +110,14 @@ internal static class ConfigurationCodec
 
     private static RetentionBounds ReadRetention(this ref MetadataReader from)
     {
-        byte bounds = from.Byte();
-        if ((bounds & ~AllBounds) != 0)
-        {
-            from.Break();
-        }
+        byte bounds = from.Byte(AllBounds);
+        return new RetentionBounds((bounds & HasAge) != 0 ? from.ReadAge() : null, (bounds & HasRetentionBytes) != 0 ? from.Number() : null);
+    }
 
-        TimeSpan? age = null;
-        if ((bounds & HasAge) != 0)
-        {
-            long milliseconds = from.Number();
-            if (milliseconds > (long)Limits.RetentionAgeMax.TotalMilliseconds)
-            {
-                from.Break(); // Beyond it a time span cannot be made of every number.
-                milliseconds = 0;
-            }
-
-            age = TimeSpan.FromMilliseconds(milliseconds);
-        }
-
-        return new RetentionBounds(age, (bounds & HasRetentionBytes) != 0 ? from.Number() : null);
+    private static TimeSpan ReadAge(this ref MetadataReader from)
+    {
+        long milliseconds = from.Number();
+        from.Require(milliseconds <= (long)Limits.RetentionAgeMax.TotalMilliseconds); // Beyond it a time span cannot be made of every number.
+        return TimeSpan.FromMilliseconds(from.IsBroken ? 0 : milliseconds);
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Unicode;
 
@@ -9,47 +10,42 @@ namespace Walrus.Cluster;
 /// </summary>
 internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
 {
-    private const int GuidBytes = 16;
     private const int NumberBitsMax = 63;
 
-    private ReadOnlySpan<byte> _rest = bytes;
+    private SpanReader _from = new(bytes);
+
+    /// <summary>Reads one item of a list.</summary>
+    public delegate T ItemReader<out T>(ref MetadataReader from);
 
     /// <summary>True once something could not be read, or a caller found a value that cannot be.</summary>
-    public bool IsBroken { get; private set; }
+    public readonly bool IsBroken => _from.IsFailed;
 
     /// <summary>True when everything was read and nothing was wrong.</summary>
-    public readonly bool IsAtEnd => _rest.IsEmpty && !IsBroken;
+    public readonly bool IsAtEnd => _from.IsComplete;
 
     /// <summary>The caller found something that cannot be.</summary>
-    public void Break()
-    {
-        IsBroken = true;
-        _rest = default;
-    }
+    public void Break() => _from.Fail();
 
-    public byte Byte()
-    {
-        if (_rest.IsEmpty)
-        {
-            Break();
-            return 0;
-        }
+    /// <summary>Breaks the reader unless what was read <paramref name="isSound"/>.</summary>
+    public void Require(bool isSound) => _ = _from.Checked(isSound, isSound);
 
-        byte value = _rest[0];
-        _rest = _rest[1..];
+    /// <summary><paramref name="value"/> as it is; breaks the reader unless it <paramref name="isSound"/>.</summary>
+    public T Checked<T>(T value, bool isSound)
+    {
+        Require(isSound);
         return value;
     }
 
-    public bool Flag()
+    public byte Byte() => _from.Byte();
+
+    /// <summary>A byte up to <paramref name="max"/>.</summary>
+    public byte Byte(byte max)
     {
         byte value = Byte();
-        if (value > 1)
-        {
-            Break();
-        }
-
-        return value == 1;
+        return _from.Checked(value, value <= max);
     }
+
+    public bool Flag() => Byte(1) == 1;
 
     /// <summary>0 to <see cref="Limits.MetadataNumberMax"/>, in its shortest form.</summary>
     public long Number()
@@ -61,12 +57,7 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
             value |= (long)(next & 0x7F) << shift;
             if (next < 0x80)
             {
-                if (value > Limits.MetadataNumberMax || (next == 0 && shift > 0))
-                {
-                    Break();
-                }
-
-                return IsBroken ? 0 : value;
+                return _from.Checked(value, !IsBroken && value <= Limits.MetadataNumberMax && (next > 0 || shift == 0));
             }
         }
 
@@ -85,73 +76,49 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
     public int Number(int max)
     {
         long value = Number();
-        if (value > max)
-        {
-            Break();
-        }
-
-        return IsBroken ? 0 : (int)value;
+        return (int)_from.Checked(value, value <= max);
     }
 
     /// <summary>How many items follow, each of at least one byte: more than there are bytes cannot be.</summary>
     public int Count(int max)
     {
         int value = Number(max);
-        if (value > _rest.Length)
-        {
-            Break();
-        }
-
-        return IsBroken ? 0 : value;
+        return _from.Checked(value, value <= _from.Remaining);
     }
 
-    public Guid Guid()
+    /// <summary>A count of up to <paramref name="max"/>, and as many items.</summary>
+    public ImmutableArray<T> List<T>(int max, ItemReader<T> read) => Items(Count(max), read);
+
+    /// <summary>So many items; fewer when the reader breaks.</summary>
+    public ImmutableArray<T> Items<T>(int count, ItemReader<T> read)
     {
-        if (_rest.Length < GuidBytes)
+        ImmutableArray<T>.Builder items = ImmutableArray.CreateBuilder<T>(count);
+        while (items.Count < count && !IsBroken)
         {
-            Break();
-            return default;
+            items.Add(read(ref this));
         }
 
-        Guid value = new(_rest[..GuidBytes], bigEndian: true);
-        _rest = _rest[GuidBytes..];
-        return value;
+        return items.DrainToImmutable();
     }
+
+    public Guid Guid() => _from.Guid();
 
     /// <summary>Any bytes, up to <paramref name="bytesMax"/> of them.</summary>
-    public ReadOnlySpan<byte> Blob(int bytesMax)
-    {
-        int length = Count(bytesMax);
-        ReadOnlySpan<byte> blob = _rest[..length];
-        _rest = _rest[length..];
-        return blob;
-    }
+    public ReadOnlySpan<byte> Blob(int bytesMax) => _from.Bytes(Count(bytesMax));
 
     /// <summary>What may be the name of a topic or a cursor: UTF-8 of up to <see cref="Limits.NameCharsMax"/> bytes.</summary>
     public string Name()
     {
         ReadOnlySpan<byte> name = Blob(Limits.NameCharsMax);
-        if (!Utf8.IsValid(name))
-        {
-            Break();
-            return "";
-        }
-
-        return Encoding.UTF8.GetString(name);
+        Require(Utf8.IsValid(name));
+        return IsBroken ? "" : Encoding.UTF8.GetString(name);
     }
 
     /// <summary>ASCII of up to <paramref name="charsMax"/> characters.</summary>
     public string Text(int charsMax)
     {
-        int length = Count(charsMax);
-        ReadOnlySpan<byte> text = _rest[..length];
-        if (!Ascii.IsValid(text))
-        {
-            Break();
-            return "";
-        }
-
-        _rest = _rest[length..];
-        return Encoding.ASCII.GetString(text);
+        ReadOnlySpan<byte> text = Blob(charsMax);
+        Require(Ascii.IsValid(text));
+        return IsBroken ? "" : Encoding.ASCII.GetString(text);
     }
 }

@@ -1,15 +1,11 @@
-using System.Runtime.CompilerServices;
+using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
 /// <summary>The parts that commands, answers and snapshots share; each writer stands beside its reader.</summary>
 internal static class PartsCodec
 {
-    public static void Write(this MetadataWriter into, NodeLife life)
-    {
-        into.Number(life.Node.Value);
-        into.Number(life.Incarnation.Value);
-    }
+    public static MetadataWriter Write(this MetadataWriter into, NodeLife life) => into.Number(life.Node.Value).Number(life.Incarnation.Value);
 
     public static NodeLife ReadLife(this ref MetadataReader from) => new(new NodeId(from.Number()), new Incarnation(from.Number()));
 
@@ -17,59 +13,32 @@ internal static class PartsCodec
     public static FormatLevel ReadLevel(this ref MetadataReader from)
     {
         FormatLevel level = new(from.Number(int.MaxValue));
-        if (level <= FormatLevel.First)
-        {
-            from.Break();
-        }
-
-        return level;
+        return from.Checked(level, level > FormatLevel.First);
     }
 
-    public static void Write(this MetadataWriter into, PartitionId id)
-    {
-        into.Number(id.Topic.Value);
-        into.Number(id.Number.Value);
-    }
+    public static MetadataWriter Write(this MetadataWriter into, PartitionId id) => into.Number(id.Topic.Value).Number(id.Number.Value);
 
     public static PartitionId ReadPartitionId(this ref MetadataReader from) => new(new TopicId(from.Number()), new PartitionNumber(from.Number(int.MaxValue)));
 
     public static SegmentNumber ReadSegmentNumber(this ref MetadataReader from) => new(from.Number(Limits.SegmentNumberMax));
 
-    public static void Write(this MetadataWriter into, NodeAddress address)
-    {
-        into.Text(address.Host);
-        into.Number(address.Port);
-    }
+    public static MetadataWriter Write(this MetadataWriter into, NodeAddress address) => into.Text(address.Host).Number(address.Port);
 
     public static NodeAddress ReadAddress(this ref MetadataReader from)
     {
-        string host = from.Text(Limits.NodeHostCharsMax);
-        if (!NodeAddress.TryCreate(host, from.Number(ushort.MaxValue), out NodeAddress address))
-        {
-            from.Break();
-        }
-
+        from.Require(NodeAddress.TryCreate(from.Text(Limits.NodeHostCharsMax), from.Number(ushort.MaxValue), out NodeAddress address));
         return address;
     }
 
     public static string ReadNodeName(this ref MetadataReader from)
     {
         string name = from.Text(Limits.NodeNameCharsMax);
-        if (!NodeMetadata.IsName(name))
-        {
-            from.Break();
-        }
-
-        return name;
+        return from.Checked(name, NodeMetadata.IsName(name));
     }
 
     public static TopicName ReadTopicName(this ref MetadataReader from)
     {
-        if (!TopicName.TryParse(from.Name(), out TopicName name))
-        {
-            from.Break();
-        }
-
+        from.Require(TopicName.TryParse(from.Name(), out TopicName name));
         return name;
     }
 
@@ -78,62 +47,19 @@ internal static class PartsCodec
     {
         Guid value = from.Guid();
         TopicUuid uuid = TopicUuid.Of(value);
-        if (uuid.Value != value)
-        {
-            from.Break();
-        }
-
-        return uuid;
+        return from.Checked(uuid, uuid.Value == value);
     }
 
-    public static void Write(this MetadataWriter into, ReplicaSet replicas)
+    public static MetadataWriter Write(this MetadataWriter into, ReplicaSet replicas) => into.List(replicas.Nodes, static (into, node) => into.Number(node.Value));
+
+    /// <summary>Breaks the reader when nodes are out of order, twice, none or too many; the set is any then.</summary>
+    public static ReplicaSet ReadReplicas(this ref MetadataReader from)
     {
-        into.Number(replicas.Count);
-        foreach (NodeId node in replicas.Nodes)
-        {
-            into.Number(node.Value);
-        }
+        ImmutableArray<NodeId> nodes = from.List(Limits.ReplicationFactorMax, static (ref from) => new NodeId(from.Number()));
+        return ReplicaSet.TryOfSorted(nodes) ?? from.Checked(ReplicaSet.Of(new NodeId(1)), isSound: false);
     }
 
-    /// <summary>Null when broken: out of order, twice, none or too many.</summary>
-    public static ReplicaSet? ReadReplicas(this ref MetadataReader from)
-    {
-        NodeIds ids = default;
-        Span<NodeId> nodes = ids;
-        int count = from.Count(Limits.ReplicationFactorMax);
-        for (int i = 0; i < count; i++)
-        {
-            nodes[i] = new NodeId(from.Number());
-            if (i > 0 && nodes[i] <= nodes[i - 1])
-            {
-                from.Break();
-            }
-        }
+    public static MetadataWriter Write(this MetadataWriter into, SegmentAssignment assignment) => into.Write(assignment.Leader).Write(assignment.Replicas);
 
-        ReplicaSet? replicas = from.IsBroken ? null : ReplicaSet.TryCreate(nodes[..count].ToArray());
-        if (replicas is null)
-        {
-            from.Break();
-        }
-
-        return replicas;
-    }
-
-    public static void Write(this MetadataWriter into, SegmentAssignment assignment)
-    {
-        into.Write(assignment.Leader);
-        into.Write(assignment.Replicas);
-    }
-
-    public static SegmentAssignment? ReadAssignment(this ref MetadataReader from)
-    {
-        NodeLife leader = from.ReadLife();
-        return from.ReadReplicas() is { } replicas ? new SegmentAssignment(leader, replicas) : null;
-    }
-
-    [InlineArray(Limits.ReplicationFactorMax)]
-    private struct NodeIds
-    {
-        private NodeId _first;
-    }
+    public static SegmentAssignment ReadAssignment(this ref MetadataReader from) => new(from.ReadLife(), from.ReadReplicas());
 }

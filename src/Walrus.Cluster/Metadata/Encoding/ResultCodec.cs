@@ -54,11 +54,11 @@ public static class ResultCodec
             Version = new ConfigurationVersion(from.Number()),
             Count = from.Number(),
         };
-        byte segments = from.Byte();
+        byte segments = from.Byte(AllSegments);
         SegmentMetadata? segment = (segments & HasSegment) != 0 ? Read(version, ref from) : null;
         SegmentMetadata? open = (segments & HasOpen) != 0 ? Read(version, ref from) : null;
         bool isRefused = outcome == MetadataOutcome.Refused;
-        bool isSound = from.IsAtEnd && (segments & ~AllSegments) == 0 && Enum.IsDefined(outcome) && Enum.IsDefined(refusal)
+        bool isSound = from.IsAtEnd && Enum.IsDefined(outcome) && Enum.IsDefined(refusal)
             && isRefused == (refusal != MetadataRefusal.None) && version == Second == ((segment ?? open)?.Serial > SegmentSerial.None);
         return isSound ? result with { Segment = segment, Open = open } : null;
     }

@@ -6,20 +6,18 @@ internal static class SegmentCodec
     /// <summary>Stands in the byte of the status.</summary>
     private const byte SequencedFlag = 0x80;
 
-    public static void WriteSegment(this MetadataWriter into, SegmentMetadata segment)
+    public static MetadataWriter WriteSegment(this MetadataWriter into, SegmentMetadata segment)
     {
         into.Byte((byte)((byte)segment.Status | (segment.IsSequenced ? SequencedFlag : 0)));
         into.Number(segment.Epoch.Value);
         into.Write(segment.Leader);
         into.Write(segment.Replicas);
-        if (segment.Status == SegmentStatus.Sealed)
+        return segment.Status switch
         {
-            into.Number(segment.SealedLength);
-        }
-        else if (segment.Status == SegmentStatus.Sealing)
-        {
-            into.Write(segment.Coordinator);
-        }
+            SegmentStatus.Sealed => into.Number(segment.SealedLength),
+            SegmentStatus.Sealing => into.Write(segment.Coordinator),
+            _ => into,
+        };
     }
 
     /// <summary>Null when broken.</summary>
@@ -29,15 +27,11 @@ internal static class SegmentCodec
         byte status = (byte)(flags & ~SequencedFlag);
         SegmentEpoch epoch = new(from.Number());
         NodeLife leader = from.ReadLife();
-        ReplicaSet? replicas = from.ReadReplicas();
+        ReplicaSet replicas = from.ReadReplicas();
         long count = status == (byte)SegmentStatus.Sealed ? from.Number() : 0;
         NodeLife coordinator = status == (byte)SegmentStatus.Sealing ? from.ReadLife() : NodeLife.None;
-        if (status > (byte)SegmentStatus.Sealed || count > Limits.MetadataNumberMax - start.Value)
-        {
-            from.Break();
-        }
-
-        return from.IsBroken || replicas is null ? null : new SegmentMetadata
+        from.Require(status <= (byte)SegmentStatus.Sealed && count <= Limits.MetadataNumberMax - start.Value);
+        return from.IsBroken ? null : new SegmentMetadata
         {
             Number = number,
             LeaderEpoch = new LeaderEpoch(number.Value),

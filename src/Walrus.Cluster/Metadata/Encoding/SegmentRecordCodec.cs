@@ -100,11 +100,7 @@ internal static class SegmentRecordCodec
             && (flags & HasFacts) != 0 != facts.IsUnknown
             && replicas is not null && places == OnNodes != replicas.Equals(before?.Replicas)
             && length <= Limits.MetadataNumberMax - start.Value - gap && serial.Value <= Limits.MetadataNumberMax && epoch.Value <= Limits.MetadataNumberMax;
-        if (!isSound)
-        {
-            from.Break();
-        }
-
+        from.Require(isSound);
         return from.IsBroken ? null : new SegmentMetadata
         {
             Number = number,
@@ -124,7 +120,7 @@ internal static class SegmentRecordCodec
     }
 
     /// <summary>Facts, of which something is known or not. The times are told from <paramref name="near"/> on.</summary>
-    public static void Write(this MetadataWriter into, SegmentFacts facts, EntryTimestamp near = default)
+    public static MetadataWriter Write(this MetadataWriter into, SegmentFacts facts, EntryTimestamp near = default)
     {
         into.Byte((byte)((facts.Bytes is null ? 0 : HasBytes) | (facts.Times is null ? 0 : HasTimes)));
         if (facts.Bytes is { } bytes)
@@ -137,12 +133,14 @@ internal static class SegmentRecordCodec
             into.Signed(times.First.UnixMilliseconds - near.UnixMilliseconds);
             into.Number(times.Last.UnixMilliseconds - times.First.UnixMilliseconds);
         }
+
+        return into;
     }
 
     /// <inheritdoc cref="Write(MetadataWriter, SegmentFacts, EntryTimestamp)"/>
     public static SegmentFacts ReadFacts(this ref MetadataReader from, EntryTimestamp near = default)
     {
-        byte known = from.Byte();
+        byte known = from.Byte(AllFacts);
         long? bytes = (known & HasBytes) != 0 ? from.Number() : null;
         SegmentTimes? times = null;
         if ((known & HasTimes) != 0)
@@ -152,11 +150,7 @@ internal static class SegmentRecordCodec
         }
 
         SegmentFacts facts = new(bytes, times);
-        if ((known & ~AllFacts) != 0 || !facts.IsValid)
-        {
-            from.Break();
-        }
-
+        from.Require(facts.IsValid);
         return from.IsBroken ? SegmentFacts.Unknown : facts;
     }
 

@@ -47,17 +47,8 @@ public static partial class SnapshotCodec
             writer.Number(state.NextProducer.Value);
         }
 
-        writer.Number(state.Nodes.Count);
-        foreach (NodeMetadata node in state.Nodes.Values)
-        {
-            Write(node, writer);
-        }
-
-        writer.Number(state.Topics.Count);
-        foreach (TopicMetadata topic in state.Topics.Values)
-        {
-            Write(topic, isFirst, writer);
-        }
+        writer.List(state.Nodes.Values, Write);
+        writer.List(state.Topics.Values, (into, topic) => Write(into, topic, isFirst));
 
         // Behind everything else, and only once there are users or grants.
         if (!isFirst && state.Access != AccessTable.Empty)
@@ -90,18 +81,16 @@ public static partial class SnapshotCodec
         return ReadMagic(ref from) && from.Byte() >= Second && from.ReadLevel() is var level && !from.IsBroken ? level : FormatLevel.First;
     }
 
-    private static void Write(NodeMetadata node, MetadataWriter into)
-    {
-        into.Number(node.Id.Value);
-        into.Guid(node.Store.Value);
-        into.Number(node.Incarnation.Value);
-        into.Number((int)node.Status + (node.StoreNumber * StatusPlaces));
-        into.Text(node.Name);
-        into.Write(node.ClientAddress);
-        into.Write(node.PeerAddress);
-    }
+    private static MetadataWriter Write(MetadataWriter into, NodeMetadata node) => into
+        .Number(node.Id.Value)
+        .Guid(node.Store.Value)
+        .Number(node.Incarnation.Value)
+        .Number((int)node.Status + (node.StoreNumber * StatusPlaces))
+        .Text(node.Name)
+        .Write(node.ClientAddress)
+        .Write(node.PeerAddress);
 
-    private static void Write(TopicMetadata topic, bool isFirst, MetadataWriter into)
+    private static MetadataWriter Write(MetadataWriter into, TopicMetadata topic, bool isFirst)
     {
         into.Number(topic.Id.Value);
         if (!isFirst)
@@ -109,34 +98,30 @@ public static partial class SnapshotCodec
             into.Guid(topic.Uuid.Value);
         }
 
-        into.Name(topic.Name.Value);
-        into.Number(topic.ConfigurationVersion.Value);
-        into.Write(topic.Configuration);
-        into.Number(topic.Partitions.Length);
-        foreach (PartitionMetadata partition in topic.Partitions)
+        return into.Name(topic.Name.Value)
+            .Number(topic.ConfigurationVersion.Value)
+            .Write(topic.Configuration)
+            .List(topic.Partitions, (into, partition) => Write(into, partition, isFirst));
+    }
+
+    private static MetadataWriter Write(MetadataWriter into, PartitionMetadata partition, bool isFirst)
+    {
+        into.Number(partition.First.Number.Value);
+        into.Number(partition.First.Base.Value);
+        if (isFirst)
         {
-            into.Number(partition.First.Number.Value);
-            into.Number(partition.First.Base.Value);
-            if (!isFirst)
-            {
-                into.Number(partition.Trimmed);
-            }
-
-            into.Number(partition.Segments.Count);
-            SegmentMetadata? before = null;
-            foreach (SegmentMetadata segment in partition.Segments)
-            {
-                if (isFirst)
-                {
-                    into.WriteSegment(segment);
-                }
-                else
-                {
-                    into.WriteRecord(segment, before);
-                }
-
-                before = segment;
-            }
+            return into.List(partition.Segments, SegmentCodec.WriteSegment);
         }
+
+        into.Number(partition.Trimmed);
+        into.Number(partition.Segments.Count);
+        SegmentMetadata? before = null;
+        foreach (SegmentMetadata segment in partition.Segments)
+        {
+            into.WriteRecord(segment, before);
+            before = segment;
+        }
+
+        return into;
     }
 }

@@ -20,11 +20,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     public int SealQuorum => Count - AckQuorum + 1;
 
     /// <summary>A set of these nodes in whatever order. Null when there are none or too many, one is named twice, or an id is not positive.</summary>
-    public static ReplicaSet? TryCreate(IEnumerable<NodeId> nodes)
-    {
-        ImmutableArray<NodeId> sorted = [.. nodes.Take(Limits.ReplicationFactorMax + 1).Order()];
-        return IsSound(sorted) ? new ReplicaSet(sorted) : null;
-    }
+    public static ReplicaSet? TryCreate(IEnumerable<NodeId> nodes) => TryOfSorted([.. nodes.Take(Limits.ReplicationFactorMax + 1).Order()]);
 
     /// <summary>A set of these nodes.</summary>
     /// <exception cref="ArgumentException">See <see cref="TryCreate"/>.</exception>
@@ -35,18 +31,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     public bool Contains(NodeId node) => Nodes.BinarySearch(node) >= 0;
 
     /// <summary>True when some node is in both sets.</summary>
-    public bool Overlaps(ReplicaSet other)
-    {
-        foreach (NodeId node in Nodes)
-        {
-            if (other.Contains(node))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public bool Overlaps(ReplicaSet other) => Nodes.Any(other.Contains);
 
     /// <inheritdoc/>
     public bool Equals(ReplicaSet? other) => ReferenceEquals(this, other) || (other is not null && Nodes.AsSpan().SequenceEqual(other.Nodes.AsSpan()));
@@ -69,19 +54,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     /// <summary>The ids in braces.</summary>
     public override string ToString() => $"{{{string.Join(' ', Nodes)}}}";
 
-    private static bool IsSound(ImmutableArray<NodeId> sorted)
-    {
-        NodeId before = NodeId.None;
-        foreach (NodeId node in sorted)
-        {
-            if (node <= before)
-            {
-                return false;
-            }
-
-            before = node;
-        }
-
-        return sorted.Length is > 0 and <= Limits.ReplicationFactorMax;
-    }
+    /// <summary>As <see cref="TryCreate"/>, and null also when the nodes are out of order.</summary>
+    internal static ReplicaSet? TryOfSorted(ImmutableArray<NodeId> nodes) =>
+        nodes.Length is > 0 and <= Limits.ReplicationFactorMax && nodes[0] > NodeId.None && nodes.AscendBy(static node => node) ? new ReplicaSet(nodes) : null;
 }

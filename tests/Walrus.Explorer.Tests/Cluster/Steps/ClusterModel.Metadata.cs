@@ -143,15 +143,7 @@ internal sealed partial class ClusterModel
     private void Complete(Draft draft, EndProposed proposal)
     {
         SegmentMetadata segment = draft.Agreed.FindPartition(Partition)!.Find(new SegmentNumber(proposal.Segment))!;
-        MetadataTransition done = MetadataRules.Apply(draft.Agreed, new CompleteSeal
-        {
-            Partition = Partition,
-            Segment = segment.Number,
-            Epoch = new SegmentEpoch(proposal.Epoch),
-            Proposer = proposal.Proposer,
-            End = new Offset(proposal.End),
-            Next = new SegmentAssignment(proposal.NextLeader, Everybody()),
-        });
+        MetadataTransition done = MetadataRules.Apply(draft.Agreed, new CompleteSeal(Partition, segment.Number, new SegmentEpoch(proposal.Epoch), proposal.Proposer, new Offset(proposal.End), new SegmentAssignment(proposal.NextLeader, Everybody())));
         if (done.Result.Outcome == MetadataOutcome.Done)
         {
             draft.Agree(done.State);
