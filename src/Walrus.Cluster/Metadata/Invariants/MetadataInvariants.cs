@@ -150,21 +150,8 @@ public static class MetadataInvariants
         && segment.Coordinator.IsNone == (segment.Status != SegmentStatus.Sealing)
         && HasLived(state, segment.Leader)
         && (segment.Coordinator.IsNone || HasLived(state, segment.Coordinator))
-        && AllKnown(state, segment.Replicas);
+        && segment.Replicas.Nodes.All(state.Nodes.ContainsKey);
 
     private static bool HasLived(ClusterMetadata state, NodeLife life) =>
         state.FindNode(life.Node) is { } node && life.Incarnation.Value >= 1 && life.Incarnation <= node.Incarnation;
-
-    private static bool AllKnown(ClusterMetadata state, ReplicaSet replicas)
-    {
-        foreach (NodeId node in replicas.Nodes)
-        {
-            if (!state.Nodes.ContainsKey(node))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
 }

@@ -40,6 +40,6 @@ public sealed record MetadataResult(MetadataOutcome Outcome)
     /// <summary>True when what was asked for holds now.</summary>
     public bool IsSuccess => Outcome != MetadataOutcome.Refused;
 
-    /// <summary>A refusal that needs no facts.</summary>
-    internal static MetadataResult Refuse(MetadataRefusal refusal) => new(MetadataOutcome.Refused) { Refusal = refusal };
+    /// <summary>A refusal, with the node that it is about if there is one.</summary>
+    internal static MetadataResult Refuse(MetadataRefusal refusal, NodeLife node = default) => new(MetadataOutcome.Refused) { Refusal = refusal, Node = node };
 }

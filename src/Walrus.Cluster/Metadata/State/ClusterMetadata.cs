@@ -100,10 +100,11 @@ public sealed record ClusterMetadata
     /// <summary>This state with <paramref name="node"/> in place of what had its id.</summary>
     internal ClusterMetadata With(NodeMetadata node) => this with { Nodes = Nodes.SetItem(node.Id, node) };
 
-    /// <summary>This state with <paramref name="partition"/> in place of what had its id.</summary>
+    /// <summary>This state with <paramref name="partition"/> in place of what had its id, and its segments counted.</summary>
     internal ClusterMetadata With(PartitionId id, PartitionMetadata partition)
     {
         TopicMetadata topic = Topics[id.Topic];
-        return With(topic with { Partitions = topic.Partitions.SetItem(id.Number.Value, partition) });
+        int added = partition.Segments.Count - topic.Partitions[id.Number.Value].Segments.Count;
+        return With(topic with { Partitions = topic.Partitions.SetItem(id.Number.Value, partition) }) with { SegmentCount = SegmentCount + added };
     }
 }

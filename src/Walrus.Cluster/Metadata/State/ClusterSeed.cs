@@ -15,26 +15,18 @@ internal static class ClusterSeed
     private const long ProducersFrom = 1L << 58;
 
     /// <summary>The id of a topic that was made without one.</summary>
-    public static TopicUuid UuidOf(Guid seed, TopicId topic) => TopicUuid.Of(Draw(seed, topic.Value));
+    public static TopicUuid UuidOf(Guid seed, TopicId topic) => TopicUuid.Of(new Guid(Draw(seed, topic.Value), bigEndian: true));
 
     /// <summary>
     /// The first producer id of a cluster. A client may outlive its cluster and go on with its id in the next one: were both to begin at 1, entries of one producer would be taken for repeats of the other's.
     /// </summary>
-    public static ProducerId FirstProducer(Guid seed)
-    {
-        Span<byte> bytes = stackalloc byte[GuidBytes];
-        _ = Draw(seed, ForProducers).TryWriteBytes(bytes, bigEndian: true, out _);
-        return new ProducerId(ProducersFrom | (BinaryPrimitives.ReadInt64BigEndian(bytes) & (ProducersFrom - 1)));
-    }
+    public static ProducerId FirstProducer(Guid seed) => new(ProducersFrom | (BinaryPrimitives.ReadInt64BigEndian(Draw(seed, ForProducers)) & (ProducersFrom - 1)));
 
     /// <summary>The first half of the SHA-256 of the seed and the number.</summary>
-    private static Guid Draw(Guid seed, long number)
+    private static byte[] Draw(Guid seed, long number)
     {
-        Span<byte> bytes = stackalloc byte[GuidBytes + sizeof(long)];
-        _ = seed.TryWriteBytes(bytes, bigEndian: true, out _);
-        BinaryPrimitives.WriteInt64BigEndian(bytes[GuidBytes..], number);
-        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        _ = SHA256.HashData(bytes, hash);
-        return new Guid(hash[..GuidBytes], bigEndian: true);
+        byte[] bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, number);
+        return SHA256.HashData([.. seed.ToByteArray(bigEndian: true), .. bytes])[..GuidBytes];
     }
 }

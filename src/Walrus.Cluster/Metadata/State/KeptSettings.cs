@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Settings of a topic by the names that clients of other protocols have for them. The cluster keeps and shows them; it goes by <see cref="CleanupPolicy"/> alone. Equal when they say the same.
 /// </summary>
-public sealed class KeptSettings : IEquatable<KeptSettings>
+public sealed record KeptSettings
 {
     /// <summary>What happens to old entries, as Kafka has it: with <c>compact</c> among the words everything stays.</summary>
     public const string CleanupPolicy = "cleanup.policy";
@@ -62,17 +62,8 @@ public sealed class KeptSettings : IEquatable<KeptSettings>
     /// <summary>A value; null when it is not set.</summary>
     public string? Find(string name) => _values.GetValueOrDefault(name);
 
-    /// <inheritdoc cref="Equals(KeptSettings?)"/>
-    public static bool operator ==(KeptSettings? left, KeptSettings? right) => left is null ? right is null : left.Equals(right);
-
-    /// <inheritdoc cref="Equals(KeptSettings?)"/>
-    public static bool operator !=(KeptSettings? left, KeptSettings? right) => !(left == right);
-
     /// <inheritdoc/>
     public bool Equals(KeptSettings? other) => other is not null && other.Text == Text;
-
-    /// <inheritdoc/>
-    public override bool Equals(object? obj) => Equals(obj as KeptSettings);
 
     /// <inheritdoc/>
     public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);

@@ -18,17 +18,11 @@ public readonly record struct TopicUuid
     /// <summary>An id out of a random number. Two bits of it are fixed: so it is none of those that Kafka reserves (0 and 1), and its text does not begin with a hyphen.</summary>
     public static TopicUuid Of(Guid random)
     {
-        Span<byte> bytes = stackalloc byte[16];
-        _ = random.TryWriteBytes(bytes, bigEndian: true, out _);
+        byte[] bytes = random.ToByteArray(bigEndian: true);
         bytes[0] = (byte)((bytes[0] & 0x3F) | 0x40);
         return new TopicUuid(new Guid(bytes, bigEndian: true));
     }
 
     /// <summary>As Kafka writes it: base64 for URLs, 22 characters.</summary>
-    public override string ToString()
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        _ = Value.TryWriteBytes(bytes, bigEndian: true, out _);
-        return Base64Url.EncodeToString(bytes);
-    }
+    public override string ToString() => Base64Url.EncodeToString(Value.ToByteArray(bigEndian: true));
 }

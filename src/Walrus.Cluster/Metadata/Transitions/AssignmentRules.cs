@@ -7,49 +7,31 @@ internal static class AssignmentRules
     /// Why <paramref name="assignment"/> cannot be, or null: the leader is a replica in its registered incarnation, and all replicas take part.
     /// Draining nodes are only avoided (placement), because they may be all that is there.
     /// </summary>
-    public static MetadataResult? Check(ClusterMetadata state, SegmentAssignment assignment)
-    {
-        if (!assignment.Replicas.Contains(assignment.Leader.Node))
-        {
-            return MetadataResult.Refuse(MetadataRefusal.LeaderNotReplica) with { Node = assignment.Leader };
-        }
-
-        return CheckReplicas(state, assignment.Replicas) ?? CheckLife(state, assignment.Leader);
-    }
+    public static MetadataResult? Check(ClusterMetadata state, SegmentAssignment assignment) => assignment.Replicas.Contains(assignment.Leader.Node)
+        ? CheckReplicas(state, assignment.Replicas) ?? CheckLife(state, assignment.Leader)
+        : MetadataResult.Refuse(MetadataRefusal.LeaderNotReplica, assignment.Leader);
 
     /// <summary>Why <paramref name="replicas"/> cannot hold a segment, or null.</summary>
-    public static MetadataResult? CheckReplicas(ClusterMetadata state, ReplicaSet replicas)
+    public static MetadataResult? CheckReplicas(ClusterMetadata state, ReplicaSet replicas) =>
+        replicas.Nodes.Select(id => CheckNode(state, id)).FirstOrDefault(static refusal => refusal is not null);
+
+    /// <summary>Why a node does not take part, or null.</summary>
+    public static MetadataResult? CheckNode(ClusterMetadata state, NodeId id) => state.FindNode(id) switch
     {
-        foreach (NodeId id in replicas.Nodes)
-        {
-            if (state.FindNode(id) is not { } node)
-            {
-                return MetadataResult.Refuse(MetadataRefusal.UnknownNode) with { Node = new NodeLife(id, default) };
-            }
-
-            if (node.Status is NodeStatus.Removed or NodeStatus.Joining)
-            {
-                MetadataRefusal refusal = node.Status == NodeStatus.Removed ? MetadataRefusal.NodeRemoved : MetadataRefusal.NodeNotActive;
-                return MetadataResult.Refuse(refusal) with { Node = node.Life };
-            }
-        }
-
-        return null;
-    }
+        null => Unknown(id),
+        { Status: NodeStatus.Removed } node => MetadataResult.Refuse(MetadataRefusal.NodeRemoved, node.Life),
+        { Status: NodeStatus.Joining } node => MetadataResult.Refuse(MetadataRefusal.NodeNotActive, node.Life),
+        _ => null,
+    };
 
     /// <summary>Why <paramref name="life"/> is not a node of now, or null.</summary>
-    public static MetadataResult? CheckLife(ClusterMetadata state, NodeLife life)
+    public static MetadataResult? CheckLife(ClusterMetadata state, NodeLife life) => state.FindNode(life.Node) switch
     {
-        if (state.FindNode(life.Node) is not { } node)
-        {
-            return MetadataResult.Refuse(MetadataRefusal.UnknownNode) with { Node = new NodeLife(life.Node, default) };
-        }
+        null => Unknown(life.Node),
+        { Status: NodeStatus.Removed } node => MetadataResult.Refuse(MetadataRefusal.NodeRemoved, node.Life),
+        var node => node.Life == life ? null : MetadataResult.Refuse(MetadataRefusal.StaleIncarnation, node.Life),
+    };
 
-        if (node.Status == NodeStatus.Removed)
-        {
-            return MetadataResult.Refuse(MetadataRefusal.NodeRemoved) with { Node = node.Life };
-        }
-
-        return node.Life == life ? null : MetadataResult.Refuse(MetadataRefusal.StaleIncarnation) with { Node = node.Life };
-    }
+    /// <summary>The refusal for an id that was never registered.</summary>
+    public static MetadataResult Unknown(NodeId id) => MetadataResult.Refuse(MetadataRefusal.UnknownNode, new NodeLife(id, default));
 }

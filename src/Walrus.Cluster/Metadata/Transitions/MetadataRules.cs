@@ -36,14 +36,34 @@ public static class MetadataRules
             DeleteTopic delete => TopicTransitions.Delete(state, delete),
             ConfigureTopic configure => TopicTransitions.Configure(state, configure),
             AddPartitions add => TopicTransitions.AddPartitions(state, add, bounds),
-            BeginSeal begin => SealTransitions.Begin(state, begin),
-            CompleteSeal complete => SealTransitions.Complete(state, complete, bounds),
-            ContinueSegment next => SealTransitions.Continue(state, next),
-            SetReplicas replicas => SegmentTransitions.SetReplicas(state, replicas),
-            TrimSegments trim => SegmentTransitions.Trim(state, trim),
+            SegmentCommand named => OnPartition(state, named.Partition, partition => OnSegment(state, named, partition, bounds)),
+            TrimSegments trim => OnPartition(state, trim.Partition, partition => SegmentTransitions.Trim(state, trim, partition)),
             AdvanceStarts advance => StartTransition.Advance(state, advance),
-            MarkSequenced mark => ProducerTransitions.Mark(state, mark),
             ReserveProducers reserve => ProducerTransitions.Reserve(state, reserve),
+            _ => MetadataTransition.Refused(state, MetadataRefusal.UnknownCommand),
+        };
+    }
+
+    private static MetadataTransition OnPartition(ClusterMetadata state, PartitionId id, Func<PartitionMetadata, MetadataTransition> apply) =>
+        state.FindPartition(id) is { } partition
+            ? apply(partition)
+            : MetadataTransition.Refused(state, state.FindTopic(id.Topic) is null ? MetadataRefusal.UnknownTopic : MetadataRefusal.UnknownPartition);
+
+    private static MetadataTransition OnSegment(ClusterMetadata state, SegmentCommand command, PartitionMetadata partition, MetadataBounds bounds)
+    {
+        if (partition.Find(command.Segment) is not { } segment)
+        {
+            bool wasThere = command.Segment.Value >= SegmentNumber.First.Value && command.Segment.Value < partition.First.Number.Value;
+            return MetadataTransition.Refused(state, wasThere ? MetadataRefusal.SegmentTrimmed : MetadataRefusal.UnknownSegment);
+        }
+
+        return command switch
+        {
+            BeginSeal begin => SealTransitions.Begin(state, begin, partition, segment),
+            CompleteSeal complete => SealTransitions.Complete(state, complete, partition, segment, bounds),
+            ContinueSegment next => SealTransitions.Continue(state, next, partition, segment),
+            SetReplicas replicas => SegmentTransitions.SetReplicas(state, replicas, partition, segment),
+            MarkSequenced mark => ProducerTransitions.Mark(state, mark, partition, segment),
             _ => MetadataTransition.Refused(state, MetadataRefusal.UnknownCommand),
         };
     }
@@ -60,7 +80,7 @@ public sealed record MetadataTransition(ClusterMetadata State, MetadataResult Re
 
     internal static MetadataTransition Unchanged(ClusterMetadata state, MetadataResult result) => new(state, result, []);
 
-    internal static MetadataTransition Refused(ClusterMetadata state, MetadataRefusal refusal) => Unchanged(state, MetadataResult.Refuse(refusal));
+    internal static MetadataTransition Refused(ClusterMetadata state, MetadataRefusal refusal, NodeLife node = default) => Unchanged(state, MetadataResult.Refuse(refusal, node));
 }
 
 /// <summary>The bounds of the whole state that a test cannot reach in reasonable time. All nodes have the default: otherwise they would disagree.</summary>

@@ -5,48 +5,32 @@ internal static class NodeTransitions
 {
     public static MetadataTransition Activate(ClusterMetadata state, ActivateNode command)
     {
-        if (state.FindNode(command.Life.Node) is not { } node)
+        if (AssignmentRules.CheckLife(state, command.Life) is { } refusal)
         {
-            return Unknown(state, command.Life.Node);
+            return MetadataTransition.Unchanged(state, refusal);
         }
 
-        if (node.Status == NodeStatus.Removed)
-        {
-            return Refuse(state, MetadataRefusal.NodeRemoved, node);
-        }
-
-        if (node.Incarnation != command.Life.Incarnation)
-        {
-            return Refuse(state, MetadataRefusal.StaleIncarnation, node);
-        }
-
-        return node.Status != NodeStatus.Joining
-            ? AlreadyApplied(state, node)
-            : Change(state, node, NodeStatus.Alive, new NodeActivated(node.Id));
+        NodeMetadata node = state.Nodes[command.Life.Node];
+        return node.Status != NodeStatus.Joining ? AlreadyApplied(state, node) : Change(state, node, NodeStatus.Alive, new NodeActivated(node.Id));
     }
 
     public static MetadataTransition Drain(ClusterMetadata state, DrainNode command)
     {
-        if (state.FindNode(command.Node) is not { } node)
+        if (AssignmentRules.CheckNode(state, command.Node) is { } refusal)
         {
-            return Unknown(state, command.Node);
+            return MetadataTransition.Unchanged(state, refusal);
         }
 
+        NodeMetadata node = state.Nodes[command.Node];
         NodeStatus wanted = command.IsDraining ? NodeStatus.Draining : NodeStatus.Alive;
-        return node.Status switch
-        {
-            NodeStatus.Removed => Refuse(state, MetadataRefusal.NodeRemoved, node),
-            NodeStatus.Joining => Refuse(state, MetadataRefusal.NodeNotActive, node),
-            _ when node.Status == wanted => AlreadyApplied(state, node),
-            _ => Change(state, node, wanted, new NodeDrainChanged(node.Id, command.IsDraining)),
-        };
+        return node.Status == wanted ? AlreadyApplied(state, node) : Change(state, node, wanted, new NodeDrainChanged(node.Id, command.IsDraining));
     }
 
     public static MetadataTransition Remove(ClusterMetadata state, RemoveNode command)
     {
         if (state.FindNode(command.Node) is not { } node)
         {
-            return Unknown(state, command.Node);
+            return MetadataTransition.Unchanged(state, AssignmentRules.Unknown(command.Node));
         }
 
         if (node.Status == NodeStatus.Removed)
@@ -56,12 +40,12 @@ internal static class NodeTransitions
 
         if (!state.Nodes.Values.Any(other => other.Id != node.Id && other.Status is NodeStatus.Alive or NodeStatus.Draining))
         {
-            return Refuse(state, MetadataRefusal.LastNode, node);
+            return MetadataTransition.Refused(state, MetadataRefusal.LastNode, node.Life);
         }
 
         long uses = command.IsForced ? 0 : NodeUse.Count(state, node.Id);
         return uses > 0
-            ? MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataRefusal.NodeInUse) with { Node = node.Life, Count = uses })
+            ? MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataRefusal.NodeInUse, node.Life) with { Count = uses })
             : Change(state, node, NodeStatus.Removed, new NodeRemoved(node.Id));
     }
 
@@ -70,12 +54,6 @@ internal static class NodeTransitions
 
     private static MetadataTransition AlreadyApplied(ClusterMetadata state, NodeMetadata node) =>
         MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Node = node.Life });
-
-    private static MetadataTransition Unknown(ClusterMetadata state, NodeId node) =>
-        MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataRefusal.UnknownNode) with { Node = new NodeLife(node, default) });
-
-    private static MetadataTransition Refuse(ClusterMetadata state, MetadataRefusal refusal, NodeMetadata node) =>
-        MetadataTransition.Unchanged(state, MetadataResult.Refuse(refusal) with { Node = node.Life });
 }
 
 /// <summary>What the cluster needs a node for.</summary>

@@ -17,14 +17,8 @@ internal static class ProducerTransitions
             new ProducersReserved(first, command.Count));
     }
 
-    public static MetadataTransition Mark(ClusterMetadata state, MarkSequenced command)
+    public static MetadataTransition Mark(ClusterMetadata state, MarkSequenced command, PartitionMetadata partition, SegmentMetadata segment)
     {
-        MetadataRefusal missing = SegmentLookup.Find(state, command.Partition, command.Segment, out PartitionMetadata partition, out SegmentMetadata segment);
-        if (missing != MetadataRefusal.None)
-        {
-            return MetadataTransition.Refused(state, missing);
-        }
-
         MetadataRefusal refusal = segment.IsSealed ? MetadataRefusal.SegmentSealed
             : segment.Status != SegmentStatus.Open || segment.Epoch != command.Epoch ? MetadataRefusal.WrongEpoch
             : segment.Leader != command.Leader ? MetadataRefusal.NotTheLeader
@@ -42,7 +36,7 @@ internal static class ProducerTransitions
         SegmentMetadata marked = segment with { IsSequenced = true };
         PartitionMetadata after = partition.With(marked).Tidied(); // Earlier segments are no longer asked for producer state.
         return new MetadataTransition(
-            state.With(command.Partition, after) with { SegmentCount = state.SegmentCount + after.Segments.Count - partition.Segments.Count },
+            state.With(command.Partition, after),
             new MetadataResult(MetadataOutcome.Done) { Segment = marked },
             [new SegmentMarkedSequenced(command.Partition, marked.Number), .. StartTransition.Gone(command.Partition, partition, after)]);
     }

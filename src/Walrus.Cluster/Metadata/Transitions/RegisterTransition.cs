@@ -15,7 +15,7 @@ internal static class RegisterTransition
             return MetadataTransition.Refused(state, MetadataRefusal.InvalidValue);
         }
 
-        NodeMetadata? known = command.Node.IsNone ? OfStore(state, command.Store) : state.FindNode(command.Node);
+        NodeMetadata? known = command.Node.IsNone ? state.Nodes.Values.FirstOrDefault(node => node.Store == command.Store) : state.FindNode(command.Node);
         return known is null ? RegisterNew(state, command, bounds) : RegisterKnown(state, known, command);
     }
 
@@ -44,18 +44,18 @@ internal static class RegisterTransition
     {
         if (known.Status == NodeStatus.Removed)
         {
-            return Refuse(state, MetadataRefusal.NodeRemoved, known);
+            return MetadataTransition.Refused(state, MetadataRefusal.NodeRemoved, known.Life);
         }
 
         bool hasNewStore = known.Store != command.Store;
         if (hasNewStore && !command.ReplacesStore)
         {
-            return Refuse(state, MetadataRefusal.NodeIdTaken, known);
+            return MetadataTransition.Refused(state, MetadataRefusal.NodeIdTaken, known.Life);
         }
 
         if (hasNewStore && known.StoreNumber >= Limits.NodeStoresMax)
         {
-            return Refuse(state, MetadataRefusal.InvalidValue, known);
+            return MetadataTransition.Refused(state, MetadataRefusal.InvalidValue, known.Life);
         }
 
         // Without what it held it takes part only when it has caught up again; one that drains goes on draining.
@@ -67,21 +67,8 @@ internal static class RegisterTransition
         }
 
         return command.Incarnation <= known.Incarnation
-            ? Refuse(state, MetadataRefusal.StaleIncarnation, known)
+            ? MetadataTransition.Refused(state, MetadataRefusal.StaleIncarnation, known.Life)
             : MetadataTransition.Done(state.With(node), Answer(MetadataOutcome.Done, node), new NodeRegistered(node, IsNew: false, hasNewStore));
-    }
-
-    private static NodeMetadata? OfStore(ClusterMetadata state, StoreId store)
-    {
-        foreach (NodeMetadata node in state.Nodes.Values)
-        {
-            if (node.Store == store)
-            {
-                return node;
-            }
-        }
-
-        return null;
     }
 
     private static NodeMetadata Describe(NodeId id, NodeStatus status, long storeNumber, RegisterNode command) => new()
@@ -97,7 +84,4 @@ internal static class RegisterTransition
     };
 
     private static MetadataResult Answer(MetadataOutcome outcome, NodeMetadata node) => new(outcome) { Node = node.Life };
-
-    private static MetadataTransition Refuse(ClusterMetadata state, MetadataRefusal refusal, NodeMetadata node) =>
-        MetadataTransition.Unchanged(state, MetadataResult.Refuse(refusal) with { Node = node.Life });
 }

@@ -11,14 +11,8 @@ namespace Walrus.Cluster;
 /// </summary>
 internal static class SealTransitions
 {
-    public static MetadataTransition Begin(ClusterMetadata state, BeginSeal command)
+    public static MetadataTransition Begin(ClusterMetadata state, BeginSeal command, PartitionMetadata partition, SegmentMetadata segment)
     {
-        MetadataRefusal missing = SegmentLookup.Find(state, command.Partition, command.Segment, out PartitionMetadata partition, out SegmentMetadata segment);
-        if (missing != MetadataRefusal.None)
-        {
-            return MetadataTransition.Refused(state, missing);
-        }
-
         if (segment.IsSealed)
         {
             return Refuse(state, MetadataRefusal.SegmentSealed, partition, segment);
@@ -52,14 +46,8 @@ internal static class SealTransitions
             new SealBegan(command.Partition, sealing.Number, sealing.Epoch, sealing.Coordinator));
     }
 
-    public static MetadataTransition Complete(ClusterMetadata state, CompleteSeal command, MetadataBounds bounds)
+    public static MetadataTransition Complete(ClusterMetadata state, CompleteSeal command, PartitionMetadata partition, SegmentMetadata segment, MetadataBounds bounds)
     {
-        MetadataRefusal missing = SegmentLookup.Find(state, command.Partition, command.Segment, out PartitionMetadata partition, out SegmentMetadata segment);
-        if (missing != MetadataRefusal.None)
-        {
-            return MetadataTransition.Refused(state, missing);
-        }
-
         if (segment.IsSealed)
         {
             // An epoch has one proposer, so the same epoch and end are the same proposal.
@@ -83,14 +71,8 @@ internal static class SealTransitions
     /// Of a segment with one copy only: what was acknowledged was on that one, which has promised that it has never had anything. The incarnation that led it has ended, so
     /// there is no leader left to fence.
     /// </summary>
-    public static MetadataTransition Continue(ClusterMetadata state, ContinueSegment command)
+    public static MetadataTransition Continue(ClusterMetadata state, ContinueSegment command, PartitionMetadata partition, SegmentMetadata segment)
     {
-        MetadataRefusal missing = SegmentLookup.Find(state, command.Partition, command.Segment, out PartitionMetadata partition, out SegmentMetadata segment);
-        if (missing != MetadataRefusal.None)
-        {
-            return MetadataTransition.Refused(state, missing);
-        }
-
         if (segment.Status == SegmentStatus.Open && segment.Leader == command.Leader && segment.Epoch == command.Epoch.Next)
         {
             return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, segment));
@@ -186,7 +168,7 @@ internal static class SealTransitions
         PartitionMetadata rolled = partition with { Segments = partition.Segments.SetItem(partition.Segments.Count - 1, done).Add(opened) };
         PartitionMetadata left = rolled.Tidied(); // What was given up of it may be all there is.
         return new MetadataTransition(
-            state.With(command.Partition, left) with { SegmentCount = state.SegmentCount + left.Segments.Count - partition.Segments.Count, NextSerial = state.NextSerial.After(1) },
+            state.With(command.Partition, left) with { NextSerial = state.NextSerial.After(1) },
             Answer(MetadataOutcome.Done, done, opened),
             [
                 new SegmentSealed(command.Partition, done, segment.Status == SegmentStatus.Open),

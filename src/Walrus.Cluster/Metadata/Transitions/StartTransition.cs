@@ -7,7 +7,7 @@ internal static class StartTransition
 {
     public static MetadataTransition Advance(ClusterMetadata state, AdvanceStarts command)
     {
-        if (!IsSound(command))
+        if (!IsSound(command.Starts))
         {
             return MetadataTransition.Refused(state, MetadataRefusal.InvalidValue);
         }
@@ -15,23 +15,13 @@ internal static class StartTransition
         ImmutableArray<MetadataEvent>.Builder events = ImmutableArray.CreateBuilder<MetadataEvent>();
         ClusterMetadata after = state;
         long moved = 0;
-        for (int at = 0; at < command.Starts.Length;)
+        foreach (IGrouping<TopicId, PartitionStart> starts in command.Starts.GroupBy(static start => start.Partition.Topic))
         {
-            TopicId id = command.Starts[at].Partition.Topic;
-            int next = at + 1;
-            while (next < command.Starts.Length && command.Starts[next].Partition.Topic == id)
+            if (state.FindTopic(starts.Key) is { } topic && Advance(topic, starts, events) is (var changed, > 0 and var count))
             {
-                next++;
-            }
-
-            if (state.FindTopic(id) is { } topic)
-            {
-                (TopicMetadata changed, int count) = Advance(topic, command.Starts.AsSpan()[at..next], events);
-                after = count > 0 ? after.With(changed) : after;
+                after = after.With(changed);
                 moved += count;
             }
-
-            at = next;
         }
 
         return moved == 0
@@ -47,22 +37,12 @@ internal static class StartTransition
         ? []
         : [new SegmentsTrimmed(id, before.First.Number, new SegmentNumber(after.First.Number.Value - 1), after.Start)];
 
-    private static bool IsSound(AdvanceStarts command)
-    {
-        ImmutableArray<PartitionStart> starts = command.Starts;
-        for (int i = 0; i < starts.Length; i++)
-        {
-            if (starts[i].Start.Value > Limits.MetadataNumberMax || (i > 0 && starts[i].Partition <= starts[i - 1].Partition))
-            {
-                return false;
-            }
-        }
-
-        return starts.Length is > 0 and <= Limits.StartsAtOnceMax;
-    }
+    private static bool IsSound(ImmutableArray<PartitionStart> starts) => starts.Length is > 0 and <= Limits.StartsAtOnceMax
+        && starts.All(static start => start.Start.Value <= Limits.MetadataNumberMax)
+        && starts.AscendBy(static start => start.Partition);
 
     /// <summary>All partitions of a topic at once: each change of one copies the list of them.</summary>
-    private static (TopicMetadata Topic, int Moved) Advance(TopicMetadata topic, ReadOnlySpan<PartitionStart> starts, ImmutableArray<MetadataEvent>.Builder events)
+    private static (TopicMetadata Topic, int Moved) Advance(TopicMetadata topic, IEnumerable<PartitionStart> starts, ImmutableArray<MetadataEvent>.Builder events)
     {
         ImmutableArray<PartitionMetadata>.Builder partitions = topic.Partitions.ToBuilder();
         int moved = 0;

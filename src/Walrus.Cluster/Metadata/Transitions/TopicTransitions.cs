@@ -132,15 +132,7 @@ internal static class TopicTransitions
             return MetadataResult.Refuse(MetadataRefusal.TooManySegments);
         }
 
-        foreach (SegmentAssignment assignment in assignments)
-        {
-            if (AssignmentRules.Check(state, assignment) is { } refusal)
-            {
-                return refusal;
-            }
-        }
-
-        return null;
+        return assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
     }
 
     /// <summary>
