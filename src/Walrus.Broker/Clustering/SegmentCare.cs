@@ -22,8 +22,8 @@ internal sealed class SegmentCare : IDisposable
     public SegmentCare(ClusterParts parts, IClusterView view, IMetadataProposer proposer, (SegmentHost Own, SegmentPeers Others) copies, Func<bool> leads)
     {
         _failover = new FailoverController(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
-        _gaps = new GapFiller(view, copies.Own, copies.Others, parts.Time, parts.Logging);
-        _repair = new ReplicaRepair(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
+        _gaps = new GapFiller(view, copies.Own, copies.Own, copies.Others.Fill, parts.Time, parts.Logging);
+        _repair = new ReplicaRepair(view, proposer, copies.Others, leads, parts.Time, parts.Logging) { Progress = copies.Others.Progress };
         _scrubber = new Scrubber(view.Own.Node, copies.Own, parts.Options.Scrub, parts.Time, new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), parts.Logging);
         _retention = new ClusterRetention(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
     }

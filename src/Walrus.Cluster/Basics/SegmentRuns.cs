@@ -31,6 +31,26 @@ internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time)
     /// <summary>Segments that rest.</summary>
     public int Resting => _resting.Count;
 
+    /// <summary>Runs <paramref name="loop"/> until the token is cancelled, and ends only when all work that its looks began has ended.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <exception cref="Exception">A defect of <paramref name="look"/>; <paramref name="died"/> has heard of it.</exception>
+    public async Task RunAsync(TriggeredLoop loop, Func<CancellationToken, ValueTask> look, Action<Exception> died, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await loop.RunAsync(look, Limits.FailoverLookPause, cancellationToken);
+        }
+        catch (Exception defect) when (defect is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            died(defect);
+            throw;
+        }
+        finally
+        {
+            await StopAsync();
+        }
+    }
+
     /// <summary>Takes note of what has ended. True when something had.</summary>
     public async ValueTask<bool> SweepAsync()
     {

@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 /// Seals the open segments of nodes that failed, were removed or have started again, and what others have begun to seal. Every node has one; it acts while its
 /// node leads Raft. That two act for a moment is no danger: each seal has an epoch of its own, and the first commit wins.
 /// </summary>
-public sealed class FailoverController : IDisposable
+internal sealed class FailoverController : IDisposable
 {
     private readonly IClusterView _view;
     private readonly Func<bool> _leads;
@@ -28,16 +28,8 @@ public sealed class FailoverController : IDisposable
     /// <param name="leads">Whether this node leads Raft now: quick, any thread.</param>
     /// <param name="time">The clock.</param>
     /// <param name="loggers">Where logs go.</param>
-    public FailoverController(
-        IClusterView view, IMetadataProposer proposer, SegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
-        : this(view, proposer, (ISegmentPeers)peers, leads, time, loggers)
+    public FailoverController(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
     {
-    }
-
-    internal FailoverController(
-        IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
-    {
-        ArgumentNullException.ThrowIfNull(view);
         _view = view;
         _leads = leads;
         _meter = new FailoverMeter(view.Own.Node);
@@ -50,11 +42,7 @@ public sealed class FailoverController : IDisposable
     }
 
     /// <summary>Lets it know at once which nodes cannot be reached. Before the network starts; without it only <see cref="IClusterView.IsLive"/> counts.</summary>
-    public void RegisterWith(PeerServices services)
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        services.Observe(_silence);
-    }
+    public void RegisterWith(PeerServices services) => services.Observe(_silence);
 
     /// <summary>The metadata, its leader, or the set of nodes that answer has changed. Any thread, never waits.</summary>
     public void Trigger() => _loop.Trigger();
@@ -62,22 +50,7 @@ public sealed class FailoverController : IDisposable
     /// <summary>Runs until the token is cancelled; once. Ends only when all that it began has ended.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="Exception">A defect; logged. The node should stop, or failover is gone while it leads.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _loop.RunAsync(LookAsync, Limits.FailoverLookPause, cancellationToken);
-        }
-        catch (Exception defect) when (defect is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
-        {
-            _log.Died(defect);
-            throw;
-        }
-        finally
-        {
-            await _runs.StopAsync();
-        }
-    }
+    public Task RunAsync(CancellationToken cancellationToken) => _runs.RunAsync(_loop, LookAsync, _log.Died, cancellationToken);
 
     /// <summary>Releases its instruments. After <see cref="RunAsync"/> has ended.</summary>
     public void Dispose()

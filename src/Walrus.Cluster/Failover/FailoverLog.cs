@@ -67,7 +67,7 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
 
     public void Ended(bool isCompleted, TimeSpan took) => meter.SealEnded(isCompleted, took);
 
-    public void NotBegun(SegmentToSeal wanted, ProposalOutcome outcome) => LogNotBegun(log, wanted.Id, wanted.Segment.Epoch, Why(outcome));
+    public void NotBegun(SegmentToSeal wanted, ProposalOutcome outcome) => LogNotBegun(log, wanted.Id, wanted.Segment.Epoch, outcome.Describe());
 
     public void TooLong(SegmentToSeal wanted, TimeSpan took)
     {
@@ -89,10 +89,6 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
         LogLacksRoom(log, segment, node);
     }
 
-    public void GivenUp(SegmentId segment, SegmentEpoch epoch, string reason) => LogGivenUp(log, segment, epoch, reason);
-
-    public void Doubtful(SegmentId segment, Offset end) => LogDoubtful(log, segment, end);
-
     public void Copied(SegmentId segment, CopyPart part, Offset next) => LogCopied(log, segment, part.From, next, part.Source, part.Target);
 
     public void Completed(SegmentToSeal wanted, SegmentMetadata segment, Offset end, SegmentMetadata? open, TimeSpan took)
@@ -109,9 +105,7 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
         LogContinued(log, wanted.Id, wanted.Reason, took);
     }
 
-    public void NotCompleted(SegmentId segment, SegmentEpoch epoch, ProposalOutcome outcome) => LogNotCompleted(log, segment, epoch, Why(outcome));
-
-    public void Leads() => LogLeads(log);
+    public void NotCompleted(SegmentId segment, SegmentEpoch epoch, ProposalOutcome outcome) => LogNotCompleted(log, segment, epoch, outcome.Describe());
 
     public void LeadsNoMore(int running)
     {
@@ -125,10 +119,6 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
         LogLeadsNoMore(log, running);
     }
 
-    public void Failed(SegmentId segment, Exception defect) => LogFailed(log, segment, defect);
-
-    public void Died(Exception cause) => LogDied(log, cause);
-
     private void Take(SegmentToSeal wanted, NodeLife heir)
     {
         lock (_taken)
@@ -138,8 +128,6 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
             _taken[key].Add(heir.Node);
         }
     }
-
-    private static string Why(ProposalOutcome outcome) => outcome.Result is { } result ? RefusalTexts.Describe(result) : outcome.Fate.ToString();
 
     [LoggerMessage(2210, LogLevel.Debug, "Sealing segment {Segment}, epoch {Epoch}, led by {Leader}: {Reason}")]
     private static partial void LogBegan(ILogger logger, SegmentId segment, SegmentEpoch epoch, NodeLife leader, SealReason reason);
@@ -158,22 +146,22 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     private static partial void LogTooLong(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
     [LoggerMessage(2215, LogLevel.Debug, "Gave up sealing segment {Segment} in epoch {Epoch}: {Reason}")]
-    private static partial void LogGivenUp(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
+    public partial void GivenUp(SegmentId segment, SegmentEpoch epoch, string reason);
 
     [LoggerMessage(2216, LogLevel.Debug, "Copied segment {Segment} from {From} to {Next}, node {Source} to node {Target}")]
     private static partial void LogCopied(ILogger logger, SegmentId segment, Offset from, Offset next, NodeId source, NodeId target);
 
     [LoggerMessage(2217, LogLevel.Information, "This node now leads the cluster and runs failovers")]
-    private static partial void LogLeads(ILogger logger);
+    public partial void Leads();
 
     [LoggerMessage(2218, LogLevel.Information, "Another node now leads the cluster; {Running} failovers in progress are left to it")]
     private static partial void LogLeadsNoMore(ILogger logger, int running);
 
     [LoggerMessage(2220, LogLevel.Error, "Unexpected exception while sealing segment {Segment}; retrying")]
-    private static partial void LogFailed(ILogger logger, SegmentId segment, Exception exception);
+    public partial void Failed(SegmentId segment, Exception exception);
 
     [LoggerMessage(2221, LogLevel.Error, "Too few replicas of segment {Segment} can vouch for what they have, and no other node is left to ask: it ends at {End}, like the longest copy that is left. Acknowledged entries beyond it are lost")]
-    private static partial void LogDoubtful(ILogger logger, SegmentId segment, Offset end);
+    public partial void Doubtful(SegmentId segment, Offset end);
 
     [LoggerMessage(2222, LogLevel.Warning, "Segment {Segment} cannot be sealed, and its partition takes no entries, until there is room on the disk of node {Node}, whose copy has to be completed: trim or delete topics, or enlarge the volume")]
     private static partial void LogLacksRoom(ILogger logger, SegmentId segment, NodeId node);
@@ -194,5 +182,5 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     private static partial void LogContinued(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
     [LoggerMessage(2219, LogLevel.Critical, "The failover controller ended; no segment is sealed while this node leads")]
-    private static partial void LogDied(ILogger logger, Exception exception);
+    public partial void Died(Exception exception);
 }

@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 /// <summary>What failover counts, as instruments of a meter named <see cref="Name"/>; its tag <c>walrus.node.id</c> tells the nodes of one process apart.</summary>
 internal sealed class FailoverMeter : IDisposable
 {
-    /// <summary>Also the name of the meters of repair and retention: <see cref="RepairCounter"/>.</summary>
+    /// <summary>Also the name of the meters of repair and retention: <c>RepairLog</c>.</summary>
     public const string Name = "Walrus.Cluster.Failover";
 
     private readonly Meter _meter;
@@ -15,7 +15,7 @@ internal sealed class FailoverMeter : IDisposable
 
     public FailoverMeter(NodeId node)
     {
-        _meter = new Meter(new MeterOptions(Name) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
+        _meter = Meters.Of(Name, node);
         _sealsBegun = _meter.CreateCounter<long>("walrus.failover.seals.begun", "{segment}", "Seals that this node began as the controller, by reason.");
         _sealsEnded = _meter.CreateCounter<long>("walrus.failover.seals.ended", "{segment}", "Seals that this node ended as the controller, by outcome.");
         _sealDuration = _meter.CreateHistogram<double>("walrus.failover.seal.duration", "s", "From the beginning of a seal to the next open segment.");

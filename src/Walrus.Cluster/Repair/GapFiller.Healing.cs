@@ -3,7 +3,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <content>In place of damaged copies.</content>
-public sealed partial class GapFiller
+internal sealed partial class GapFiller
 {
     /// <summary>
     /// Makes a new copy beside the damaged one, and puts it into its place when it is whole. While no other node serves it, the damaged one stays as it is, and what can be
@@ -11,22 +11,22 @@ public sealed partial class GapFiller
     /// </summary>
     private async Task<bool> HealAsync(SegmentId segment, CancellationToken cancellationToken)
     {
-        long start = _time.GetTimestamp();
+        long start = time.GetTimestamp();
         string reason = "no other replica answers";
         try
         {
             foreach (NodeId source in Sources(segment))
             {
-                if (await _copies.BeginReplacementAsync(segment, cancellationToken) is not { } replacement)
+                if (await copies.BeginReplacementAsync(segment, cancellationToken) is not { } replacement)
                 {
                     return true;
                 }
 
-                (FillFate fate, _) = await _fill.RunAsync(
-                    segment, source, (replacement.End, replacement.SealedEnd), _copies.FillReplacementAsync, Limits.PeerWaitMax, cancellationToken);
-                if (fate == FillFate.Whole && await _copies.ReplaceAsync(segment, cancellationToken))
+                (FillFate fate, _) = await fill.RunAsync(
+                    segment, source, (replacement.End, replacement.SealedEnd), copies.FillReplacementAsync, Limits.PeerWaitMax, cancellationToken);
+                if (fate == FillFate.Whole && await copies.ReplaceAsync(segment, cancellationToken))
                 {
-                    _log.Healed(segment, source, _time.GetElapsedTime(start));
+                    _log.Healed(segment, source, time.GetElapsedTime(start));
                     return true;
                 }
 
@@ -38,7 +38,7 @@ public sealed partial class GapFiller
             reason = failure.Message;
         }
 
-        if (_copies.ServeDamaged(segment))
+        if (copies.ServeDamaged(segment))
         {
             _log.NotHealed(segment, reason);
         }

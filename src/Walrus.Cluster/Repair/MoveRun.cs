@@ -37,7 +37,7 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
             return true;
         }
 
-        log.NotMoved(move, outcome.Result is { } result ? RefusalTexts.Describe(result) : outcome.Fate.ToString());
+        log.NotMoved(move, outcome.Describe());
         return false;
     }
 

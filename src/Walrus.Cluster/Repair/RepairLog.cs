@@ -1,62 +1,65 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster;
 
-/// <summary>What repair and retention log and count.</summary>
-internal sealed partial class RepairLog(ILogger log, RepairCounter counter)
+/// <summary>What repair and retention log, and count by its outcome in <paramref name="instrument"/> of the meter <see cref="FailoverMeter.Name"/>.</summary>
+internal sealed partial class RepairLog(ILogger log, NodeId node, string instrument, string description) : IDisposable
 {
+    private readonly Counter<long> _segments = Meters.Of(FailoverMeter.Name, node).CreateCounter<long>(instrument, "{segment}", description);
+
     public void GapFilled(ReplicaGap gap, NodeId source, TimeSpan took)
     {
-        counter.Ended(isDone: true);
+        Count(isDone: true);
         LogGapFilled(log, gap.Segment, gap.From, gap.SealedEnd, source, took);
     }
 
     public void GapStays(ReplicaGap gap, string reason)
     {
-        counter.Ended(isDone: false);
+        Count(isDone: false);
         LogGapStays(log, gap.Segment, gap.From, gap.SealedEnd, reason);
     }
 
     public void Moved(ReplicaMove move, TimeSpan took)
     {
-        counter.Ended(isDone: true);
+        Count(isDone: true);
         LogMoved(log, move.Segment, PeopleNames.ListOf(move.Wanted.Nodes), PeopleNames.ListOf(move.Expected.Nodes), took);
     }
 
     public void NotMoved(ReplicaMove move, string reason)
     {
-        counter.Ended(isDone: false);
+        Count(isDone: false);
         LogNotMoved(log, move.Segment, PeopleNames.ListOf(move.Wanted.Nodes), PeopleNames.ListOf(move.Expected.Nodes), reason);
     }
 
     public void Trimmed(IReadOnlyList<PartitionStart> starts, ProposalOutcome outcome)
     {
-        counter.Ended(outcome.IsSuccess, starts.Count);
+        Count(outcome.IsSuccess, starts.Count);
         if (outcome.IsSuccess)
         {
             LogTrimmed(log, starts.Count, starts[0].Partition, starts[0].Start);
         }
         else
         {
-            LogNotTrimmed(log, starts.Count, starts[0].Partition, outcome.Result is { } result ? RefusalTexts.Describe(result) : outcome.Fate.ToString());
+            LogNotTrimmed(log, starts.Count, starts[0].Partition, outcome.Describe());
         }
     }
 
     public void Healed(SegmentId segment, NodeId source, TimeSpan took)
     {
-        counter.Ended(isDone: true);
+        Count(isDone: true);
         LogHealed(log, segment, source, took);
     }
 
     public void NotHealed(SegmentId segment, string reason)
     {
-        counter.Ended(isDone: false);
+        Count(isDone: false);
         LogNotHealed(log, segment, reason);
     }
 
-    public void Failed(SegmentId segment, Exception defect) => LogFailed(log, segment, defect);
+    public void Dispose() => _segments.Meter.Dispose();
 
-    public void Died(string what, Exception cause) => LogDied(log, what, cause);
+    private void Count(bool isDone, int segments = 1) => _segments.Add(segments, new KeyValuePair<string, object?>("outcome", isDone ? "completed" : "failed"));
 
     [LoggerMessage(2230, LogLevel.Information, "Completed the local copy of segment {Segment}, {From} to {End}, from node {Source}, in {Took}")]
     private static partial void LogGapFilled(ILogger logger, SegmentId segment, Offset from, Offset end, NodeId source, TimeSpan took);
@@ -77,7 +80,7 @@ internal sealed partial class RepairLog(ILogger log, RepairCounter counter)
     private static partial void LogNotTrimmed(ILogger logger, int partitions, PartitionId partition, string reason);
 
     [LoggerMessage(2237, LogLevel.Error, "Unexpected exception while repairing segment {Segment}; retrying")]
-    private static partial void LogFailed(ILogger logger, SegmentId segment, Exception exception);
+    public partial void Failed(SegmentId segment, Exception exception);
 
     [LoggerMessage(2238, LogLevel.Warning, "The damaged copy of segment {Segment} was replaced from node {Source}, in {Took}")]
     private static partial void LogHealed(ILogger logger, SegmentId segment, NodeId source, TimeSpan took);
@@ -86,5 +89,5 @@ internal sealed partial class RepairLog(ILogger log, RepairCounter counter)
     private static partial void LogNotHealed(ILogger logger, SegmentId segment, string reason);
 
     [LoggerMessage(2236, LogLevel.Critical, "{What} ended")]
-    private static partial void LogDied(ILogger logger, string what, Exception exception);
+    public partial void Died(string what, Exception exception);
 }

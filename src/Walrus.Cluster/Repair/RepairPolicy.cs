@@ -113,8 +113,4 @@ public static class RepairPolicy
 /// <param name="SealedEnd">After its last entry.</param>
 /// <param name="Expected">The present replicas.</param>
 /// <param name="Wanted">The wanted replicas. Those that are not expected get a copy first.</param>
-public sealed record ReplicaMove(SegmentId Segment, Offset SealedEnd, ReplicaSet Expected, ReplicaSet Wanted)
-{
-    /// <summary>Nodes that need a copy before the metadata may name them.</summary>
-    public IEnumerable<NodeId> Added => Wanted.Nodes.Where(node => !Expected.Contains(node));
-}
+public sealed record ReplicaMove(SegmentId Segment, Offset SealedEnd, ReplicaSet Expected, ReplicaSet Wanted);

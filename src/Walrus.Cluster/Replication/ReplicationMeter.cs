@@ -14,7 +14,7 @@ internal sealed class ReplicationMeter : IDisposable
 
     public ReplicationMeter(NodeId node, Func<IEnumerable<Measurement<long>>> lags, Func<int> led, Func<int> copies)
     {
-        _meter = new Meter(new MeterOptions(Name) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
+        _meter = Meters.Of(Name, node);
         _sent = _meter.CreateCounter<long>("walrus.replication.sent", "By", "Bytes of batches sent to followers.");
         _stored = _meter.CreateCounter<long>("walrus.replication.stored", "{entry}", "Entries received from leaders and stored as durably as the fsync schedule requires.");
         _refused = _meter.CreateCounter<long>("walrus.replication.refused", "{message}", "Messages from leaders that were rejected, by reason.");

@@ -8,31 +8,12 @@ namespace Walrus.Cluster;
 /// Rolls over what this node writes: at each look what <see cref="RolloverPolicy"/> names, and at a graceful stop everything. It drains a segment first, then proposes the exact end:
 /// appends meanwhile wait for the next segment.
 /// </summary>
-public sealed partial class RolloverMonitor
+internal sealed partial class RolloverMonitor(IClusterView view, IMetadataProposer proposer, ILedSegments led, TimeSpan interval, TimeProvider time, ILogger<RolloverMonitor> log)
 {
-    private readonly IClusterView _view;
-    private readonly IMetadataProposer _proposer;
-    private readonly ILedSegments _led;
-    private readonly TriggeredLoop _loop;
-    private readonly TimeSpan _interval;
-    private readonly TimeSpan _pause;
-    private readonly TimeProvider _time;
-    private readonly ILogger _log;
+    private readonly TriggeredLoop _loop = new(interval, time);
+    private readonly TimeSpan _pause = interval < Limits.LeaseInterval ? interval : Limits.LeaseInterval;
     private readonly ConcurrentDictionary<SegmentId, TaskCompletionSource> _rolling = new();
     private object? _nodes;
-
-    /// <summary>A monitor that looks every <paramref name="interval"/>.</summary>
-    public RolloverMonitor(IClusterView view, IMetadataProposer proposer, ILedSegments led, TimeSpan interval, TimeProvider time, ILogger<RolloverMonitor> log)
-    {
-        _view = view;
-        _proposer = proposer;
-        _led = led;
-        _time = time;
-        _interval = interval;
-        _loop = new TriggeredLoop(interval, time);
-        _pause = interval < Limits.LeaseInterval ? interval : Limits.LeaseInterval;
-        _log = log;
-    }
 
     /// <summary>Entries from which this node rolls over what it leads, in place of the cluster's default; null goes by that.</summary>
     public long? EntriesMaxHere { get; init; }
@@ -48,7 +29,6 @@ public sealed partial class RolloverMonitor
     /// <summary>Looks at once when the nodes in the metadata have changed. One caller at a time.</summary>
     public void Reconcile(ClusterMetadata state)
     {
-        ArgumentNullException.ThrowIfNull(state);
         if (!ReferenceEquals(_nodes, state.Nodes))
         {
             _nodes = state.Nodes;
@@ -73,23 +53,23 @@ public sealed partial class RolloverMonitor
     public Task LookAsync(CancellationToken cancellationToken)
     {
         // With a full disk writers wait for it: nodes that have not heard of that still give it segments, and the others may have no room yet.
-        _loop.Interval = _view.IsFull(_view.Own.Node) && _interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : _interval;
-        return RollAsync(RolloverPolicy.Decide(_view.State, _view.Own, _led.Open, _view.CanLead, EntriesMaxHere, _view.IsFull), _view.CanLead, cancellationToken);
+        _loop.Interval = view.IsFull(view.Own.Node) && interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : interval;
+        return RollAsync(RolloverPolicy.Decide(view.State, view.Own, led.Open, view.CanLead, EntriesMaxHere, view.IsFull), view.CanLead, cancellationToken);
     }
 
     /// <summary>Hands everything that this node writes, or only what it writes of one partition, to other nodes that answer. Returns at once when there are none.</summary>
     public Task HandOverAsync(CancellationToken cancellationToken, PartitionId? only = null)
     {
-        ClusterMetadata state = _view.State;
-        bool IsOther(NodeId node) => node != _view.Own.Node && _view.CanLead(node);
-        PlacementFacts placement = PlacementFacts.From(state, IsOther, _view.IsFull);
+        ClusterMetadata state = view.State;
+        bool IsOther(NodeId node) => node != view.Own.Node && view.CanLead(node);
+        PlacementFacts placement = PlacementFacts.From(state, IsOther, view.IsFull);
         if (placement.Candidates.IsEmpty)
         {
             return Task.CompletedTask;
         }
 
         ImmutableArray<RolloverDecision>.Builder decisions = ImmutableArray.CreateBuilder<RolloverDecision>();
-        foreach (OpenSegmentFacts facts in _led.Open)
+        foreach (OpenSegmentFacts facts in led.Open)
         {
             if ((only is null || only == facts.Partition) && Next(state, facts.Partition, facts.Segment, ref placement) is { } next)
             {
@@ -134,7 +114,7 @@ public sealed partial class RolloverMonitor
             foreach (IGrouping<RolloverReason, NodeId> heirs in moved.GroupBy(static item => item.Reason, static item => item.Heir))
             {
                 (string why, string what) = (WordsFor(heirs.Key), Continuation([.. heirs]));
-                LogMoved(_view.Own.Node, why, what, heirs.Key);
+                LogMoved(view.Own.Node, why, what, heirs.Key);
             }
         }
     }
@@ -142,7 +122,7 @@ public sealed partial class RolloverMonitor
     /// <summary>Such as <c>14 segments continue on nodes 1 (orders-a) and 3 (orders-c)</c>.</summary>
     private string Continuation(NodeId[] heirs)
     {
-        string[] names = [.. heirs.Distinct().Order().Select(node => _view.State.NameOf(node))];
+        string[] names = [.. heirs.Distinct().Order().Select(node => view.State.NameOf(node))];
         string nodes = names.Length == 1 ? $"node {names[0]}" : $"nodes {string.Join(", ", names[..^1])} and {names[^1]}";
         return heirs.Length == 1 ? $"1 segment continues on {nodes}" : $"{heirs.Length} segments continue on {nodes}";
     }
@@ -184,18 +164,18 @@ public sealed partial class RolloverMonitor
 
     private async ValueTask<NodeId?> RollAsync(RolloverDecision decision, SegmentId segment, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource drain = new(Limits.RolloverDrainMax, _time);
+        using CancellationTokenSource drain = new(Limits.RolloverDrainMax, time);
         using CancellationTokenSource bound = CancellationTokenSource.CreateLinkedTokenSource(drain.Token, cancellationToken);
         Offset? end;
         try
         {
-            end = await _led.DrainAsync(segment, decision.Epoch, bound.Token);
+            end = await led.DrainAsync(segment, decision.Epoch, bound.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             // Too few replicas answer. Nothing is proposed yet, and writers are better off waiting for acknowledgements than being refused.
             LogTookTooLong(segment, Limits.RolloverDrainMax);
-            _led.Reopen(segment);
+            led.Reopen(segment);
             return null;
         }
 
@@ -211,11 +191,11 @@ public sealed partial class RolloverMonitor
         SegmentAssignment next = decision.Next;
         SegmentId segment = new(decision.Partition, decision.Segment);
         bool mayBeUnderWay = false;
-        CompleteSeal command = new(decision.Partition, decision.Segment, decision.Epoch, _view.Own, end, next);
+        CompleteSeal command = new(decision.Partition, decision.Segment, decision.Epoch, view.Own, end, next);
         command = Contents is null ? command : await Contents.DescribeAsync(command, cancellationToken);
         while (true)
         {
-            ProposalOutcome outcome = await _proposer.ProposeAsync(command with { Next = next }, cancellationToken);
+            ProposalOutcome outcome = await proposer.ProposeAsync(command with { Next = next }, cancellationToken);
             if (outcome.IsSuccess || outcome.Result is { Segment.IsSealed: true })
             {
                 LogLevel level = IsAboutSize(decision.Reason) ? LogLevel.Information : LogLevel.Debug;
@@ -237,19 +217,19 @@ public sealed partial class RolloverMonitor
                     return null;
                 }
 
-                PlacementFacts placement = PlacementFacts.From(_view.State, mayLead, _view.IsFull);
-                SegmentAssignment? other = Next(_view.State, decision.Partition, decision.Segment, ref placement);
+                PlacementFacts placement = PlacementFacts.From(view.State, mayLead, view.IsFull);
+                SegmentAssignment? other = Next(view.State, decision.Partition, decision.Segment, ref placement);
                 if (!mayBeUnderWay && (other is null || !IsAboutPlacement(refused.Refusal)))
                 {
                     LogRefused(segment, RefusalTexts.Describe(refused));
-                    _led.Reopen(segment);
+                    led.Reopen(segment);
                     return null;
                 }
 
                 next = other ?? next;
             }
 
-            await Task.Delay(Limits.RolloverRetryPause, _time, cancellationToken);
+            await Task.Delay(Limits.RolloverRetryPause, time, cancellationToken);
         }
     }
 

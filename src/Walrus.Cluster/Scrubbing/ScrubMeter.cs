@@ -13,14 +13,11 @@ internal sealed class ScrubMeter : IDisposable
 
     public ScrubMeter(NodeId node, Func<int> damaged)
     {
-        _meter = Of(node);
+        _meter = Meters.Of(Name, node);
         _found = _meter.CreateCounter<long>("walrus.scrub.damaged", "{segment}", "Sealed local copies that the scrubber or a read found damaged.");
         _healed = _meter.CreateCounter<long>("walrus.scrub.healed", "{segment}", "Damaged copies that were replaced from another node.");
         _ = _meter.CreateObservableGauge("walrus.scrub.copies.damaged", damaged, "{segment}", "Damaged local copies that are not replaced yet.");
     }
-
-    /// <summary>The meter of a node.</summary>
-    public static Meter Of(NodeId node) => new(new MeterOptions(Name) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
 
     public void Found() => _found.Add(1);
 

@@ -38,7 +38,7 @@ public sealed partial class Scrubber : IDisposable
         _log = loggers.CreateLogger<Scrubber>();
         _plan = new ScrubPlan(options.Every);
         _pace = new RepairPace(Math.Max(1, options.BytesPerSecond), time);
-        _meter = ScrubMeter.Of(node);
+        _meter = Meters.Of(ScrubMeter.Name, node);
         _bytes = _meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed copies that were verified against their checksums.");
         _rounds = _meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all sealed copies.");
     }

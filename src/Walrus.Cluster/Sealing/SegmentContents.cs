@@ -4,39 +4,22 @@ namespace Walrus.Cluster;
 /// Finds out what a segment's record is to say of its content, right before it is sealed. Costs a question to each replica that answers; what no replica reports in time
 /// stays unknown.
 /// </summary>
-public sealed class SegmentContents
+internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    private readonly IClusterView _view;
-    private readonly ISegmentPeers _peers;
-    private readonly TimeProvider _time;
-
-    /// <summary>Asks through <paramref name="peers"/>.</summary>
-    public SegmentContents(IClusterView view, SegmentPeers peers, TimeProvider time)
-        : this(view, (ISegmentPeers)peers, time)
-    {
-    }
-
-    internal SegmentContents(IClusterView view, ISegmentPeers peers, TimeProvider time)
-    {
-        _view = view;
-        _peers = peers;
-        _time = time;
-    }
-
     /// <summary><paramref name="command"/> with what the replicas of the segment know; as it is at the first level, whose nodes do not know the question.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    internal async ValueTask<CompleteSeal> DescribeAsync(CompleteSeal command, CancellationToken cancellationToken)
+    public async ValueTask<CompleteSeal> DescribeAsync(CompleteSeal command, CancellationToken cancellationToken)
     {
-        ClusterMetadata state = _view.State;
+        ClusterMetadata state = view.State;
         if (state.Level == FormatLevel.First || state.FindPartition(command.Partition)?.Find(command.Segment) is not { } segment || command.End <= segment.Base)
         {
             return command;
         }
 
-        using CancellationTokenSource patience = new(Limits.SealStragglerPatience, _time);
+        using CancellationTokenSource patience = new(Limits.SealStragglerPatience, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         ContentRequest request = new(new SegmentId(command.Partition, command.Segment));
-        CopyContent?[] answers = await Task.WhenAll(segment.Replicas.Nodes.Where(node => node == _view.Own.Node || _view.IsLive(node)).Select(node => AskAsync(node, request, either.Token)));
+        CopyContent?[] answers = await Task.WhenAll(segment.Replicas.Nodes.Where(node => node == view.Own.Node || view.IsLive(node)).Select(node => AskAsync(node, request, either.Token)));
         cancellationToken.ThrowIfCancellationRequested();
         return Describe(command, segment.Base, [.. answers.OfType<CopyContent>()]);
     }
@@ -45,7 +28,7 @@ public sealed class SegmentContents
     /// Size and number of entries are those of a copy that ends where the segment does. Of the times the middle one counts, so that one clock that is wrong makes nothing old or young; of an even number the later one of
     /// the two in the middle, because what is young is kept.
     /// </summary>
-    internal static CompleteSeal Describe(CompleteSeal command, Offset start, IReadOnlyList<CopyContent> copies)
+    public static CompleteSeal Describe(CompleteSeal command, Offset start, IReadOnlyList<CopyContent> copies)
     {
         SegmentTimes[] times = [.. copies.Where(copy => copy.Times is not null).Select(copy => copy.Times!.Value)];
         SegmentTimes? middle = times.Length == 0 ? null : new SegmentTimes(
@@ -60,7 +43,7 @@ public sealed class SegmentContents
     {
         try
         {
-            return await _peers.DescribeAsync(node, request, cancellationToken);
+            return await peers.DescribeAsync(node, request, cancellationToken);
         }
         catch (OperationCanceledException)
         {

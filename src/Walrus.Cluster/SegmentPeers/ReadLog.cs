@@ -20,7 +20,7 @@ internal sealed partial class ReadLog : IDisposable
     public ReadLog(NodeId node, ILoggerFactory loggers)
     {
         _log = loggers.CreateLogger("Walrus.Cluster.PartitionReader");
-        _meter = new Meter(new MeterOptions(MeterName) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
+        _meter = Meters.Of(MeterName, node);
         _damaged = _meter.CreateCounter<long>("walrus.reading.copies.unreadable", "{read}", "Reads of a local copy that failed and were served from another node.");
         _remote = _meter.CreateCounter<long>("walrus.reading.remote", "{read}", "Reads sent to another node, by outcome.");
     }

@@ -30,6 +30,22 @@ internal sealed class RepairProgress
         }
     }
 
+    /// <summary>Counts <paramref name="work"/> while it runs, and as done when it says so.</summary>
+    public async Task<bool> CountAsync(Func<Task<bool>> work)
+    {
+        bool isDone = false;
+        Begun();
+        try
+        {
+            isDone = await work();
+            return isDone;
+        }
+        finally
+        {
+            Ended(isDone);
+        }
+    }
+
     /// <summary>Bytes were taken in.</summary>
     public void Copied(long bytes)
     {

@@ -41,7 +41,7 @@ public sealed class RepairPolicyTests
         scene.Does(new DrainNode(new NodeId(2), true));
         ReplicaMove move = Decide(scene).ShouldHaveSingleItem();
         move.Wanted.ShouldBe(Nodes(1, 3, 5));
-        move.Added.ShouldBe([new NodeId(5)]);
+        move.Wanted.Nodes.Except(move.Expected.Nodes).ShouldBe([new NodeId(5)]);
     }
 
     [Fact]

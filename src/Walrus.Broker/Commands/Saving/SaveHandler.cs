@@ -4,6 +4,7 @@ using Walrus.Broker.Commands.Operators;
 using Walrus.Broker.Kafka.Groups;
 using Walrus.Cluster;
 using Walrus.Kafka.Groups;
+using GroupTable = Walrus.Kafka.Groups.GroupTable;
 using Walrus.Protocol;
 using Walrus.Security;
 using Walrus.Storage;

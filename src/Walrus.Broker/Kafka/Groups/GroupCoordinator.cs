@@ -1,6 +1,8 @@
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;
+using GroupRecordCodec = Walrus.Kafka.Groups.GroupRecordCodec;
+using GroupTable = Walrus.Kafka.Groups.GroupTable;
 
 namespace Walrus.Broker.Kafka.Groups;
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;
+using GroupTable = Walrus.Kafka.Groups.GroupTable;
 
 namespace Walrus.Broker.Kafka.Groups;
 

@@ -35,4 +35,7 @@ public readonly record struct ProposalOutcome(ProposalFate Fate, MetadataResult?
 
     /// <summary>True when what the command asks for holds.</summary>
     public bool IsSuccess => Result is { IsSuccess: true };
+
+    /// <summary>Why it did not succeed, for a log.</summary>
+    public string Describe() => Result is null ? Fate.ToString() : RefusalTexts.Describe(Result);
 }
