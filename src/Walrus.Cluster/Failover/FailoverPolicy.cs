@@ -22,7 +22,7 @@ public static class FailoverPolicy
             SegmentMetadata last = partition.Last;
             int left = last.Replicas.Nodes.Count(node => state.FindNode(node) is { Status: not NodeStatus.Removed });
             SealReason? why = Reason(state, last, silence) ?? (left < last.Replicas.AckQuorum ? SealReason.ReplicasRemoved : null);
-            if (why is { } reason && Live(last.Replicas, live) >= Math.Min(last.Replicas.SealQuorum, left))
+            if (why is { } reason && last.Replicas.Nodes.Count(live.Contains) >= Math.Min(last.Replicas.SealQuorum, left))
             {
                 yield return new SegmentToSeal(id, last, reason);
             }
@@ -47,16 +47,5 @@ public static class FailoverPolicy
         }
 
         return silence(leader.Id) >= Limits.LeaderSilenceMax ? SealReason.LeaderSilent : null;
-    }
-
-    private static int Live(ReplicaSet replicas, HashSet<NodeId> live)
-    {
-        int count = 0;
-        foreach (NodeId node in replicas.Nodes)
-        {
-            count += live.Contains(node) ? 1 : 0;
-        }
-
-        return count;
     }
 }

@@ -3,24 +3,13 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>The nodes that may get segments and their load, counted from one state of the metadata and the set of live nodes.</summary>
-public sealed class PlacementFacts
+/// <param name="Candidates">The eligible nodes by id.</param>
+/// <param name="Away">Nodes that take part but do not answer: they may come back with what they hold.</param>
+/// <param name="AreDraining">True when only draining nodes answer, and they are the candidates: nothing is gained by moving what they have.</param>
+public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidates, ImmutableArray<NodeId> Away, bool AreDraining)
 {
-    private PlacementFacts(ImmutableArray<PlacementCandidate> candidates)
-    {
-        Candidates = candidates;
-    }
-
-    /// <summary>The eligible nodes by id.</summary>
-    public ImmutableArray<PlacementCandidate> Candidates { get; }
-
-    /// <summary>Those of them that may lead: the ones whose disks have room. All of them when none has, because some leader has to tell clients that the disks are full.</summary>
+    /// <summary>The candidates that may lead: the ones whose disks have room. All of them when none has, because some leader has to tell clients that the disks are full.</summary>
     public IEnumerable<PlacementCandidate> Leaders => Candidates.All(static candidate => candidate.IsFull) ? Candidates : Candidates.Where(static candidate => !candidate.IsFull);
-
-    /// <summary>Nodes that take part but do not answer: they may come back with what they hold.</summary>
-    public required ImmutableArray<NodeId> Away { get; init; }
-
-    /// <summary>True when only draining nodes answer, and they are the candidates: nothing is gained by moving what they have.</summary>
-    public required bool AreDraining { get; init; }
 
     /// <summary>
     /// Whether enough nodes answer for a new segment: as many as an ack quorum of the copies that it would have if all did that take part. On fewer, what is acknowledged could go with one disk, although its
@@ -49,22 +38,31 @@ public sealed class PlacementFacts
     /// <param name="isFull">Whether a node's disk is full, as far as the caller knows. Null: no disk is.</param>
     public static PlacementFacts From(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool>? isFull = null)
     {
-        SortedDictionary<NodeId, PlacementCandidate> eligible = Eligible(state, isLive, out bool areDraining);
+        Dictionary<NodeId, (int Leaderships, int Replicas)> loads = [];
         foreach ((_, _, PartitionMetadata partition) in state.Partitions())
         {
             SegmentMetadata last = partition.Last;
             foreach (NodeId node in last.Replicas.Nodes)
             {
-                Add(eligible, node, node == last.Leader.Node ? 1 : 0);
+                (int leaderships, int replicas) = loads.GetValueOrDefault(node);
+                loads[node] = (leaderships + (node == last.Leader.Node ? 1 : 0), replicas + 1);
             }
         }
 
-        return Of(state, eligible, isLive, isFull, areDraining);
+        return Uncounted(state, isLive, isFull).Loaded(loads.GetValueOrDefault);
     }
 
     /// <summary>As <see cref="From"/>, without counting load: for callers that only ask whether a placement exists.</summary>
-    internal static PlacementFacts Uncounted(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool> isFull) =>
-        Of(state, Eligible(state, isLive, out bool areDraining), isLive, isFull, areDraining);
+    internal static PlacementFacts Uncounted(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool>? isFull)
+    {
+        ILookup<(NodeStatus Status, bool IsLive), NodeMetadata> nodes = state.Nodes.Values.ToLookup(node => (node.Status, isLive(node.Id)));
+        bool areDraining = !nodes.Contains((NodeStatus.Alive, true));
+        IEnumerable<NodeMetadata> eligible = nodes[(areDraining ? NodeStatus.Draining : NodeStatus.Alive, true)];
+        return new PlacementFacts(
+            [.. eligible.Select(node => new PlacementCandidate(node.Life, 0, 0) { IsFull = isFull?.Invoke(node.Id) ?? false })],
+            [.. nodes[(NodeStatus.Alive, false)].Select(node => node.Id)],
+            areDraining);
+    }
 
     /// <summary>These facts once a segment was placed: for several placements from one count.</summary>
     public PlacementFacts With(SegmentAssignment placed) => Changed(placed.Leader.Node, placed.Replicas, 1);
@@ -72,53 +70,17 @@ public sealed class PlacementFacts
     /// <summary>These facts without what the partition's present segment costs, which is over when the next one opens.</summary>
     public PlacementFacts Without(SegmentMetadata replaced) => Changed(replaced.Leader.Node, replaced.Replicas, -1);
 
-    private static PlacementFacts Of(
-        ClusterMetadata state, SortedDictionary<NodeId, PlacementCandidate> eligible, Func<NodeId, bool> isLive, Func<NodeId, bool>? isFull, bool areDraining) =>
-        new([.. eligible.Values.Select(candidate => candidate with { IsFull = isFull?.Invoke(candidate.Life.Node) ?? false })])
-        {
-            Away = [.. state.Nodes.Values.Where(node => node.Status == NodeStatus.Alive && !isLive(node.Id)).Select(node => node.Id)],
-            AreDraining = areDraining,
-        };
+    private PlacementFacts Changed(NodeId leader, ReplicaSet replicas, int change) => Loaded(node => replicas.Contains(node) ? (node == leader ? change : 0, change) : (0, 0));
 
-    private static SortedDictionary<NodeId, PlacementCandidate> Eligible(ClusterMetadata state, Func<NodeId, bool> isLive, out bool areDraining)
+    private PlacementFacts Loaded(Func<NodeId, (int Leaderships, int Replicas)> more) => this with
     {
-        SortedDictionary<NodeId, PlacementCandidate> eligible = Eligible(state, isLive, NodeStatus.Alive);
-        areDraining = eligible.Count == 0;
-        return areDraining ? Eligible(state, isLive, NodeStatus.Draining) : eligible;
-    }
-
-    private static SortedDictionary<NodeId, PlacementCandidate> Eligible(ClusterMetadata state, Func<NodeId, bool> isLive, NodeStatus status)
-    {
-        SortedDictionary<NodeId, PlacementCandidate> eligible = [];
-        foreach (NodeMetadata node in state.Nodes.Values)
-        {
-            if (node.Status == status && isLive(node.Id))
-            {
-                eligible.Add(node.Id, new PlacementCandidate(node.Life, 0, 0));
-            }
-        }
-
-        return eligible;
-    }
-
-    private static void Add(SortedDictionary<NodeId, PlacementCandidate> eligible, NodeId node, int leaderships)
-    {
-        if (eligible.TryGetValue(node, out PlacementCandidate candidate))
-        {
-            eligible[node] = candidate with { Leaderships = candidate.Leaderships + leaderships, Replicas = candidate.Replicas + 1 };
-        }
-    }
-
-    private PlacementFacts Changed(NodeId leader, ReplicaSet replicas, int change) =>
-        new([.. Candidates.Select(candidate => Loaded(candidate, leader, replicas, change))]) { Away = Away, AreDraining = AreDraining };
-
-    private static PlacementCandidate Loaded(PlacementCandidate candidate, NodeId leader, ReplicaSet replicas, int change)
-    {
-        NodeId node = candidate.Life.Node;
-        return replicas.Contains(node)
-            ? candidate with { Leaderships = candidate.Leaderships + (node == leader ? change : 0), Replicas = candidate.Replicas + change }
-            : candidate;
-    }
+        Candidates =
+        [
+            .. from candidate in Candidates
+               let load = more(candidate.Life.Node)
+               select candidate with { Leaderships = candidate.Leaderships + load.Leaderships, Replicas = candidate.Replicas + load.Replicas },
+        ],
+    };
 }
 
 /// <summary>A node that may get segments, with what it has of those that are not sealed: sealed ones cost it nothing but disk.</summary>

@@ -56,14 +56,15 @@ public sealed class LeaseSetTests
         LeaseSet before = LeaseSet.Of(_scene.State, Life(1));
         _scene.Does(Complete(Partition(1), 1, 1, Life(1), 7, On(1, 2)));
         LeaseDiff diff = before.To(LeaseSet.Of(_scene.State, Life(1)));
-        (diff.Revoked.Single().Segment, diff.Granted.Single().Segment, diff.IsEmpty).ShouldBe((Segment(1), Segment(2), false));
+        (diff.Revoked.Single().Segment, diff.Granted.Single().Segment).ShouldBe((Segment(1), Segment(2)));
     }
 
     [Fact]
     public void To_TheSame_IsEmpty()
     {
         LeaseSet leases = LeaseSet.Of(_scene.State, Life(1));
-        leases.To(LeaseSet.Of(_scene.State, Life(1))).IsEmpty.ShouldBeTrue();
+        LeaseDiff diff = leases.To(LeaseSet.Of(_scene.State, Life(1)));
+        diff.Revoked.Concat(diff.Granted).ShouldBeEmpty();
         LeaseSet.Empty.To(leases).Granted.Length.ShouldBe(2);
     }
 
