@@ -10,16 +10,13 @@ namespace Walrus.Cluster;
 /// </content>
 public sealed partial class SegmentHost
 {
-    private readonly ConcurrentDictionary<SegmentId, int> _kept = new();
+    /// <summary>When each copy was last asked for.</summary>
+    private readonly ConcurrentDictionary<SegmentId, long> _kept = new();
     private long _startedAt;
     private volatile bool _isFormerLifeOver;
 
     /// <inheritdoc/>
-    public IDisposable KeepDuringCopy(SegmentId segment)
-    {
-        _ = _kept.AddOrUpdate(segment, 1, static (_, holders) => holders + 1);
-        return new Keeping(this, segment);
-    }
+    public void KeepDuringCopy(SegmentId segment) => _kept[segment] = _options.Time.GetTimestamp();
 
     /// <inheritdoc/>
     public long BytesOf(SegmentId segment) => Volatile.Read(ref _running)?.Copies.Find(segment)?.Log?.Statistics.Bytes ?? 0;
@@ -43,52 +40,34 @@ public sealed partial class SegmentHost
 
     private bool IsKept(SegmentCopy copy) => _kept.ContainsKey(copy.Id) || (copy.WasLoaded && !_isFormerLifeOver);
 
-    /// <summary>Called periodically: deletes unneeded copies that were found at the start, once their time is over.</summary>
-    private void LetGoOfFormerLife(Running running)
+    /// <summary>Called periodically: deletes unneeded copies once their time is over.</summary>
+    private void LetGoOfKept(Running running)
     {
         if (!_isFormerLifeOver && _options.Time.GetElapsedTime(_startedAt) >= Limits.CopyKeptMax)
         {
             _isFormerLifeOver = true;
-            foreach (SegmentCopy copy in running.Copies.All.Where(copy => !IsKept(copy)).ToArray())
+            foreach (SegmentCopy copy in running.Copies.All.ToArray())
             {
-                DeleteUnlessNamed(running, copy);
+                DeleteUnlessNeeded(running, copy);
             }
         }
-    }
 
-    private void EndKeeping(SegmentId segment)
-    {
-        if (_kept.AddOrUpdate(segment, 0, static (_, holders) => holders - 1) > 0
-            || !_kept.TryRemove(new KeyValuePair<SegmentId, int>(segment, 0)))
+        foreach (KeyValuePair<SegmentId, long> asked in _kept)
         {
-            return;
-        }
-
-        if (Volatile.Read(ref _running) is { } running && running.Copies.Find(segment) is { } copy && !IsKept(copy))
-        {
-            DeleteUnlessNamed(running, copy);
+            // A copy that is asked for just now has another time, and stays.
+            if (_options.Time.GetElapsedTime(asked.Value) >= Limits.CopyKeptMax && _kept.TryRemove(asked) && running.Copies.Find(asked.Key) is { } copy)
+            {
+                DeleteUnlessNeeded(running, copy);
+            }
         }
     }
 
     /// <summary>What the metadata does not name by now was copied in vain, or is left over.</summary>
-    private void DeleteUnlessNamed(Running running, SegmentCopy copy)
+    private void DeleteUnlessNeeded(Running running, SegmentCopy copy)
     {
-        if (Volatile.Read(ref _known).FindPartition(copy.Id.Partition)?.Find(copy.Id.Number) is { IsSealed: true } known && !known.Replicas.Contains(_own.Node))
+        if (!IsKept(copy) && FindSegment(copy.Id) is { IsSealed: true } known && !known.Replicas.Contains(_own.Node))
         {
             running.Copies.Delete(copy, "it is an unused or leftover copy, and the metadata does not name this node as a replica");
-        }
-    }
-
-    private sealed class Keeping(SegmentHost host, SegmentId segment) : IDisposable
-    {
-        private int _isDisposed;
-
-        public void Dispose()
-        {
-            if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
-            {
-                host.EndKeeping(segment);
-            }
         }
     }
 }

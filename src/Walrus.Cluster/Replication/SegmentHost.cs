@@ -216,7 +216,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
             isSoon |= leader.Tick();
         }
 
-        LetGoOfFormerLife(_running!);
+        LetGoOfKept(_running!);
         _ticks.Interval = isSoon ? Limits.ReplicationTick : Limits.ReplicationRestInterval;
         return ValueTask.CompletedTask;
     }

@@ -8,22 +8,8 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, TimeProvider time) : IDisposable
 {
-    private readonly Lock _gate = new();
-    private readonly Dictionary<SegmentId, Kept> _kept = [];
     private readonly SemaphoreSlim _places = new(Limits.RepairsPerNodeMax); // Never disposed: a waiter would then wait for ever, and the node could not stop.
-    private bool _isDisposed;
-
-    /// <summary>Copies that are protected now.</summary>
-    internal int KeptCount
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _kept.Count;
-            }
-        }
-    }
+    private volatile bool _isDisposed;
 
     /// <summary>Copies for one turn.</summary>
     /// <param name="request">What is wanted; its end is what the metadata says here, too.</param>
@@ -32,11 +18,12 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
     /// <exception cref="StorageException">The copy could not be stored.</exception>
     public async ValueTask<CopyAnswer> RunTurnAsync(CopyRequest request, Offset start, CancellationToken cancellationToken)
     {
-        if (replicas.Damaged.Contains(request.Segment) || !Keep(request.Segment))
+        if (_isDisposed || replicas.Damaged.Contains(request.Segment))
         {
             return new CopyAnswer(CopyProgress.NotNow, start);
         }
 
+        replicas.KeepDuringCopy(request.Segment);
         if (!await EnterAsync(cancellationToken))
         {
             return new CopyAnswer(CopyProgress.UnderWay, End(request.Segment, start));
@@ -58,26 +45,12 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
         finally
         {
             _places.Release();
-            Keep(request.Segment);
+            replicas.KeepDuringCopy(request.Segment);
         }
     }
 
     /// <summary>Takes nothing any more. Copies stay protected: the node stops, and its next life keeps them for a while.</summary>
-    public void Dispose()
-    {
-        Kept[] kept;
-        lock (_gate)
-        {
-            _isDisposed = true;
-            kept = [.. _kept.Values];
-            _kept.Clear();
-        }
-
-        foreach (Kept item in kept)
-        {
-            item.Timer.Dispose();
-        }
-    }
+    public void Dispose() => _isDisposed = true;
 
     private static CopyProgress Progress(FillFate fate) => fate switch
     {
@@ -104,46 +77,4 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
     }
 
     private Offset End(SegmentId segment, Offset start) => replicas.Find(segment)?.End ?? start;
-
-    /// <summary>Protects the copy from now on for the time; false when this ends.</summary>
-    private bool Keep(SegmentId segment)
-    {
-        lock (_gate)
-        {
-            if (_isDisposed)
-            {
-                return false;
-            }
-
-            if (!_kept.TryGetValue(segment, out Kept? kept))
-            {
-                kept = new Kept(replicas.KeepDuringCopy(segment), time.CreateTimer(_ => LetGo(segment), null, Limits.CopyKeptMax, Timeout.InfiniteTimeSpan));
-                _kept.Add(segment, kept);
-                return true;
-            }
-
-            kept.Timer.Change(Limits.CopyKeptMax, Timeout.InfiniteTimeSpan);
-            return true;
-        }
-    }
-
-    private void LetGo(SegmentId segment)
-    {
-        Kept? kept;
-        lock (_gate)
-        {
-            _kept.Remove(segment, out kept);
-        }
-
-        kept?.Dispose();
-    }
-
-    private sealed record Kept(IDisposable Hold, ITimer Timer) : IDisposable
-    {
-        public void Dispose()
-        {
-            Timer.Dispose();
-            Hold.Dispose();
-        }
-    }
 }

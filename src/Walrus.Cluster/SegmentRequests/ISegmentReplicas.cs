@@ -68,10 +68,10 @@ public interface ISegmentReplicas
     ValueTask<Offset> FillAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Until the result is disposed, reconciliation does not delete a copy of this sealed segment although the metadata does not name this node among its replicas: the copy is being made,
-    /// and only then the metadata names it. May be held several times. Does not protect a segment that the metadata has given up.
+    /// For <see cref="Limits.CopyKeptMax"/> from now on, reconciliation does not delete a copy of this sealed segment although the metadata does not name this node among its replicas: the copy is being made,
+    /// and only then the metadata names it. Each call begins the time anew. Does not protect a segment that the metadata has given up.
     /// </summary>
-    IDisposable KeepDuringCopy(SegmentId segment);
+    void KeepDuringCopy(SegmentId segment);
 
     /// <summary>What is known of the content of the copy here; null when there is none.</summary>
     CopyContent? Describe(SegmentId segment);

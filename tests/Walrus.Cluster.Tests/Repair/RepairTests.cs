@@ -136,7 +136,7 @@ public sealed class RepairTests
         bool wasWhole = false;
         cluster.Intercept = command =>
         {
-            wasWhole |= command is SetReplicas && nodes[3].Replicas.Find(Id)?.End == new Offset(60) && nodes[3].Replicas.Kept[Id] == 1;
+            wasWhole |= command is SetReplicas && nodes[3].Replicas.Find(Id)?.End == new Offset(60) && nodes[3].Replicas.Kept[Id] > 0;
             return null;
         };
         cluster.Do(new DrainNode(new NodeId(2), true));
@@ -238,7 +238,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public async Task Copy_NobodyAsksAgain_IsLetGoAfterItsTime()
+    public async Task Copy_EachTurn_IsKeptFromItsBeginningAndFromItsEnd()
     {
         Scene scene = Of(2);
         scene.Does(Create("logs", On(1)));
@@ -250,14 +250,9 @@ public sealed class RepairTests
         using CopyWork work = new(nodes[2].Replicas, fill, time);
         CopyAnswer answer = await Wait.For(work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None));
         answer.ShouldBe(new CopyAnswer(CopyProgress.Whole, new Offset(60)));
-        nodes[2].Replicas.Kept[Id].ShouldBe(1);
-        time.Advance(Limits.CopyKeptMax / 2);
+        nodes[2].Replicas.Kept[Id].ShouldBe(2);
         await Wait.For(work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None));
-        time.Advance(Limits.CopyKeptMax / 2);
-        nodes[2].Replicas.Kept[Id].ShouldBe(1);
-        time.Advance(Limits.CopyKeptMax);
-        nodes[2].Replicas.Kept[Id].ShouldBe(0);
-        work.KeptCount.ShouldBe(0);
+        nodes[2].Replicas.Kept[Id].ShouldBe(4);
     }
 
     [Fact]

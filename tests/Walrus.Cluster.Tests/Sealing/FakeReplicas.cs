@@ -20,7 +20,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
     /// <summary>What <see cref="Gaps"/> gives.</summary>
     public List<ReplicaGap> GapList { get; } = [];
 
-    /// <summary>Segments that are protected from being deleted, with how often.</summary>
+    /// <summary>How often each copy was asked to be kept.</summary>
     public ConcurrentDictionary<SegmentId, int> Kept { get; } = new();
 
     /// <summary>Reads of copies so far.</summary>
@@ -231,11 +231,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
         }
     }
 
-    public IDisposable KeepDuringCopy(SegmentId segment)
-    {
-        Kept.AddOrUpdate(segment, 1, static (_, count) => count + 1);
-        return new Hold(() => Kept.AddOrUpdate(segment, 0, static (_, count) => count - 1));
-    }
+    public void KeepDuringCopy(SegmentId segment) => Kept.AddOrUpdate(segment, 1, static (_, count) => count + 1);
 
     public CopyContent? Describe(SegmentId segment) => _copies.TryGetValue(segment, out Copy? copy) ? new CopyContent(copy.Log.End, copy.Log.Statistics.Entries, copy.Log.Statistics.Bytes, null) : null;
 
@@ -279,12 +275,5 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
                 Log.Append(System.Text.Encoding.ASCII.GetBytes($"{offset}".PadRight(bytes)));
             }
         }
-    }
-
-    private sealed class Hold(Action release) : IDisposable
-    {
-        private Action? _release = release;
-
-        public void Dispose() => Interlocked.Exchange(ref _release, null)?.Invoke();
     }
 }

@@ -35,6 +35,31 @@ public sealed class LeftOverCopyTests
         await cluster.UntilAsync(() => cluster[3].Host.Find(segment) is null, "the copy to go");
     }
 
+    [Fact]
+    public async Task Copy_NobodyAsksAgain_IsLetGoAfterItsTime()
+    {
+        await using HostCluster cluster = await HostCluster.StartAsync();
+        PartitionId partition = cluster.Create("orders", 1, 2, 3);
+        SegmentId segment = new(partition, SegmentNumber.First);
+        await cluster.FillAsync(1, partition, 5);
+        await cluster.UntilAsync(() => cluster.Extent(2, segment).End == new Offset(5) && cluster.Extent(3, segment).End == new Offset(5), "the entries on all");
+        cluster[2].Host.KeepDuringCopy(segment);
+        cluster[3].Host.KeepDuringCopy(segment);
+        cluster.Scene.Does(Complete(partition, 1, 1, Life(1), 5, On(1)));
+        cluster.Scene.Does(new SetReplicas(partition, SegmentNumber.First, Nodes(1, 2, 3), Nodes(1)));
+        cluster.Publish();
+
+        cluster.Time.Advance(Limits.CopyKeptMax / 2);
+        cluster.Extent(2, segment).End.ShouldBe(new Offset(5));
+        cluster[3].Host.KeepDuringCopy(segment);
+        cluster.Time.Advance(Limits.CopyKeptMax / 2);
+
+        await cluster.UntilAsync(() => cluster[2].Host.Find(segment) is null, "the copy that was not asked for again to go");
+        cluster.Extent(3, segment).End.ShouldBe(new Offset(5));
+        cluster.Time.Advance(Limits.CopyKeptMax / 2);
+        await cluster.UntilAsync(() => cluster[3].Host.Find(segment) is null, "the other copy to go");
+    }
+
     /// <summary>A gap was being filled while the metadata gave the copy to another node: the next piece must not bring it back.</summary>
     [Fact]
     public async Task Fill_OfACopyThatWasGivenAway_MakesNoneAgain_ButWhoAsksForOneGetsIt()
@@ -54,7 +79,7 @@ public sealed class LeftOverCopyTests
         cluster[3].Host.Find(segment).ShouldBeNull();
 
         // The log of the former copy is still being deleted: the new one must not be that.
-        using IDisposable kept = cluster[3].Host.KeepDuringCopy(segment);
+        cluster[3].Host.KeepDuringCopy(segment);
         (await cluster[3].Host.FillAsync(segment, Offset.Zero, new CopiedBatches(all.Batches), CancellationToken.None)).ShouldBe(new Offset(5));
         cluster.Read(3, segment, 0, 5).Count.ShouldBe(5);
     }
@@ -77,7 +102,7 @@ public sealed class LeftOverCopyTests
         faults.HoldFlushes();
         cluster.Publish();
         await Wait.For(faults.Held); // Deleting the former copy does not end.
-        using IDisposable kept = cluster[3].Host.KeepDuringCopy(segment);
+        cluster[3].Host.KeepDuringCopy(segment);
         using CancellationTokenSource giveUp = new();
         Task<Offset> filling = cluster[3].Host.FillAsync(segment, Offset.Zero, new CopiedBatches(all.Batches), giveUp.Token).AsTask();
 

@@ -34,7 +34,7 @@ internal class ReplicasInFront(ISegmentReplicas right) : ISegmentReplicas
     public ValueTask<Offset> FillAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken) =>
         right.FillAsync(segment, expected, batches, cancellationToken);
 
-    public IDisposable KeepDuringCopy(SegmentId segment) => right.KeepDuringCopy(segment);
+    public void KeepDuringCopy(SegmentId segment) => right.KeepDuringCopy(segment);
 
     public CopyContent? Describe(SegmentId segment) => right.Describe(segment);
 
