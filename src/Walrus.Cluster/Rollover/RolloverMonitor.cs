@@ -164,14 +164,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
 
     private async ValueTask<NodeId?> RollAsync(RolloverDecision decision, SegmentId segment, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource drain = new(Limits.RolloverDrainMax, time);
-        using CancellationTokenSource bound = CancellationTokenSource.CreateLinkedTokenSource(drain.Token, cancellationToken);
-        Offset? end;
-        try
-        {
-            end = await led.DrainAsync(segment, decision.Epoch, bound.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        Offset? end = null;
+        if (!await time.WithinAsync(Limits.RolloverDrainMax, async token => end = await led.DrainAsync(segment, decision.Epoch, token), cancellationToken))
         {
             // Too few replicas answer. Nothing is proposed yet, and writers are better off waiting for acknowledgements than being refused.
             LogTookTooLong(segment, Limits.RolloverDrainMax);

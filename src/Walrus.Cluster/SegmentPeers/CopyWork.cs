@@ -24,7 +24,7 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
         }
 
         replicas.KeepDuringCopy(request.Segment);
-        if (!await EnterAsync(cancellationToken))
+        if (!await time.WithinAsync(Limits.CopyTurnMax, _places.WaitAsync, cancellationToken))
         {
             return new CopyAnswer(CopyProgress.UnderWay, End(request.Segment, start));
         }
@@ -59,22 +59,6 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
         FillFate.SourceFailed => CopyProgress.SourceFailed,
         _ => CopyProgress.NotNow,
     };
-
-    /// <summary>Waits for a place, for as long as a turn.</summary>
-    private async ValueTask<bool> EnterAsync(CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource turn = new(Limits.CopyTurnMax, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(turn.Token, cancellationToken);
-        try
-        {
-            await _places.WaitAsync(either.Token);
-            return true;
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
-    }
 
     private Offset End(SegmentId segment, Offset start) => replicas.Find(segment)?.End ?? start;
 }

@@ -58,18 +58,8 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, ReadLog log, TimeProv
             return now;
         }
 
-        using CancellationTokenSource patience = new(request.Patience, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
-        try
-        {
-            await replicas.CommittedBeyondAsync(request.Segment, request.Seen, either.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return now;
-        }
-
-        return Extent(request);
+        bool hasMoved = await time.WithinAsync(request.Patience, token => replicas.CommittedBeyondAsync(request.Segment, request.Seen, token).AsTask(), cancellationToken);
+        return hasMoved ? Extent(request) : now;
     }
 
     /// <summary>Size and age of a whole copy of a sealed segment; null when the copy is not whole, or cannot be read.</summary>

@@ -273,30 +273,6 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Waits a moment for the followers that are streaming to have everything below <paramref name="end"/>, durably.</summary>
-    private async Task EvenOutAsync(Offset end, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource patience = new(Limits.ReplicationEvenPatience, _parts.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience.Token);
-        try
-        {
-            while (!_fence.IsEnded)
-            {
-                Task moved = _copy.Moved.Next();
-                if (IsEven(end))
-                {
-                    return;
-                }
-
-                await moved.WaitAsync(either.Token);
-            }
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            // They are further behind: repair brings them the rest.
-        }
-    }
-
     private bool IsEven(Offset end)
     {
         lock (_gate)

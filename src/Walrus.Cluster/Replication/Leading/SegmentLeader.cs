@@ -164,19 +164,11 @@ internal sealed partial class SegmentLeader
 
         await _fence.CloseAsync().WaitAsync(cancellationToken);
         Offset end = log.End;
-        while (!_fence.IsEnded)
-        {
-            Task moved = _copy.Moved.Next();
-            if (Committed >= end)
-            {
-                await EvenOutAsync(end, cancellationToken);
-                return _fence.IsEnded ? null : end;
-            }
+        await _copy.Moved.UntilAsync(() => _fence.IsEnded || Committed >= end, cancellationToken);
 
-            await moved.WaitAsync(cancellationToken);
-        }
-
-        return null;
+        // Followers that are streaming get a moment to have everything, durably. Repair brings the rest to those that are further behind.
+        _ = await _parts.Time.WithinAsync(Limits.ReplicationEvenPatience, token => _copy.Moved.UntilAsync(() => _fence.IsEnded || IsEven(end), token), cancellationToken);
+        return _fence.IsEnded ? null : end;
     }
 
     /// <summary>Lets appends in again.</summary>

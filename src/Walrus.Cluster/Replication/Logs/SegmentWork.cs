@@ -5,54 +5,21 @@ namespace Walrus.Cluster.Replication;
 /// <summary>What is done to logs beside everything else: made, cut, deleted. Tried again while the disk is full, or the store of topics; ends with the host.</summary>
 internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, CancellationToken stop)
 {
-    private readonly Lock _gate = new();
-    private readonly HashSet<Task> _running = [];
+    private readonly ChangeSignal _ended = new();
+    private int _running;
 
     /// <summary>Begins <paramref name="work"/> now.</summary>
     /// <param name="what">What it is, for people.</param>
     /// <param name="segment">Of which segment.</param>
-    /// <param name="work">False from it means that it is to be tried again.</param>
-    public void Begin(string what, SegmentId segment, Func<CancellationToken, Task> work)
-    {
-        Task task = RunAsync(what, segment, work);
-        lock (_gate)
-        {
-            _ = _running.Add(task);
-        }
-
-        _ = task.ContinueWith(Remove, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-    }
+    /// <param name="work">Is called again after a transient fault of the store.</param>
+    public void Begin(string what, SegmentId segment, Func<CancellationToken, Task> work) => _ = RunAsync(what, segment, work);
 
     /// <summary>Completes when nothing is under way.</summary>
-    public async Task SettleAsync()
-    {
-        while (true)
-        {
-            Task[] running;
-            lock (_gate)
-            {
-                running = [.. _running];
-            }
-
-            if (running.Length == 0)
-            {
-                return;
-            }
-
-            await Task.WhenAll(running);
-        }
-    }
-
-    private void Remove(Task task)
-    {
-        lock (_gate)
-        {
-            _ = _running.Remove(task);
-        }
-    }
+    public Task SettleAsync() => _ended.UntilAsync(() => Volatile.Read(ref _running) == 0, CancellationToken.None);
 
     private async Task RunAsync(string what, SegmentId segment, Func<CancellationToken, Task> work)
     {
+        _ = Interlocked.Increment(ref _running);
         try
         {
             while (!await TryAsync(what, segment, work))
@@ -60,17 +27,18 @@ internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, Cancell
                 await Task.Delay(Limits.SegmentWorkRetry, time, stop);
             }
         }
-        catch (OperationCanceledException)
+        catch (Exception end) when (end is OperationCanceledException or TopicDeletedException)
         {
-            // The host ends.
-        }
-        catch (TopicDeletedException)
-        {
-            // It was deleted meanwhile, by a later decision.
+            // The host ends, or the log was deleted meanwhile, by a later decision.
         }
         catch (Exception fault)
         {
             log.WorkFailed(what, segment, fault.Message);
+        }
+        finally
+        {
+            _ = Interlocked.Decrement(ref _running);
+            _ended.Raise();
         }
     }
 
