@@ -22,15 +22,15 @@ internal sealed partial class GapFiller
                     return true;
                 }
 
-                (FillFate fate, _) = await fill.RunAsync(
+                (CopyProgress fate, _) = await fill.RunAsync(
                     segment, source, (replacement.End, replacement.SealedEnd), copies.FillReplacementAsync, Limits.PeerWaitMax, cancellationToken);
-                if (fate == FillFate.Whole && await copies.ReplaceAsync(segment, cancellationToken))
+                if (fate == CopyProgress.Whole && await copies.ReplaceAsync(segment, cancellationToken))
                 {
                     _log.Healed(segment, source, time.GetElapsedTime(start));
                     return true;
                 }
 
-                reason = fate is FillFate.NotTaken or FillFate.Whole ? "the new copy does not accept entries now" : $"node {source} does not serve it";
+                reason = fate is CopyProgress.NotNow or CopyProgress.Whole ? "the new copy does not accept entries now" : $"node {source} does not serve it";
             }
         }
         catch (StorageException failure)

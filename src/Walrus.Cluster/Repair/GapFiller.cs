@@ -73,8 +73,8 @@ internal sealed partial class GapFiller(IClusterView view, ISegmentReplicas repl
             {
                 // The list of gaps is as old as the last reconciliation: what has been filled since is not filled again.
                 Offset from = Offset.Max(gap.From, replicas.Find(gap.Segment)?.End ?? gap.From);
-                (FillFate fate, _) = await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
-                if (fate == FillFate.Whole)
+                (CopyProgress fate, _) = await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
+                if (fate == CopyProgress.Whole)
                 {
                     if (from < gap.SealedEnd)
                     {
@@ -84,7 +84,7 @@ internal sealed partial class GapFiller(IClusterView view, ISegmentReplicas repl
                     return true;
                 }
 
-                reason = fate == FillFate.NotTaken ? "the copy does not accept entries now" : $"node {source} does not serve it";
+                reason = fate == CopyProgress.NotNow ? "the copy does not accept entries now" : $"node {source} does not serve it";
             }
         }
         catch (StorageException failure)

@@ -31,16 +31,16 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
 
         try
         {
-            (FillFate fate, Offset end) = await fill.RunAsync(
+            CopyAnswer filled = await fill.RunAsync(
                 request.Segment, request.Source, End(request.Segment, start), request.SealedEnd, Limits.CopyTurnMax, cancellationToken);
-            if (fate == FillFate.Whole)
+            if (filled.Progress != CopyProgress.Whole)
             {
-                // What the segment's leader once sent may still be on its way to the disk, and others are given up on this answer.
-                end = await replicas.FillAsync(request.Segment, request.SealedEnd, default, cancellationToken);
-                fate = end < request.SealedEnd ? FillFate.NotTaken : fate;
+                return filled;
             }
 
-            return new CopyAnswer(Progress(fate), end);
+            // What the segment's leader once sent may still be on its way to the disk, and others are given up on this answer.
+            Offset end = await replicas.FillAsync(request.Segment, request.SealedEnd, default, cancellationToken);
+            return new CopyAnswer(end < request.SealedEnd ? CopyProgress.NotNow : CopyProgress.Whole, end);
         }
         finally
         {
@@ -51,14 +51,6 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
 
     /// <summary>Takes nothing any more. Copies stay protected: the node stops, and its next life keeps them for a while.</summary>
     public void Dispose() => _isDisposed = true;
-
-    private static CopyProgress Progress(FillFate fate) => fate switch
-    {
-        FillFate.Whole => CopyProgress.Whole,
-        FillFate.TurnOver => CopyProgress.UnderWay,
-        FillFate.SourceFailed => CopyProgress.SourceFailed,
-        _ => CopyProgress.NotNow,
-    };
 
     private Offset End(SegmentId segment, Offset start) => replicas.Find(segment)?.End ?? start;
 }

@@ -62,7 +62,7 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, ReadLog log, TimeProv
         return hasMoved ? Extent(request) : now;
     }
 
-    /// <summary>Size and age of a whole copy of a sealed segment; null when the copy is not whole, or cannot be read.</summary>
+    /// <summary>Size and age of a whole copy of a sealed segment; null when the copy is not whole, or cannot be read. Only older builds ask.</summary>
     public SegmentSize? Measure(in SizeRequest request)
     {
         if (replicas.Find(request.Segment) is not { } extent || extent.End < request.SealedEnd || request.SealedEnd <= extent.Base)

@@ -2,22 +2,6 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>How filling a copy ended.</summary>
-internal enum FillFate
-{
-    /// <summary>The copy is whole and durable.</summary>
-    Whole = 0,
-
-    /// <summary>The time was over; the copy is longer than before, or is not.</summary>
-    TurnOver = 1,
-
-    /// <summary>The source did not answer, has not got it, or gave what are no entries of it.</summary>
-    SourceFailed = 2,
-
-    /// <summary>The copy here does not take them now.</summary>
-    NotTaken = 3,
-}
-
 /// <summary>Fills a copy of a sealed segment here from another node's, in pieces, no faster than the node's rate for repairs.</summary>
 internal sealed class SegmentFill(ISegmentReplicas replicas, ISegmentPeers peers, RepairPace pace, ReadLog log, TimeProvider time)
 {
@@ -30,14 +14,14 @@ internal sealed class SegmentFill(ISegmentReplicas replicas, ISegmentPeers peers
     /// <summary>Fills from <paramref name="from"/>, which is the copy's end, up to <paramref name="sealedEnd"/>, or for as long as <paramref name="turn"/>.</summary>
     /// <exception cref="StorageException">What came could not be stored.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled; what was taken stays.</exception>
-    public async ValueTask<(FillFate Fate, Offset End)> RunAsync(
+    public ValueTask<CopyAnswer> RunAsync(
         SegmentId segment, NodeId source, Offset from, Offset sealedEnd, TimeSpan turn, CancellationToken cancellationToken) =>
-        await RunAsync(segment, source, (from, sealedEnd), replicas.FillAsync, turn, cancellationToken);
+        RunAsync(segment, source, (from, sealedEnd), replicas.FillAsync, turn, cancellationToken);
 
     /// <summary>As above, into what takes it; <paramref name="missing"/> ends at the sealed end.</summary>
     /// <exception cref="StorageException">What came could not be stored.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled; what was taken stays.</exception>
-    public async ValueTask<(FillFate Fate, Offset End)> RunAsync(
+    public async ValueTask<CopyAnswer> RunAsync(
         SegmentId segment,
         NodeId source,
         (Offset From, Offset SealedEnd) missing,
@@ -54,14 +38,14 @@ internal sealed class SegmentFill(ISegmentReplicas replicas, ISegmentPeers peers
         {
             if (time.GetElapsedTime(start) >= turn)
             {
-                return (FillFate.TurnOver, end);
+                return new CopyAnswer(CopyProgress.UnderWay, end);
             }
 
             using SegmentPiece? piece = await peers.ReadAsync(
                 source, new ReadRequest(segment, end, sealedEnd, Limits.SegmentPieceBytesMax) { AreStored = AreStored() }, cancellationToken);
             if (piece is not { Header.Fate: CopyFate.Batches } || !IsSound(source, segment, end, piece))
             {
-                return (FillFate.SourceFailed, end);
+                return new CopyAnswer(CopyProgress.SourceFailed, end);
             }
 
             if (!hasAsked)
@@ -76,13 +60,13 @@ internal sealed class SegmentFill(ISegmentReplicas replicas, ISegmentPeers peers
             Progress.Copied(piece.Batches.Length);
             if (next <= end)
             {
-                return (FillFate.NotTaken, end);
+                return new CopyAnswer(CopyProgress.NotNow, end);
             }
 
             end = next;
         }
 
-        return (FillFate.Whole, end);
+        return new CopyAnswer(CopyProgress.Whole, end);
     }
 
     /// <summary>What of it speaks of entries from <paramref name="end"/> on.</summary>

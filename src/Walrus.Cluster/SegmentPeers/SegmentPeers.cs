@@ -114,11 +114,6 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     /// <inheritdoc/>
-    ValueTask<SegmentSize?> ISegmentPeers.MeasureAsync(NodeId node, SizeRequest request, CancellationToken cancellationToken) => node == _own
-        ? new(_copies.Measure(request))
-        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Size, request.Encode(), Limits.SegmentReadPatience, ReadSize, cancellationToken);
-
-    /// <inheritdoc/>
     ValueTask<CopyAges?> ISegmentPeers.AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => node == _own
         ? new(_copies.AgesOf(request))
         : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Ages, request.Encode(), Limits.SegmentReadPatience, ReadAges, cancellationToken);
@@ -161,8 +156,6 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         _reads.Dispose();
         _log.Dispose();
     }
-
-    private static SegmentSize? ReadSize(ReadOnlySpan<byte> bytes) => SegmentSize.TryDecode(bytes, out SegmentSize? answer) ? answer : null;
 
     private static CopyAges? ReadAges(ReadOnlySpan<byte> bytes) => CopyAges.TryDecode(bytes, out CopyAges? answer) ? answer : null;
 

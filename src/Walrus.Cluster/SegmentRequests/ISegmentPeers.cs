@@ -9,9 +9,6 @@ internal interface ISegmentPeers
     /// <summary>Answers when more is committed there than was seen, or the patience has ended.</summary>
     ValueTask<CopyHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Size and age of a sealed segment; null also when the node has no whole copy.</summary>
-    ValueTask<SegmentSize?> MeasureAsync(NodeId node, SizeRequest request, CancellationToken cancellationToken);
-
     /// <summary>How long a node has had the entries of a copy; null also when it has none, or does not know the question.</summary>
     ValueTask<CopyAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken);
 

@@ -29,8 +29,6 @@ internal sealed class InstantPeers : ISegmentPeers
 
     public ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => new((TimeAnswer?)null);
 
-    public ValueTask<SegmentSize?> MeasureAsync(NodeId node, SizeRequest request, CancellationToken cancellationToken) => new((SegmentSize?)null);
-
     public ValueTask<SealAnswer?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
         new(Complete(node, header));
 

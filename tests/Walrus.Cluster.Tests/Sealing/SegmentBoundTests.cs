@@ -102,8 +102,6 @@ public sealed class SegmentBoundTests
 
         public ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => _others.FindTimeAsync(node, request, cancellationToken);
 
-        public ValueTask<SegmentSize?> MeasureAsync(NodeId node, SizeRequest request, CancellationToken cancellationToken) => _others.MeasureAsync(node, request, cancellationToken);
-
         public ValueTask<SealAnswer?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => _others.SealAsync(node, request, cancellationToken);
 
         public ValueTask<SealAnswer?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>

@@ -11,8 +11,6 @@ internal class PeersInFront(ISegmentPeers right) : ISegmentPeers
 
     public ValueTask<CopyAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => right.AgesAsync(node, request, cancellationToken);
 
-    public ValueTask<SegmentSize?> MeasureAsync(NodeId node, SizeRequest request, CancellationToken cancellationToken) => right.MeasureAsync(node, request, cancellationToken);
-
     public ValueTask<CopyContent?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => right.DescribeAsync(node, request, cancellationToken);
 
     public ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => right.FindTimeAsync(node, request, cancellationToken);
