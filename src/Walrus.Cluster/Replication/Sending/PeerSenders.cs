@@ -1,58 +1,94 @@
+using System.Threading.Channels;
 using Walrus.Peers;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>The senders of all peers, each made when it is first needed. Thread-safe.</summary>
+/// <summary>
+/// Sends replication's messages, by a loop for each peer that begins when it is first needed: everything that has some takes turns, one message each, so that no busy or lagging segment starves the
+/// others. What waits is marks, not messages: the memory is that of one message and the link's own queue. Thread-safe.
+/// </summary>
 internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, CancellationToken stop)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<NodeId, (PeerSender Sender, Task Running)> _senders = [];
+    private readonly Dictionary<NodeId, Channel<ISendable>> _turns = [];
+    private readonly List<Task> _loops = [];
 
     /// <summary>Whether messages to <paramref name="peer"/> are taken now.</summary>
     public bool IsConnected(NodeId peer) => network.Find(peer)?.IsConnected(ClusterChannels.Replication.Lane) ?? false;
 
-    /// <summary>Gives <paramref name="item"/> a turn at <paramref name="peer"/>.</summary>
+    /// <summary>Gives <paramref name="item"/> a turn at <paramref name="peer"/>, if it does not have one yet.</summary>
     public void Call(NodeId peer, ISendable item)
     {
-        PeerSender sender;
-        lock (_gate)
+        if (item.Mark.TrySet())
         {
-            sender = _senders.TryGetValue(peer, out (PeerSender Sender, Task Running) known) ? known.Sender : Start(peer);
+            _ = TurnsAt(peer).Writer.TryWrite(item);
         }
-
-        sender.Call(item);
-    }
-
-    /// <summary>By itself because what the lambda sees is an object that is made when its method begins.</summary>
-    private PeerSender Start(NodeId peer)
-    {
-        PeerSender made = new(peer, network, log);
-        _senders.Add(peer, (made, BackgroundWork.Start(() => made.RunAsync(stop), CancellationToken.None)));
-        return made;
     }
 
     /// <summary>Sends a message that may be lost, if there is room.</summary>
     public void TrySend(NodeId peer, MessageKind kind, PeerPayload payload) => network.Find(peer)?.TrySend(ClusterChannels.Replication, kind, payload);
 
-    /// <summary>Completes when none runs any more; the token was cancelled before.</summary>
-    public async Task EndAsync()
+    /// <summary>Completes when no loop runs any more; the token was cancelled before.</summary>
+    public Task EndAsync()
     {
-        Task[] running;
         lock (_gate)
         {
-            running = [.. _senders.Values.Select(each => each.Running)];
+            return Task.WhenAll(_loops);
         }
+    }
 
-        foreach (Task each in running)
+    private Channel<ISendable> TurnsAt(NodeId peer)
+    {
+        lock (_gate)
         {
-            try
+            return _turns.GetValueOrDefault(peer) ?? Start(peer);
+        }
+    }
+
+    /// <summary>By itself because what the lambda sees is an object that is made when its method begins.</summary>
+    private Channel<ISendable> Start(NodeId peer)
+    {
+        Channel<ISendable> turns = Channel.CreateUnbounded<ISendable>(new UnboundedChannelOptions { SingleReader = true });
+        _turns.Add(peer, turns);
+        _loops.Add(BackgroundWork.Start(() => RunAsync(peer, turns.Reader), CancellationToken.None));
+        return turns;
+    }
+
+    private async Task RunAsync(NodeId peer, ChannelReader<ISendable> turns)
+    {
+        try
+        {
+            while (await turns.WaitToReadAsync(stop))
             {
-                await each;
+                while (turns.TryRead(out ISendable? item))
+                {
+                    item.Mark.Clear();
+                    await TakeTurnAsync(peer, item);
+                }
             }
-            catch (OperationCanceledException)
+        }
+        catch (OperationCanceledException)
+        {
+            // That is how it ends.
+        }
+    }
+
+    private async ValueTask TakeTurnAsync(NodeId peer, ISendable item)
+    {
+        try
+        {
+            if (network.Find(peer) is not { } link)
             {
-                // That is how it ends.
+                item.OnNoLink();
             }
+            else if (await item.SendAsync(link, stop))
+            {
+                Call(peer, item);
+            }
+        }
+        catch (Exception defect) when (defect is not OperationCanceledException)
+        {
+            log.SendingFailed(peer, defect);
         }
     }
 }
