@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Walrus.Peers;
 
 namespace Walrus.Cluster.Replication;
@@ -43,109 +42,63 @@ internal static class ReplicationCodec
     public static MessageKind AnswerKind { get; } = new(2);
 
     /// <summary>Writes the part in front of the batches.</summary>
-    public static void Write(in AppendMessage message, Span<byte> into)
-    {
-        WriteSegment(message.Segment, 0, message.BatchBytes, into);
-        WriteNumbers(into[SegmentBytes..], message.Epoch.Value, message.Attempt, message.Base.Value, message.Next.Value, message.Committed.Value);
-    }
+    public static void Write(in AppendMessage message, Span<byte> into) =>
+        Write(into, message.Segment, 0, message.BatchBytes, [message.Epoch.Value, message.Attempt, message.Base.Value, message.Next.Value, message.Committed.Value]);
 
     /// <summary>Writes an answer.</summary>
     public static void Write(in AnswerMessage message, Span<byte> into)
     {
         FollowerAnswer answer = message.Answer;
-        WriteSegment(message.Segment, (byte)answer.Fate, 0, into);
-        WriteNumbers(into[SegmentBytes..], message.Epoch.Value, answer.Attempt, answer.Durable.Value, answer.Expected.Value, answer.Promised.Value);
+        Write(into, message.Segment, (byte)answer.Fate, 0, [message.Epoch.Value, answer.Attempt, answer.Durable.Value, answer.Expected.Value, answer.Promised.Value]);
     }
 
     /// <summary>Reads a leader's message; false when it is none. The batches are what lies behind <see cref="AppendBytes"/>; they are not looked into.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out AppendMessage message)
     {
-        message = default;
-        if (bytes.Length < AppendBytes || !TryReadSegment(bytes, out SegmentId segment, out byte fate, out int batchBytes)
-            || fate != 0 || batchBytes != bytes.Length - AppendBytes)
-        {
-            return false;
-        }
-
-        Span<long> numbers = stackalloc long[5];
-        if (!TryReadNumbers(bytes[SegmentBytes..], numbers) || numbers[0] == 0 || numbers[3] < numbers[2] || numbers[3] == numbers[2] != (batchBytes == 0))
-        {
-            return false;
-        }
-
-        message = new AppendMessage(
-            segment, new SegmentEpoch(numbers[0]), numbers[1], new Offset(numbers[2]), new Offset(numbers[3]), new Offset(numbers[4]), batchBytes);
-        return true;
+        SpanReader from = new(bytes);
+        (SegmentId segment, byte fate, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
+        message = new AppendMessage(segment, epoch, Attempt: from.Number(), Base: from.Offset(), Next: from.Offset(), Committed: from.Offset(), batchBytes);
+        return !from.IsFailed && fate == 0 && batchBytes == from.Remaining && (batchBytes == 0 ? message.Next == message.Base : message.Next > message.Base);
     }
 
     /// <summary>Reads an answer; false when it is none.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out AnswerMessage message)
     {
-        message = default;
-        if (bytes.Length != AnswerBytes || !TryReadSegment(bytes, out SegmentId segment, out byte fate, out int batchBytes)
-            || fate > (byte)FollowerFate.NoRoom || batchBytes != 0)
-        {
-            return false;
-        }
-
-        Span<long> numbers = stackalloc long[5];
-        if (!TryReadNumbers(bytes[SegmentBytes..], numbers) || numbers[0] == 0)
-        {
-            return false;
-        }
-
-        FollowerAnswer answer = new((FollowerFate)fate, numbers[1], new Offset(numbers[2]), new Offset(numbers[3]), new SegmentEpoch(numbers[4]));
-        message = new AnswerMessage(segment, new SegmentEpoch(numbers[0]), answer);
-        return true;
+        SpanReader from = new(bytes);
+        (SegmentId segment, byte fate, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
+        FollowerAnswer answer = new((FollowerFate)fate, Attempt: from.Number(), Durable: from.Offset(), Expected: from.Offset(), Promised: new SegmentEpoch(from.Number()));
+        message = new AnswerMessage(segment, epoch, answer);
+        return from.IsComplete && batchBytes == 0;
     }
 
-    private static void WriteSegment(SegmentId segment, byte fate, int batchBytes, Span<byte> into)
+    private static void Write(Span<byte> into, SegmentId segment, byte fate, int batchBytes, ReadOnlySpan<long> numbers)
     {
-        into[0] = Version;
-        into[1] = fate;
-        BinaryPrimitives.WriteUInt16LittleEndian(into[2..], 0);
-        BinaryPrimitives.WriteInt32LittleEndian(into[4..], segment.Partition.Number.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(into[8..], segment.Partition.Topic.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(into[16..], segment.Number.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(into[20..], batchBytes);
-    }
-
-    private static bool TryReadSegment(ReadOnlySpan<byte> bytes, out SegmentId segment, out byte fate, out int batchBytes)
-    {
-        int partition = BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]);
-        long topic = BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]);
-        int number = BinaryPrimitives.ReadInt32LittleEndian(bytes[16..]);
-        fate = bytes[1];
-        batchBytes = BinaryPrimitives.ReadInt32LittleEndian(bytes[20..]);
-        segment = new SegmentId(new PartitionId(new TopicId(topic), new PartitionNumber(partition)), new SegmentNumber(number));
-        return bytes[0] == Version
-            && BinaryPrimitives.ReadUInt16LittleEndian(bytes[2..]) == 0
-            && partition is >= 0 and < Limits.TopicPartitionsMax
-            && topic is > 0 and <= Limits.MetadataNumberMax
-            && number is > 0 and <= Limits.SegmentNumberMax
-            && batchBytes >= 0;
-    }
-
-    private static void WriteNumbers(Span<byte> into, params ReadOnlySpan<long> numbers)
-    {
-        for (int index = 0; index < numbers.Length; index++)
+        SpanWriter writer = new(into);
+        writer.Byte(Version);
+        writer.Byte(fate);
+        writer.UInt16(0);
+        writer.Int32(segment.Partition.Number.Value);
+        writer.Int64(segment.Partition.Topic.Value);
+        writer.Int32(segment.Number.Value);
+        writer.Int32(batchBytes);
+        foreach (long number in numbers)
         {
-            BinaryPrimitives.WriteInt64LittleEndian(into[(index * sizeof(long))..], numbers[index]);
+            writer.Int64(number);
         }
     }
 
-    private static bool TryReadNumbers(ReadOnlySpan<byte> bytes, Span<long> numbers)
+    /// <summary>What both messages begin with.</summary>
+    private static (SegmentId Segment, byte Fate, int BatchBytes, SegmentEpoch Epoch) ReadHead(ref SpanReader from)
     {
-        for (int index = 0; index < numbers.Length; index++)
-        {
-            numbers[index] = BinaryPrimitives.ReadInt64LittleEndian(bytes[(index * sizeof(long))..]);
-            if (numbers[index] is < 0 or > Limits.MetadataNumberMax)
-            {
-                return false;
-            }
-        }
-
-        return true;
+        from.Require(Version);
+        byte fate = from.Byte((byte)FollowerFate.NoRoom);
+        ushort zero = from.UInt16();
+        PartitionNumber partition = new(from.Int32(Limits.TopicPartitionsMax - 1));
+        TopicId topic = new(from.Number());
+        SegmentNumber number = new(from.Int32(Limits.SegmentNumberMax));
+        int batchBytes = from.Int32(int.MaxValue);
+        SegmentEpoch epoch = new(from.Number());
+        return from.Checked((new SegmentId(new PartitionId(topic, partition), number), fate, batchBytes, epoch), zero == 0 && topic.Value > 0 && number.Value > 0 && epoch.Value > 0);
     }
 }
 
