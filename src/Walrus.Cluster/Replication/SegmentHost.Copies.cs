@@ -34,22 +34,9 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>A segment that has a copy here and that <paramref name="state"/> has never had; null when there is none. Where the state is all that there is, it has forgotten that.</summary>
-    public SegmentId? FindUnknown(ClusterMetadata state)
-    {
-        ArgumentNullException.ThrowIfNull(state);
-        foreach (SegmentCopy copy in Volatile.Read(ref _running)?.Copies.All ?? [])
-        {
-            bool isKnown = state.FindPartition(copy.Id.Partition) is { } partition
-                ? copy.Id.Number.Value <= partition.Last.Number.Value
-                : copy.Id.Partition.Topic < state.NextTopic;
-            if (!isKnown)
-            {
-                return copy.Id;
-            }
-        }
-
-        return null;
-    }
+    public SegmentId? FindUnknown(ClusterMetadata state) => AllCopies.FirstOrDefault(copy => state.FindPartition(copy.Id.Partition) is { } partition
+        ? copy.Id.Number.Value > partition.Last.Number.Value
+        : copy.Id.Partition.Topic >= state.NextTopic)?.Id;
 
     /// <inheritdoc/>
     public ReplicaExtent? Find(SegmentId segment) =>
@@ -173,6 +160,8 @@ public sealed partial class SegmentHost
 
     /// <summary>Another replica has read them from where this copy ends: what it leaves out has no entry.</summary>
     private static ReplicaOrigin Origin(in CopiedBatches batches) => new() { MayLeaveOut = true, HasInflated = true, Ages = batches.Ages };
+
+    private IEnumerable<SegmentCopy> AllCopies => Volatile.Read(ref _running)?.Copies.All ?? [];
 
     private SegmentCopy? FindCopy(SegmentId segment) => Volatile.Read(ref _running)?.Copies.Find(segment);
 

@@ -19,7 +19,7 @@ public sealed partial class SegmentHost
     public void KeepDuringCopy(SegmentId segment) => _kept[segment] = _options.Time.GetTimestamp();
 
     /// <inheritdoc/>
-    public long BytesOf(SegmentId segment) => Volatile.Read(ref _running)?.Copies.Find(segment)?.Log?.Statistics.Bytes ?? 0;
+    public long BytesOf(SegmentId segment) => FindCopy(segment)?.Log?.Statistics.Bytes ?? 0;
 
     /// <inheritdoc/>
     public CopyContent? Describe(SegmentId segment) => FindCopy(segment) is { Log: { } log, IsOutOfService: false } copy

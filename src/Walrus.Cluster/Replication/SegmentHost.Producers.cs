@@ -38,7 +38,7 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>Copies whose producers are in memory.</summary>
-    internal int CopiesWithProducers => Volatile.Read(ref _running)?.Copies.All.Count(static copy => copy.Producers is not null) ?? 0;
+    internal int CopiesWithProducers => AllCopies.Count(static copy => copy.Producers is not null);
 
     /// <summary>What was known at the base of <paramref name="segment"/> is kept: copies of earlier ones will not be asked any more. Between two that are here, there may be some that are not.</summary>
     internal void ForgetProducersBelow(SegmentId segment)

@@ -78,12 +78,6 @@ public sealed partial class SegmentHost
 
     private void ReconcileTopics(Running running, ClusterMetadata before, ClusterMetadata state)
     {
-        bool anyGone = false;
-        foreach ((TopicId id, TopicMetadata known) in before.Topics)
-        {
-            anyGone |= !state.Topics.ContainsKey(id);
-        }
-
         foreach ((TopicId id, TopicMetadata topic) in state.Topics)
         {
             TopicMetadata? known = before.Topics.GetValueOrDefault(id);
@@ -102,7 +96,7 @@ public sealed partial class SegmentHost
             }
         }
 
-        if (anyGone)
+        if (!before.Topics.Keys.All(state.Topics.ContainsKey))
         {
             DeleteWhatIsGone(running, state);
         }
@@ -236,7 +230,7 @@ public sealed partial class SegmentHost
         }
 
         TopicMetadata topic = state.FindTopic(lease.Partition.Topic)!;
-        SegmentLeader leader = new(copy, lease, state.SettingsOf(topic).Acks, running.Parts) { Stores = StoresOf(lease, state) };
+        SegmentLeader leader = new(_own.Node, copy, lease, state.SettingsOf(topic).Acks, running.Parts) { Stores = StoresOf(lease, state) };
         if (!copy.TryLead(leader))
         {
             return; // A coordinator was faster: what it was promised holds.

@@ -36,22 +36,8 @@ public sealed partial class SegmentHost : ISealedCopies
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<SegmentId> Sealed
-    {
-        get
-        {
-            List<SegmentId> found = [];
-            foreach (SegmentCopy copy in Volatile.Read(ref _running)?.Copies.All ?? [])
-            {
-                if (copy is { SealedEnd: { } end, Damage: null, IsGone: false } && end > copy.Base)
-                {
-                    found.Add(copy.Id);
-                }
-            }
-
-            return found;
-        }
-    }
+    public IReadOnlyList<SegmentId> Sealed =>
+        [.. AllCopies.Where(static copy => copy is { SealedEnd: { } end, Damage: null, IsGone: false } && end > copy.Base).Select(static copy => copy.Id)];
 
     /// <inheritdoc/>
     public void MarkDamaged(SegmentId segment, StorageException damage)

@@ -36,7 +36,7 @@ public sealed partial class SegmentHost
         }
 
         // What this life was not registered in yet is the past of the store before it.
-        if (!Volatile.Read(ref _isSettling) && state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation)
+        if (!Volatile.Read(ref _isSettling) && IsOfThisLife(state))
         {
             Volatile.Write(ref _isSettling, true);
             running.Work.Begin("Noting what was lost with the former store", default, cancellationToken => SettleAsync(running, state, cancellationToken));

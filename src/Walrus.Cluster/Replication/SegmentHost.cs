@@ -48,28 +48,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     }
 
     /// <summary>The open segments that this node leads and whose logs are there: what <see cref="RolloverPolicy"/> looks at. A snapshot.</summary>
-    public IReadOnlyCollection<OpenSegmentFacts> Open
-    {
-        get
-        {
-            ClusterMetadata known = Volatile.Read(ref _known);
-            List<OpenSegmentFacts> open = [];
-            foreach ((PartitionId partition, SegmentLeader leader) in _led)
-            {
-                if (leader.Log is { } log)
-                {
-                    Offset end = log.End;
-                    open.Add(new OpenSegmentFacts(partition, leader.Lease.Segment, leader.Lease.Epoch, end - leader.Lease.Base, log.Statistics.Bytes)
-                    {
-                        IsStuck = leader.IsStuck && leader.Committed < end,
-                        HasReplicaLostItsStore = leader.HasReplicaLostItsStore(known),
-                    });
-                }
-            }
-
-            return open;
-        }
-    }
+    public IReadOnlyCollection<OpenSegmentFacts> Open => [.. _led.Select(led => led.Value.Describe(Volatile.Read(ref _known))).OfType<OpenSegmentFacts>()];
 
     /// <summary>Where the partitions end, for readers, whose open segments this node leads. A snapshot.</summary>
     public IEnumerable<(PartitionId Partition, Offset End)> LedEnds => _led.Select(static led => (led.Key, led.Value.Committed));
@@ -95,14 +74,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         }
 
         CancellationToken stop = _stop.Token;
-        HostContext parts = new(_engine, _own, _options.Fsync.IsEach, _options.Time, _meter, _log)
-        {
-            Senders = new PeerSenders(network, _log, stop),
-            Ticks = _ticks,
-            HasHeir = _options.HasHeir,
-            AppendWaitMax = _options.AppendWaitMax,
-            Preparer = Preparer,
-        };
+        HostContext parts = new(_engine, _options, _meter, _log, new PeerSenders(network, _log, stop), _ticks, Preparer);
         SegmentWork work = new(_options.Time, _log, stop);
         CopyTable copies = new(parts, work, stop);
         await copies.LoadAsync(BootMark.Of(_options.Fsync, _options.BootId), cancellationToken);
@@ -178,19 +150,11 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     private SegmentLeader? FindLed(SegmentId segment) =>
         _led.TryGetValue(segment.Partition, out SegmentLeader? leader) && leader.Lease.Segment == segment.Number ? leader : null;
 
-    private IEnumerable<Measurement<long>> Lags()
-    {
-        Dictionary<NodeId, long> most = [];
-        foreach ((_, SegmentLeader leader) in _led)
-        {
-            foreach ((NodeId node, long entries) in leader.Lags())
-            {
-                most[node] = Math.Max(most.GetValueOrDefault(node), entries);
-            }
-        }
-
-        return most.Select(pair => new Measurement<long>(pair.Value, new KeyValuePair<string, object?>("walrus.replication.follower", pair.Key.Value)));
-    }
+    private IEnumerable<Measurement<long>> Lags() =>
+        from led in _led
+        from lag in led.Value.Lags()
+        group lag.Entries by lag.Node into follower
+        select new Measurement<long>(follower.Max(), new KeyValuePair<string, object?>("walrus.replication.follower", follower.Key.Value));
 
     private async Task TickAsync(CancellationToken stop)
     {

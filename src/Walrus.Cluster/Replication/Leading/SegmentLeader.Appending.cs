@@ -35,11 +35,6 @@ internal sealed partial class SegmentLeader
             Settle(sequence, result, isStored: failure is null);
         }
 
-        if (failure is null)
-        {
-            _copy.Arrived();
-        }
-
         if (failure is not null)
         {
             _fence.Exit();
@@ -48,8 +43,11 @@ internal sealed partial class SegmentLeader
             // What is written goes to the followers before it is flushed here: they may have it, and the next leader goes on behind it then.
             bool isNowhere = failure.IsTransient || failure is TopicDeletedException;
             Complete(waiter, new AppendOutcome(isNowhere ? AppendFate.Failed : AppendFate.Unknown, Failure: failure));
+            return;
         }
-        else if (_step is null)
+
+        _copy.Arrived();
+        if (_step is null)
         {
             _fence.Exit();
             _copy.Moved.Raise();
@@ -117,14 +115,9 @@ internal sealed partial class SegmentLeader
     {
         policy = _policy < wanted ? _policy : wanted;
         isForQuorum = _step is not null && policy == AckPolicy.Quorum;
-        switch (_fence.Enter())
+        if (!_fence.TryEnter())
         {
-            case FenceState.Closed:
-                return new AppendOutcome(AppendFate.RollingOver);
-            case FenceState.Ended:
-                return new AppendOutcome(AppendFate.NotLeader);
-            default:
-                break;
+            return new AppendOutcome(_fence.IsEnded ? AppendFate.NotLeader : AppendFate.RollingOver);
         }
 
         if (isForQuorum && !TryPend())
@@ -156,7 +149,7 @@ internal sealed partial class SegmentLeader
     /// <summary>The log did not take it in at all.</summary>
     private AppendOutcome Refused(StorageException failure)
     {
-        if (failure is DiskFullException && _parts.HasHeir(Lease.Partition))
+        if (failure is DiskFullException && _parts.Options.HasHeir(Lease.Partition))
         {
             return new AppendOutcome(AppendFate.RollingOver);
         }

@@ -74,12 +74,9 @@ internal sealed partial class SegmentLeader
     /// <summary>A link has come up.</summary>
     public void LinkUp(NodeId node)
     {
-        foreach (FollowerLane lane in _lanes)
+        if (Log is not null && _step?.Find(node) is >= 0 and int index)
         {
-            if (lane.Node == node && Log is not null)
-            {
-                LookForLink(lane, isNew: false);
-            }
+            LookForLink(_lanes[index], isNew: false);
         }
     }
 
@@ -136,18 +133,7 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>Entries that a follower lacks, by what it said.</summary>
-    public IEnumerable<(NodeId Node, long Entries)> Lags()
-    {
-        if (_step is null)
-        {
-            yield break;
-        }
-
-        foreach (FollowerProgress follower in _step.Followers)
-        {
-            yield return (follower.Node, Math.Max(0, _step.Written - follower.Durable));
-        }
-    }
+    public IEnumerable<(NodeId Node, long Entries)> Lags() => _step?.Followers.Select(follower => (follower.Node, Math.Max(0, _step.Written - follower.Durable))) ?? [];
 
     /// <summary>What is to be sent now, and its batches, which the caller disposes; null for nothing.</summary>
     public (AppendMessage Message, BatchReadResult? Batches)? TakeMessage(int follower)

@@ -29,14 +29,14 @@ internal sealed partial class SegmentLeader
     private bool _isOver;
     private int _pending;
 
-    public SegmentLeader(SegmentCopy copy, Lease lease, AckPolicy policy, HostContext parts)
+    public SegmentLeader(NodeId own, SegmentCopy copy, Lease lease, AckPolicy policy, HostContext parts)
     {
         _copy = copy;
         _parts = parts;
-        _patience = new CommitPatience(parts.AppendWaitMax);
+        _patience = new CommitPatience(parts.Options.AppendWaitMax);
         _policy = policy;
         Lease = lease;
-        _step = lease.Replicas.Count > 1 ? new LeaderReplica(parts.Own.Node, lease.Replicas, lease.Base) : null;
+        _step = lease.Replicas.Count > 1 ? new LeaderReplica(own, lease.Replicas, lease.Base) : null;
         _watch = _step is null ? null : new CancellationTokenSource();
         _lanes = _step is null ? [] : [.. _step.Followers.Select((follower, index) => new FollowerLane(this, index, follower.Node))];
     }
@@ -73,19 +73,16 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Whether a replica has another store by now: with it, it cannot vouch for this segment, so that one copy less counts if the leader dies.</summary>
-    public bool HasReplicaLostItsStore(ClusterMetadata now)
-    {
-        foreach ((NodeId node, long store) in Stores)
+    /// <summary>The segment as <see cref="RolloverPolicy"/> looks at it; null while its log is not there.</summary>
+    public OpenSegmentFacts? Describe(ClusterMetadata now) => Log is not { End: var end } log
+        ? null
+        : new OpenSegmentFacts(Lease.Partition, Lease.Segment, Lease.Epoch, end - Lease.Base, log.Statistics.Bytes)
         {
-            if (now.FindNode(node) is { } known && known.StoreNumber > store)
-            {
-                return true;
-            }
-        }
+            IsStuck = IsStuck && Committed < end,
 
-        return false;
-    }
+            // With another store a replica cannot vouch for this segment, so that one copy less counts if the leader dies.
+            HasReplicaLostItsStore = Stores.Any(had => now.FindNode(had.Node)?.StoreNumber > had.Store),
+        };
 
     /// <summary>When appends are acknowledged, from the next one on.</summary>
     public void SetPolicy(AckPolicy policy) => _policy = policy;

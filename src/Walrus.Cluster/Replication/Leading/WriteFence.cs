@@ -1,18 +1,5 @@
 namespace Walrus.Cluster.Replication;
 
-/// <summary>Whether an append may begin.</summary>
-internal enum FenceState
-{
-    /// <summary>It has begun; <see cref="WriteFence.Exit"/> must follow.</summary>
-    Open = 0,
-
-    /// <summary>The segment is being rolled over.</summary>
-    Closed = 1,
-
-    /// <summary>The lease is over, for good.</summary>
-    Ended = 2,
-}
-
 /// <summary>
 /// The write fence: counts the appends of a segment that are under way, and lets no new one begin once it is closed. Closing waits for admitted appends, so that none lands
 /// after a length that is read afterwards. Appends take no lock.
@@ -33,17 +20,16 @@ internal sealed class WriteFence
     /// <summary>True while it admits no append.</summary>
     public bool IsClosed => (Volatile.Read(ref _state) & Flags) != 0;
 
-    /// <summary>Lets an append in, or not.</summary>
-    public FenceState Enter()
+    /// <summary>Lets an append in, upon which <see cref="Exit"/> must follow; false while it is closed.</summary>
+    public bool TryEnter()
     {
-        long state = Interlocked.Increment(ref _state);
-        if ((state & Flags) == 0)
+        if ((Interlocked.Increment(ref _state) & Flags) == 0)
         {
-            return FenceState.Open;
+            return true;
         }
 
         Exit();
-        return (state & EndedFlag) != 0 ? FenceState.Ended : FenceState.Closed;
+        return false;
     }
 
     /// <summary>An append that was let in is stored, or is known not to be.</summary>

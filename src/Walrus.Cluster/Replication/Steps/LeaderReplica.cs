@@ -219,21 +219,7 @@ internal sealed class LeaderReplica
     }
 
     /// <summary>Whether a follower pauses or owes an answer, so that time matters.</summary>
-    public bool WaitsForTime
-    {
-        get
-        {
-            foreach (FollowerProgress progress in Followers)
-            {
-                if (progress.Due is not null)
-                {
-                    return true;
-                }
-            }
-
-            return false;
-        }
-    }
+    public bool WaitsForTime => Followers.Any(static progress => progress.Due is not null);
 
     private static void Follow(FollowerProgress progress, in FollowerAnswer answer, TimeSpan now)
     {

@@ -36,7 +36,7 @@ internal sealed record LeaderState
         WriteFence fence = new();
         for (int i = 0; i < Inside; i++)
         {
-            _ = fence.Enter();
+            _ = fence.TryEnter();
         }
 
         _ = IsClosed ? fence.CloseAsync() : null;

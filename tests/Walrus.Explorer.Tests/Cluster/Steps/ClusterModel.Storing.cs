@@ -48,7 +48,7 @@ internal sealed partial class ClusterModel
     {
         CopyState copy = draft.Copy(node, segment)!;
         LeaderState leader = copy.Leader!;
-        if (leader.Fence().Enter() != FenceState.Open)
+        if (!leader.Fence().TryEnter())
         {
             return false;
         }
