@@ -9,24 +9,20 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     /// <summary>Segments that wait until an operator makes room, which may take days: once that is said, there is nothing to add to it while it is so. And whether the present attempt has met it, too.</summary>
     private readonly ConcurrentDictionary<SegmentId, bool> _lackRoom = new();
 
-    /// <summary>Segments that go on elsewhere since the last <see cref="Rest"/>, by their former leader and the reason; and nodes that were said not to answer.</summary>
-    private readonly Dictionary<(NodeId Leader, SealReason Reason), List<NodeId>> _taken = [];
+    /// <summary>Segments that go on elsewhere since the last <see cref="Rest"/>, with their former leader and the reason.</summary>
+    private readonly ConcurrentQueue<(NodeId Leader, SealReason Reason, NodeId Heir)> _taken = new();
 
+    /// <summary>Nodes that were said not to answer.</summary>
     private readonly HashSet<NodeId> _silent = [];
 
     /// <summary>Nothing is being sealed, and nothing is to be: says what has come of the nodes since the last time, a line for each.</summary>
     /// <param name="silent">Nodes that do not answer.</param>
     public void Rest(IEnumerable<NodeId> silent)
     {
-        (NodeId Leader, SealReason Reason, List<NodeId> Heirs)[] taken;
-        lock (_taken)
+        foreach (IGrouping<(NodeId, SealReason), NodeId> taken in _taken.GroupBy(static item => (item.Leader, item.Reason), static item => item.Heir))
         {
-            taken = [.. _taken.Select(item => (item.Key.Leader, item.Key.Reason, item.Value))];
-            _taken.Clear();
-        }
-
-        foreach ((NodeId leader, SealReason reason, List<NodeId> heirs) in taken)
-        {
+            (NodeId leader, SealReason reason) = taken.Key;
+            List<NodeId> heirs = [.. taken];
             string goOn = $"{(heirs.Count == 1 ? "its segment continues" : $"its {heirs.Count} segments continue")} on {PeopleNames.ListOf(heirs)}";
             switch (reason)
             {
@@ -43,6 +39,7 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
             }
         }
 
+        _taken.Clear();
         NodeId[] now = [.. silent];
         foreach (NodeId node in now.Where(_silent.Add))
         {
@@ -111,23 +108,11 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     {
         _lackRoom.Clear();
         _silent.Clear();
-        lock (_taken)
-        {
-            _taken.Clear();
-        }
-
+        _taken.Clear();
         LogLeadsNoMore(log, running);
     }
 
-    private void Take(SegmentToSeal wanted, NodeLife heir)
-    {
-        lock (_taken)
-        {
-            (NodeId, SealReason) key = (wanted.Segment.Leader.Node, wanted.Reason);
-            _ = _taken.TryAdd(key, []);
-            _taken[key].Add(heir.Node);
-        }
-    }
+    private void Take(SegmentToSeal wanted, NodeLife heir) => _taken.Enqueue((wanted.Segment.Leader.Node, wanted.Reason, heir.Node));
 
     [LoggerMessage(2210, LogLevel.Debug, "Sealing segment {Segment}, epoch {Epoch}, led by {Leader}: {Reason}")]
     private static partial void LogBegan(ILogger logger, SegmentId segment, SegmentEpoch epoch, NodeLife leader, SealReason reason);

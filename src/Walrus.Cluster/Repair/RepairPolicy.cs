@@ -19,31 +19,28 @@ public static class RepairPolicy
         Nodes nodes = new(PlacementFacts.From(state, node => silence(node) == TimeSpan.Zero, isFull), state, silence, awayMax);
         ImmutableArray<ReplicaMove>.Builder moves = ImmutableArray.CreateBuilder<ReplicaMove>();
         HashSet<(ReplicaSet Replicas, int Factor)> sound = [];
-        foreach (TopicMetadata topic in state.Topics.Values)
+        foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
         {
             int factor = state.SettingsOf(topic).ReplicationFactor;
-            for (int number = 0; number < topic.Partitions.Length; number++)
+            foreach (SegmentMetadata segment in partition.Segments)
             {
-                foreach (SegmentMetadata segment in topic.Partitions[number].Segments)
+                if (segment.SealedEnd is not { } end || sound.Contains((segment.Replicas, factor)))
                 {
-                    if (segment.SealedEnd is not { } end || sound.Contains((segment.Replicas, factor)))
-                    {
-                        continue; // Most segments share a few sets, and a set that is sound for one is for all.
-                    }
+                    continue; // Most segments share a few sets, and a set that is sound for one is for all.
+                }
 
-                    ReplicaSet wanted = Wanted(nodes, segment.Replicas, factor);
-                    if (wanted.Equals(segment.Replicas))
-                    {
-                        sound.Add((segment.Replicas, factor));
-                        continue;
-                    }
+                ReplicaSet wanted = Wanted(nodes, segment.Replicas, factor);
+                if (wanted.Equals(segment.Replicas))
+                {
+                    sound.Add((segment.Replicas, factor));
+                    continue;
+                }
 
-                    moves.Add(new ReplicaMove(new SegmentId(topic.PartitionId(number), segment.Number), end, segment.Replicas, wanted));
-                    nodes.Facts = nodes.Facts.With(new SegmentAssignment(NodeLife.None, wanted));
-                    if (moves.Count >= movesMax)
-                    {
-                        return moves.ToImmutable();
-                    }
+                moves.Add(new ReplicaMove(new SegmentId(id, segment.Number), end, segment.Replicas, wanted));
+                nodes.Facts = nodes.Facts.With(new SegmentAssignment(NodeLife.None, wanted));
+                if (moves.Count >= movesMax)
+                {
+                    return moves.ToImmutable();
                 }
             }
         }

@@ -25,36 +25,31 @@ internal readonly record struct LeaderMessage(NodeLife From, SegmentEpoch Epoch,
 /// <summary>
 /// A follower's side of one segment (docs/cluster.md, "Replication"), pure: accepts its leader's batches in order unless it is fenced, and reports its end. Not thread-safe.
 /// </summary>
-internal sealed class FollowerReplica
+/// <param name="leader">The segment's.</param>
+/// <param name="epoch">The segment's.</param>
+/// <param name="start">The segment's base.</param>
+/// <param name="end">Where the copy ends; all of it is durable.</param>
+internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offset start, Offset end)
 {
     private int _underWay;
     private bool _isBroken;
     private FollowerFate _fate;
     private long _attempt;
 
-    /// <summary>A copy that ends at <paramref name="end"/>, all of it durable.</summary>
-    public FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offset start, Offset end)
-    {
-        Leader = leader;
-        Epoch = epoch;
-        Expected = Durable = end;
-        Committed = start;
-    }
-
     /// <summary>The only node whose messages are accepted.</summary>
-    public NodeLife Leader { get; }
+    public NodeLife Leader { get; } = leader;
 
     /// <summary>In which epoch.</summary>
-    public SegmentEpoch Epoch { get; }
+    public SegmentEpoch Epoch { get; } = epoch;
 
     /// <summary>Where the next message has to begin: behind what was taken, stored or not.</summary>
-    public Offset Expected { get; private set; }
+    public Offset Expected { get; private set; } = end;
 
     /// <summary>Past the last entry that is stored durably.</summary>
-    public Offset Durable { get; private set; }
+    public Offset Durable { get; private set; } = end;
 
     /// <summary>What the leader said is committed. Readers get no more than is stored, too.</summary>
-    public Offset Committed { get; private set; }
+    public Offset Committed { get; private set; } = start;
 
     /// <summary>The highest epoch that was promised to a coordinator; 0 for none.</summary>
     public SegmentEpoch Promised { get; private set; }

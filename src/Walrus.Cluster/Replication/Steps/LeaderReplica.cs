@@ -31,31 +31,25 @@ internal enum AnswerOutcome
 /// Committed is the ack quorum's highest durable end among the replicas, the leader counting as one, and never goes back. A follower's word counts in the life
 /// in which it was given: the next one begins with nothing.
 /// </remarks>
-internal sealed class LeaderReplica
+/// <param name="own">The leader's node.</param>
+/// <param name="replicas">The segment's.</param>
+/// <param name="start">Where the segment begins, empty.</param>
+internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset start)
 {
-    private readonly Offset _start;
-    private readonly int _ackQuorum;
-
-    /// <summary>A segment that begins here, empty.</summary>
-    public LeaderReplica(NodeId own, ReplicaSet replicas, Offset start)
-    {
-        _start = start;
-        _ackQuorum = replicas.AckQuorum;
-        Written = Durable = Committed = start;
-        Followers = [.. replicas.Nodes.Where(node => node != own).Select(node => new FollowerProgress(node, start))];
-    }
+    private readonly Offset _start = start;
+    private readonly int _ackQuorum = replicas.AckQuorum;
 
     /// <summary>All replicas but this one.</summary>
-    public IReadOnlyList<FollowerProgress> Followers { get; }
+    public IReadOnlyList<FollowerProgress> Followers { get; } = [.. replicas.Nodes.Where(node => node != own).Select(node => new FollowerProgress(node, start))];
 
     /// <summary>The end of the leader's own log.</summary>
-    public Offset Written { get; private set; }
+    public Offset Written { get; private set; } = start;
 
     /// <summary>Past the last entry that the leader holds durably, as its schedule says.</summary>
-    public Offset Durable { get; private set; }
+    public Offset Durable { get; private set; } = start;
 
     /// <summary>Past the last entry that an ack quorum holds durably. Never goes back.</summary>
-    public Offset Committed { get; private set; }
+    public Offset Committed { get; private set; } = start;
 
     /// <summary>Whether so many followers have no room that nothing more can be committed. What they were sent is sent again until one takes it, so that this ends by itself.</summary>
     public bool IsStuck
