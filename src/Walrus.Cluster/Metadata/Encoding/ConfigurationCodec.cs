@@ -41,26 +41,14 @@ internal static class ConfigurationCodec
             | (configuration.SegmentBytesMax is null ? 0 : HasBytes)
             | (configuration.Retention is null ? 0 : HasRetention)
             | (configuration.Kept == KeptSettings.None ? 0 : HasKept)));
-        if (configuration.ReplicationFactor is { } copies)
-        {
-            into.Number(copies);
-        }
-
+        into.NumberIfAny(configuration.ReplicationFactor);
         if (configuration.Acks is { } acks)
         {
             into.Byte((byte)acks);
         }
 
-        if (configuration.SegmentEntriesMax is { } entries)
-        {
-            into.Number(entries);
-        }
-
-        if (configuration.SegmentBytesMax is { } bytes)
-        {
-            into.Number(bytes);
-        }
-
+        into.NumberIfAny(configuration.SegmentEntriesMax);
+        into.NumberIfAny(configuration.SegmentBytesMax);
         if (configuration.Retention is { } retention)
         {
             into.Write(retention);
@@ -97,15 +85,8 @@ internal static class ConfigurationCodec
     private static void Write(this MetadataWriter into, RetentionBounds retention)
     {
         into.Byte((byte)((retention.AgeMax is null ? 0 : HasAge) | (retention.BytesMax is null ? 0 : HasRetentionBytes)));
-        if (retention.AgeMax is { } age)
-        {
-            into.Number((long)age.TotalMilliseconds);
-        }
-
-        if (retention.BytesMax is { } bytes)
-        {
-            into.Number(bytes);
-        }
+        into.NumberIfAny((long?)retention.AgeMax?.TotalMilliseconds);
+        into.NumberIfAny(retention.BytesMax);
     }
 
     private static RetentionBounds ReadRetention(this ref MetadataReader from)

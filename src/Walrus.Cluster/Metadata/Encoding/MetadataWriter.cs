@@ -38,6 +38,9 @@ internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
         return Advance(length);
     }
 
+    /// <summary>Nothing for null: a flag before it has told whether it is there.</summary>
+    public MetadataWriter NumberIfAny(long? value) => value is { } number ? Number(number) : this;
+
     /// <summary>A number that may be negative: 0, -1, 1, -2 and so on are written as 0, 1, 2, 3.</summary>
     public MetadataWriter Signed(long value) => Number((value << 1) ^ (value >> 63));
 

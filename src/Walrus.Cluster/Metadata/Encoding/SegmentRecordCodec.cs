@@ -123,11 +123,7 @@ internal static class SegmentRecordCodec
     public static MetadataWriter Write(this MetadataWriter into, SegmentFacts facts, EntryTimestamp near = default)
     {
         into.Byte((byte)((facts.Bytes is null ? 0 : HasBytes) | (facts.Times is null ? 0 : HasTimes)));
-        if (facts.Bytes is { } bytes)
-        {
-            into.Number(bytes);
-        }
-
+        into.NumberIfAny(facts.Bytes);
         if (facts.Times is { } times)
         {
             into.Signed(times.First.UnixMilliseconds - near.UnixMilliseconds);

@@ -25,19 +25,7 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     }
 
     /// <summary>The last sealed segment with idempotent writes: the leader of the next one asks its replicas for the producer state. Null when there is none.</summary>
-    internal SegmentMetadata? Witness
-    {
-        get
-        {
-            int index = Segments.Count - 2;
-            while (index >= 0 && !Segments[index].IsSequenced)
-            {
-                index--;
-            }
-
-            return index < 0 ? null : Segments[index];
-        }
-    }
+    internal SegmentMetadata? Witness => Segments.FindLast(static segment => segment is { IsSealed: true, IsSequenced: true });
 
     /// <summary>
     /// This partition when everything below <paramref name="start"/> is given up, which must not lie below <see cref="Start"/>. Sealed segments that end there or before go as a whole; but the <see cref="Witness"/> stays

@@ -42,20 +42,14 @@ internal static class RegisterTransition
 
     private static MetadataTransition RegisterKnown(ClusterMetadata state, NodeMetadata known, RegisterNode command)
     {
-        if (known.Status == NodeStatus.Removed)
-        {
-            return MetadataTransition.Refused(state, MetadataRefusal.NodeRemoved, known.Life);
-        }
-
         bool hasNewStore = known.Store != command.Store;
-        if (hasNewStore && !command.ReplacesStore)
+        MetadataRefusal refusal = known.Status == NodeStatus.Removed ? MetadataRefusal.NodeRemoved
+            : hasNewStore && !command.ReplacesStore ? MetadataRefusal.NodeIdTaken
+            : hasNewStore && known.StoreNumber >= Limits.NodeStoresMax ? MetadataRefusal.InvalidValue
+            : MetadataRefusal.None;
+        if (refusal != MetadataRefusal.None)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.NodeIdTaken, known.Life);
-        }
-
-        if (hasNewStore && known.StoreNumber >= Limits.NodeStoresMax)
-        {
-            return MetadataTransition.Refused(state, MetadataRefusal.InvalidValue, known.Life);
+            return MetadataTransition.Refused(state, refusal, known.Life);
         }
 
         // Without what it held it takes part only when it has caught up again; one that drains goes on draining.

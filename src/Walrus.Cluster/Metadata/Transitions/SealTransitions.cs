@@ -114,30 +114,15 @@ internal static class SealTransitions
 
     private static MetadataRefusal Check(ClusterMetadata state, SegmentMetadata segment, CompleteSeal command, MetadataBounds bounds)
     {
-        if (segment.Epoch != command.Epoch)
-        {
-            return MetadataRefusal.WrongEpoch;
-        }
-
         bool isClean = segment.Status == SegmentStatus.Open;
-        if (command.Proposer != (isClean ? segment.Leader : segment.Coordinator))
-        {
-            return isClean ? MetadataRefusal.NotTheLeader : MetadataRefusal.NotTheCoordinator;
-        }
-
-        if (command.End < segment.Base)
-        {
-            return MetadataRefusal.EndBeforeBase;
-        }
-
         bool isContent = command.Facts.IsValid && (command.Holes == 0 || (command.Holes > 0 && command.Holes < command.End - segment.Base));
-        if (!isContent || command.End.Value > Limits.MetadataNumberMax || segment.Epoch.Value >= Limits.MetadataNumberMax)
-        {
-            return MetadataRefusal.InvalidValue;
-        }
-
-        return state.SegmentCount >= (isClean ? bounds.SegmentsForRollover : bounds.Segments) || segment.Number.Value >= Limits.SegmentNumberMax
-            ? MetadataRefusal.TooManySegments
+        bool hasRoom = state.SegmentCount < (isClean ? bounds.SegmentsForRollover : bounds.Segments) && segment.Number.Value < Limits.SegmentNumberMax;
+        return segment.Epoch != command.Epoch ? MetadataRefusal.WrongEpoch
+            : isClean && command.Proposer != segment.Leader ? MetadataRefusal.NotTheLeader
+            : !isClean && command.Proposer != segment.Coordinator ? MetadataRefusal.NotTheCoordinator
+            : command.End < segment.Base ? MetadataRefusal.EndBeforeBase
+            : !isContent || command.End.Value > Limits.MetadataNumberMax || segment.Epoch.Value >= Limits.MetadataNumberMax ? MetadataRefusal.InvalidValue
+            : !hasRoom ? MetadataRefusal.TooManySegments
             : MetadataRefusal.None;
     }
 

@@ -53,26 +53,19 @@ internal static class TopicTransitions
             return MetadataTransition.Refused(state, MetadataRefusal.UnknownTopic);
         }
 
-        MetadataResult answer = new(MetadataOutcome.AlreadyApplied) { Topic = topic.Id, Version = topic.ConfigurationVersion };
-        if (!command.Configuration.IsValid)
+        MetadataResult? unchanged = !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataRefusal.InvalidConfiguration)
+            : topic.Configuration == command.Configuration ? new MetadataResult(MetadataOutcome.AlreadyApplied)
+            : topic.ConfigurationVersion != command.Expected ? MetadataResult.Refuse(MetadataRefusal.ConfigurationChanged)
+            : null;
+        if (unchanged is not null)
         {
-            return MetadataTransition.Unchanged(state, answer with { Outcome = MetadataOutcome.Refused, Refusal = MetadataRefusal.InvalidConfiguration });
-        }
-
-        if (topic.Configuration == command.Configuration)
-        {
-            return MetadataTransition.Unchanged(state, answer);
-        }
-
-        if (topic.ConfigurationVersion != command.Expected)
-        {
-            return MetadataTransition.Unchanged(state, answer with { Outcome = MetadataOutcome.Refused, Refusal = MetadataRefusal.ConfigurationChanged });
+            return MetadataTransition.Unchanged(state, unchanged with { Topic = topic.Id, Version = topic.ConfigurationVersion });
         }
 
         TopicMetadata after = topic with { Configuration = command.Configuration, ConfigurationVersion = topic.ConfigurationVersion.Next };
         return MetadataTransition.Done(
             state.With(after),
-            answer with { Outcome = MetadataOutcome.Done, Version = after.ConfigurationVersion },
+            new MetadataResult(MetadataOutcome.Done) { Topic = topic.Id, Version = after.ConfigurationVersion },
             new TopicConfigured(after.Id, after.ConfigurationVersion, after.Configuration));
     }
 
@@ -102,38 +95,17 @@ internal static class TopicTransitions
 
     private static MetadataResult? Check(ClusterMetadata state, CreateTopic command, MetadataBounds bounds)
     {
-        if (!command.Configuration.IsValid)
-        {
-            return MetadataResult.Refuse(MetadataRefusal.InvalidConfiguration);
-        }
-
-        if (state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax)
-        {
-            return MetadataResult.Refuse(MetadataRefusal.TooManyTopics);
-        }
-
-        if (!command.Starts.IsEmpty && (command.Starts.Length != command.Partitions.Length || command.Starts.Any(static start => start.Value > Limits.MetadataNumberMax)))
-        {
-            return MetadataResult.Refuse(MetadataRefusal.InvalidValue);
-        }
-
-        return CheckAssignments(state, command.Partitions, 0, bounds);
+        bool areStartsSound = command.Starts.IsEmpty || (command.Starts.Length == command.Partitions.Length && command.Starts.All(static start => start.Value <= Limits.MetadataNumberMax));
+        return !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataRefusal.InvalidConfiguration)
+            : state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax ? MetadataResult.Refuse(MetadataRefusal.TooManyTopics)
+            : !areStartsSound ? MetadataResult.Refuse(MetadataRefusal.InvalidValue)
+            : CheckAssignments(state, command.Partitions, 0, bounds);
     }
 
-    private static MetadataResult? CheckAssignments(ClusterMetadata state, ImmutableArray<SegmentAssignment> assignments, int present, MetadataBounds bounds)
-    {
-        if (assignments.Length < 1 || present + assignments.Length > Limits.TopicPartitionsMax)
-        {
-            return MetadataResult.Refuse(MetadataRefusal.InvalidPartitionCount);
-        }
-
-        if (state.SegmentCount + assignments.Length > bounds.SegmentsForRollover)
-        {
-            return MetadataResult.Refuse(MetadataRefusal.TooManySegments);
-        }
-
-        return assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
-    }
+    private static MetadataResult? CheckAssignments(ClusterMetadata state, ImmutableArray<SegmentAssignment> assignments, int present, MetadataBounds bounds) =>
+        assignments.Length < 1 || present + assignments.Length > Limits.TopicPartitionsMax ? MetadataResult.Refuse(MetadataRefusal.InvalidPartitionCount)
+        : state.SegmentCount + assignments.Length > bounds.SegmentsForRollover ? MetadataResult.Refuse(MetadataRefusal.TooManySegments)
+        : assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
 
     /// <summary>
     /// A restored topic skips as many ids as the last three bytes of its random id say. Readers and receipts of the old cluster name topics by this number, and must not take the restored one for theirs.
