@@ -34,8 +34,8 @@ public sealed class HoleTests
     [Fact]
     public void AcknowledgeAsync_OverHoles_MovesThePositionPastThem() => Run(async cluster =>
     {
-        GroupRead first = await Receive(cluster[1], 2);
-        GroupRead others = await Receive(cluster[2], 9);
+        GroupAnswer first = await Receive(cluster[1], 2);
+        GroupAnswer others = await Receive(cluster[2], 9);
         Values(first).ShouldBe([0, 4]);
         Values(others).ShouldBe([8, 12, 16, 20]);
         (await cluster[1].Groups.AcknowledgeAsync(Topic, Billing, Receipts(others), CancellationToken.None)).Late.ShouldBeEmpty();
@@ -57,12 +57,12 @@ public sealed class HoleTests
             return test(cluster);
         });
 
-    private static Task<GroupRead> Receive(FakeNode node, int max) =>
+    private static Task<GroupAnswer> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, TimeSpan.FromSeconds(12), TimeSpan.Zero, CancellationToken.None).AsTask();
 
     private static async Task<GroupPlace> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
 
-    private static int[] Values(GroupRead read) => [.. read.Deliveries.Select(delivery => (int)delivery.Entry.Value.Span[0])];
+    private static int[] Values(GroupAnswer read) => [.. read.Deliveries.Select(delivery => (int)delivery.Entry.Value.Span[0])];
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRead read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupAnswer read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 }

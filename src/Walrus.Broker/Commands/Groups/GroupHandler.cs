@@ -19,7 +19,7 @@ internal sealed class GroupHandler(TopicLookup topics, ConsumerGroups groups, Co
             return search.NotFound;
         }
 
-        GroupDescription description = await groups.DescribeAsync(topic.Id, group, CancellationToken.None);
+        GroupAnswer description = await groups.DescribeAsync(topic.Id, group, CancellationToken.None);
         if (description.Fate == CursorFate.Empty)
         {
             return Reply.Error(GroupErrors.UnknownGroup(name, group));

@@ -27,7 +27,7 @@ internal sealed class GroupReadHandler(RequestKind kind, TopicLookup topics, Con
 
     private async ValueTask<Reply> ReadAsync(TopicMetadata topic, GroupRequest group, CancellationToken left)
     {
-        GroupRead read;
+        GroupAnswer read;
         try
         {
             read = await (group.Wait == TimeSpan.Zero ? CallAsync(topic.Id, group, CancellationToken.None) : WaitAsync(topic.Id, group, left));
@@ -49,7 +49,7 @@ internal sealed class GroupReadHandler(RequestKind kind, TopicLookup topics, Con
     /// Ends with the connection: what came later would reach no consumer, and be lost (TAKE) or held back for its time (RECEIVE). But a client may close its side right behind its last request, and
     /// still gets what is there.
     /// </summary>
-    private async ValueTask<GroupRead> WaitAsync(TopicId topic, GroupRequest group, CancellationToken left)
+    private async ValueTask<GroupAnswer> WaitAsync(TopicId topic, GroupRequest group, CancellationToken left)
     {
         long began = time.GetTimestamp();
         using CancellationTokenSource over = new(Timeout.InfiniteTimeSpan, time);
@@ -70,7 +70,7 @@ internal sealed class GroupReadHandler(RequestKind kind, TopicLookup topics, Con
         return await CallAsync(topic, group, over.Token);
     }
 
-    private ValueTask<GroupRead> CallAsync(TopicId topic, GroupRequest group, CancellationToken cancellationToken) => kind == RequestKind.Take
+    private ValueTask<GroupAnswer> CallAsync(TopicId topic, GroupRequest group, CancellationToken cancellationToken) => kind == RequestKind.Take
         ? groups.TakeAsync(topic, group.Group, group.EntriesMax, group.Wait, cancellationToken)
         : groups.ReceiveAsync(topic, group.Group, group.EntriesMax, group.Visibility, group.Wait, cancellationToken);
 

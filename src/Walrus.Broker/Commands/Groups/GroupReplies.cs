@@ -16,5 +16,5 @@ internal static class GroupReplies
     };
 
     /// <summary><c>OK</c>, or why not.</summary>
-    public static Reply Of(GroupChange change, TopicName topic) => change.Fate == CursorFate.Done ? Reply.Ok : Failure(change.Fate, topic, change.Reason);
+    public static Reply Of(GroupAnswer change, TopicName topic) => change.Fate == CursorFate.Done ? Reply.Ok : Failure(change.Fate, topic, change.Reason);
 }

@@ -22,7 +22,7 @@ internal sealed class GroupsHandler(TopicLookup topics, ConsumerGroups groups, A
             return search.NotFound;
         }
 
-        GroupList list = await groups.ListAsync(topic.Id, CancellationToken.None);
+        GroupAnswer list = await groups.ListAsync(topic.Id, CancellationToken.None);
         return list.Fate == CursorFate.Done
             ? Reply.Json(JsonSerializer.SerializeToUtf8Bytes(new GroupsDocument(name.Value, [.. list.Names.Where(group => gate.Shows(session, group)).Select(group => group.Value)]), ProtocolJson.Default.GroupsDocument))
             : GroupReplies.Failure(list.Fate, name, list.Reason);

@@ -61,7 +61,7 @@ internal sealed class SeekHandler(TopicLookup topics, ConsumerGroups groups, Com
     {
         for (int index = 0; index < positions.Length; index++)
         {
-            GroupChange change = await groups.SeekAsync(topic.PartitionId(first + index), group, positions[index], CancellationToken.None);
+            GroupAnswer change = await groups.SeekAsync(topic.PartitionId(first + index), group, positions[index], CancellationToken.None);
             if (change.Fate != CursorFate.Done)
             {
                 bool isPartDone = index > 0 && change.Fate == CursorFate.Unavailable;

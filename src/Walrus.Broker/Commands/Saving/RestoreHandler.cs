@@ -105,7 +105,7 @@ internal sealed class RestoreHandler(TopicLookup topics, IClusterView view, Data
                 return notThere;
             }
 
-            GroupChange change = await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, CancellationToken.None);
+            GroupAnswer change = await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, CancellationToken.None);
             if (change.Fate != CursorFate.Done)
             {
                 return GroupReplies.Of(change, new TopicName(group.Topic));

@@ -48,8 +48,8 @@ public sealed class ConsumerGroups : IAsyncDisposable
     /// <param name="wait">How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="OperationCanceledException">The token was cancelled. Entries may have been consumed without reaching any caller.</exception>
-    public ValueTask<GroupRead> TakeAsync(TopicId topic, CursorName group, int entriesMax, TimeSpan wait, CancellationToken cancellationToken) =>
-        ReadAsync(new GroupQuestion(GroupVerb.Take, new GroupKey(topic, group)) { EntriesMax = entriesMax, Wait = wait }, cancellationToken);
+    public ValueTask<GroupAnswer> TakeAsync(TopicId topic, CursorName group, int entriesMax, TimeSpan wait, CancellationToken cancellationToken) =>
+        CallAsync(new GroupQuestion(GroupVerb.Take, new GroupKey(topic, group)) { EntriesMax = entriesMax, Wait = wait }, cancellationToken);
 
     /// <summary>
     /// The next entries of a group, for this consumer to acknowledge within <paramref name="visibility"/>; what is not acknowledged then is handed out again, before entries that were not handed out
@@ -62,8 +62,8 @@ public sealed class ConsumerGroups : IAsyncDisposable
     /// <param name="wait">How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="OperationCanceledException">The token was cancelled. Entries may have been handed out, and come back.</exception>
-    public ValueTask<GroupRead> ReceiveAsync(
-        TopicId topic, CursorName group, int entriesMax, TimeSpan visibility, TimeSpan wait, CancellationToken cancellationToken) => ReadAsync(
+    public ValueTask<GroupAnswer> ReceiveAsync(
+        TopicId topic, CursorName group, int entriesMax, TimeSpan visibility, TimeSpan wait, CancellationToken cancellationToken) => CallAsync(
         new GroupQuestion(GroupVerb.Receive, new GroupKey(topic, group)) { EntriesMax = entriesMax, Visibility = visibility, Wait = wait },
         cancellationToken);
 
@@ -89,18 +89,14 @@ public sealed class ConsumerGroups : IAsyncDisposable
     /// when it is not there.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. It may have been done.</exception>
-    public async ValueTask<GroupChange> SeekAsync(PartitionId partition, CursorName group, Offset position, CancellationToken cancellationToken)
-    {
-        GroupQuestion question = new(GroupVerb.Place, new GroupKey(partition.Topic, group)) { Partition = partition.Number, Position = position };
-        GroupAnswer answer = await CallAsync(question, cancellationToken);
-        return new GroupChange(answer.Fate, answer.Reason);
-    }
+    public ValueTask<GroupAnswer> SeekAsync(PartitionId partition, CursorName group, Offset position, CancellationToken cancellationToken) =>
+        CallAsync(new GroupQuestion(GroupVerb.Place, new GroupKey(partition.Topic, group)) { Partition = partition.Number, Position = position }, cancellationToken);
 
     /// <summary>Puts a group where it was in another cluster: as <see cref="SeekAsync"/>, and the entries of <paramref name="done"/> are never handed out.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. It may be done in part.</exception>
-    public async ValueTask<GroupChange> ResumeAsync(PartitionId partition, CursorName group, Offset position, ImmutableArray<OffsetRange> done, CancellationToken cancellationToken)
+    public async ValueTask<GroupAnswer> ResumeAsync(PartitionId partition, CursorName group, Offset position, ImmutableArray<OffsetRange> done, CancellationToken cancellationToken)
     {
-        GroupChange change = await SeekAsync(partition, group, position, cancellationToken);
+        GroupAnswer change = await SeekAsync(partition, group, position, cancellationToken);
         IEnumerable<Offset> offsets = done.SelectMany(static range => Enumerable.Range(0, checked((int)range.Count)).Select(index => range.From + index));
         foreach (Offset[] some in offsets.Chunk(Limits.GroupReceiptsMax))
         {
@@ -111,7 +107,7 @@ public sealed class ConsumerGroups : IAsyncDisposable
 
             ImmutableArray<DeliveryReceipt> receipts = [.. some.Select(offset => new DeliveryReceipt(partition.Number, offset, HandOutStamp.Last))];
             GroupSettlement settled = await AcknowledgeAsync(partition.Topic, group, receipts, cancellationToken);
-            change = new GroupChange(settled.Fate, settled.Reason);
+            change = new GroupAnswer(settled.Fate, settled.Reason);
         }
 
         return change;
@@ -119,30 +115,23 @@ public sealed class ConsumerGroups : IAsyncDisposable
 
     /// <summary>Where a group is.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<GroupDescription> DescribeAsync(TopicId topic, CursorName group, CancellationToken cancellationToken)
-    {
-        GroupAnswer answer = await CallAsync(new GroupQuestion(GroupVerb.Describe, new GroupKey(topic, group)), cancellationToken);
-        return new GroupDescription(answer.Fate, answer.Places, answer.Reason);
-    }
+    public ValueTask<GroupAnswer> DescribeAsync(TopicId topic, CursorName group, CancellationToken cancellationToken) =>
+        CallAsync(new GroupQuestion(GroupVerb.Describe, new GroupKey(topic, group)), cancellationToken);
 
     /// <summary>Forgets a group; also done when there is none.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. The group may be gone.</exception>
-    public async ValueTask<GroupChange> DeleteAsync(TopicId topic, CursorName group, CancellationToken cancellationToken)
-    {
-        GroupAnswer answer = await CallAsync(new GroupQuestion(GroupVerb.Drop, new GroupKey(topic, group)), cancellationToken);
-        return new GroupChange(answer.Fate, answer.Reason);
-    }
+    public ValueTask<GroupAnswer> DeleteAsync(TopicId topic, CursorName group, CancellationToken cancellationToken) =>
+        CallAsync(new GroupQuestion(GroupVerb.Drop, new GroupKey(topic, group)), cancellationToken);
 
-    /// <summary>The groups of a topic, of all owners; of none when one of them cannot be asked.</summary>
+    /// <summary>The groups of a topic, of all owners, in the order of their characters; of none when one of them cannot be asked.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<GroupList> ListAsync(TopicId topic, CancellationToken cancellationToken)
+    public async ValueTask<GroupAnswer> ListAsync(TopicId topic, CancellationToken cancellationToken)
     {
         int shares = _route.View.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
         GroupAnswer[] answers = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(
             new GroupQuestion(GroupVerb.List, new GroupKey(topic, default)) { Share = new PartitionNumber(share) }, cancellationToken).AsTask()));
-        return Array.Find(answers, answer => answer.Fate != CursorFate.Done) is { } failure
-            ? new GroupList(failure.Fate, [], failure.Reason)
-            : new GroupList(CursorFate.Done, [.. answers.SelectMany(answer => answer.Names).OrderBy(name => name.Value, StringComparer.Ordinal)]);
+        int failed = Array.FindIndex(answers, answer => answer.Fate != CursorFate.Done);
+        return failed >= 0 ? answers[failed] : GroupAnswer.Done with { Names = [.. answers.SelectMany(answer => answer.Names).OrderBy(name => name.Value, StringComparer.Ordinal)] };
     }
 
     /// <summary>
@@ -153,12 +142,6 @@ public sealed class ConsumerGroups : IAsyncDisposable
 
     /// <summary>Ends what waits, as not done. Answers that are on their way end as unknown.</summary>
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
-
-    private async ValueTask<GroupRead> ReadAsync(GroupQuestion question, CancellationToken cancellationToken)
-    {
-        GroupAnswer answer = await CallAsync(question, cancellationToken);
-        return new GroupRead(answer.Fate, answer.Deliveries, answer.Reason) { Holds = answer.Holds };
-    }
 
     private async ValueTask<GroupSettlement> SettleAsync(GroupQuestion question, CancellationToken cancellationToken)
     {

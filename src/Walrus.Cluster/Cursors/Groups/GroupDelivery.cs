@@ -9,28 +9,11 @@ namespace Walrus.Cluster;
 /// <param name="Entry">The entry, without key and headers.</param>
 public readonly record struct GroupDelivery(DeliveryReceipt Receipt, int Count, Entry Entry);
 
-/// <summary>The result of a call for entries. Dispose it when their values are no longer used; otherwise they are left to the collector.</summary>
-/// <param name="Fate">How it ended; empty when there was nothing to hand out.</param>
-/// <param name="Deliveries">The entries, in the order of each partition. Their values are lent until <see cref="Dispose"/>.</param>
-/// <param name="Reason">Which node failed and why, as text; null when done or empty.</param>
-public readonly record struct GroupRead(CursorFate Fate, ImmutableArray<GroupDelivery> Deliveries, string? Reason = null) : IDisposable
-{
-    internal ValueHolds? Holds { get; init; }
-
-    /// <summary>Gives the values back, of this and of every copy of it. Any number of times.</summary>
-    public void Dispose() => Holds?.Dispose();
-}
-
 /// <summary>The end of a call about entries that consumers have.</summary>
 /// <param name="Fate">How it ended.</param>
 /// <param name="Late">The receipts that say nothing any more: for those nothing was done, for all others it was.</param>
 /// <param name="Reason">Which node failed and why, as text; null when done.</param>
 public readonly record struct GroupSettlement(CursorFate Fate, ImmutableArray<DeliveryReceipt> Late, string? Reason = null);
-
-/// <summary>The end of a call that changes a group.</summary>
-/// <param name="Fate">How it ended.</param>
-/// <param name="Reason">Which node failed and why, as text; null when done.</param>
-public readonly record struct GroupChange(CursorFate Fate, string? Reason = null);
 
 /// <summary>Where a group is in one partition.</summary>
 /// <param name="Partition">Which.</param>
@@ -44,15 +27,3 @@ public readonly record struct GroupPlace(PartitionNumber Partition, Offset Posit
 /// <param name="Name">Its name.</param>
 /// <param name="Places">Where it is; partitions that are not named are at their start.</param>
 public sealed record GroupStanding(TopicId Topic, CursorName Name, ImmutableArray<GroupPlace> Places);
-
-/// <summary>The end of a question where a group is.</summary>
-/// <param name="Fate">How it ended; empty when there is no such group.</param>
-/// <param name="Places">Of each partition of which the group's owner knows something; it is at the start of the others.</param>
-/// <param name="Reason">Which node failed and why, as text; null when done or empty.</param>
-public readonly record struct GroupDescription(CursorFate Fate, ImmutableArray<GroupPlace> Places, string? Reason = null);
-
-/// <summary>The end of a question for a topic's groups.</summary>
-/// <param name="Fate">How it ended.</param>
-/// <param name="Names">Their names in the order of their characters.</param>
-/// <param name="Reason">Which node failed and why, as text; null when done.</param>
-public readonly record struct GroupList(CursorFate Fate, ImmutableArray<CursorName> Names, string? Reason = null);

@@ -32,8 +32,8 @@ public sealed class ConsumerGroupTests
     public void ReceiveAsync_ByTwoConsumers_SharesTheEntries() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4);
-        GroupRead here = await Receive(cluster[1], 2);
-        GroupRead there = await Receive(cluster[2], 9);
+        GroupAnswer here = await Receive(cluster[1], 2);
+        GroupAnswer there = await Receive(cluster[2], 9);
         Values(here).ShouldBe([1, 2]);
         Values(there).ShouldBe([3, 4]);
         here.Deliveries.ShouldAllBe(delivery => delivery.Count == 1);
@@ -51,12 +51,12 @@ public sealed class ConsumerGroupTests
     public void ReceiveAsync_AfterItsTime_HandsOutAgainBeforeNewEntries() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        GroupRead first = await Receive(cluster[1], 2);
+        GroupAnswer first = await Receive(cluster[1], 2);
         await Pause(cluster, Visibility - TimeSpan.FromSeconds(1));
         Values(await Receive(cluster[2], 1)).ShouldBe([3], "its time has not passed");
         await Pause(cluster, TimeSpan.FromSeconds(2));
         cluster.Put(Logs, 4);
-        GroupRead again = await Receive(cluster[2], 9);
+        GroupAnswer again = await Receive(cluster[2], 9);
         Values(again).ShouldBe([1, 2, 4]);
         again.Deliveries.Select(delivery => delivery.Count).ShouldBe([2, 2, 1]);
         GroupSettlement late = await Acknowledge(cluster[1], first);
@@ -70,10 +70,10 @@ public sealed class ConsumerGroupTests
     public void ReleaseAsync_OfEntries_HandsThemOutAtOnce() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        GroupRead first = await Receive(cluster[1], 2);
+        GroupAnswer first = await Receive(cluster[1], 2);
         GroupSettlement released = await cluster[2].Groups.ReleaseAsync(Topic, Billing, Receipts(first), CancellationToken.None);
         released.Late.ShouldBeEmpty();
-        GroupRead again = await Receive(cluster[2], 9);
+        GroupAnswer again = await Receive(cluster[2], 9);
         Values(again).ShouldBe([1, 2, 3]);
         again.Deliveries.Select(delivery => delivery.Count).ShouldBe([2, 2, 1]);
         (await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(first), CancellationToken.None)).Late.Length.ShouldBe(2);
@@ -83,7 +83,7 @@ public sealed class ConsumerGroupTests
     public void ExtendAsync_OfAnEntry_KeepsItLonger() => Run(async cluster =>
     {
         cluster.Put(Logs, 1);
-        GroupRead first = await Receive(cluster[1], 1);
+        GroupAnswer first = await Receive(cluster[1], 1);
         await Pause(cluster, Visibility - TimeSpan.FromSeconds(1));
         (await cluster[2].Groups.ExtendAsync(Topic, Billing, Receipts(first), Visibility, CancellationToken.None)).Late.ShouldBeEmpty();
         await Pause(cluster, TimeSpan.FromSeconds(5));
@@ -96,12 +96,12 @@ public sealed class ConsumerGroupTests
     [Fact]
     public void ReceiveAsync_ThatWaits_GetsWhatComesFirst() => Run(async cluster =>
     {
-        Task<GroupRead> waiting = Receive(cluster[2], 1, TimeSpan.FromSeconds(8));
-        Task<GroupRead> second = Receive(cluster[3], 1, TimeSpan.FromSeconds(8));
+        Task<GroupAnswer> waiting = Receive(cluster[2], 1, TimeSpan.FromSeconds(8));
+        Task<GroupAnswer> second = Receive(cluster[3], 1, TimeSpan.FromSeconds(8));
         await Pause(cluster, TimeSpan.FromSeconds(1));
         waiting.IsCompleted.ShouldBeFalse();
         cluster.Put(Logs, 1);
-        GroupRead got = await waiting;
+        GroupAnswer got = await waiting;
         Values(got).ShouldBe([1]);
         second.IsCompleted.ShouldBeFalse("one entry is for one consumer");
         await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(got), CancellationToken.None);
@@ -116,7 +116,7 @@ public sealed class ConsumerGroupTests
     public void ReceiveAsync_OfAConsumerThatLeft_HoldsNobodyUp() => Run(async cluster =>
     {
         using CancellationTokenSource left = new();
-        Task<GroupRead> waiting = cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), left.Token).AsTask();
+        Task<GroupAnswer> waiting = cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), left.Token).AsTask();
         await left.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => waiting);
         cluster.Put(Logs, 1, 2);
@@ -134,12 +134,12 @@ public sealed class ConsumerGroupTests
     public void ReceiveAsync_WhoseOwnerChangesWhileItWaits_WaitsForTheRestOfItsTime(int seconds) => Run(async cluster =>
     {
         long began = cluster.Time.GetTimestamp();
-        Task<GroupRead> waiting = Receive(cluster[2], 1, Limits.GroupWaitMax);
+        Task<GroupAnswer> waiting = Receive(cluster[2], 1, Limits.GroupWaitMax);
         await Pause(cluster, TimeSpan.FromSeconds(seconds));
         cluster.Roll(Moves, 3);
         cluster.TellAll();
 
-        GroupRead read = await waiting;
+        GroupAnswer read = await waiting;
 
         read.Fate.ShouldBe(CursorFate.Empty, read.Reason);
         cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.GroupWaitMax, Limits.GroupWaitMax + TimeSpan.FromSeconds(1));
@@ -150,7 +150,7 @@ public sealed class ConsumerGroupTests
     {
         cluster.Put(Logs, 1);
         _ = await cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, TimeSpan.FromSeconds(2), TimeSpan.Zero, CancellationToken.None);
-        GroupRead again = await Receive(cluster[3], 1, TimeSpan.FromSeconds(6));
+        GroupAnswer again = await Receive(cluster[3], 1, TimeSpan.FromSeconds(6));
         Values(again).ShouldBe([1]);
         again.Deliveries[0].Count.ShouldBe(2);
     });
@@ -159,7 +159,7 @@ public sealed class ConsumerGroupTests
     public void Rollover_AtTheSameNode_LeavesConsumersWhatTheyHaveUntilItsTimePasses() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5);
-        GroupRead first = await Receive(cluster[3], 4);
+        GroupAnswer first = await Receive(cluster[3], 4);
         _ = await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[2].Receipt], CancellationToken.None);
         _ = await cluster[3].Groups.ReleaseAsync(Topic, Billing, [first.Deliveries[1].Receipt], CancellationToken.None);
         await Pause(cluster, Visibility / 2);
@@ -171,13 +171,13 @@ public sealed class ConsumerGroupTests
         }
 
         (await Place(cluster[3])).ShouldBe(new GroupPlace(PartitionNumber.First, Offset.Zero, 1, 2));
-        GroupRead next = await Receive(cluster[2], 9);
+        GroupAnswer next = await Receive(cluster[2], 9);
         Values(next).ShouldBe([2, 5]);
         next.Deliveries.Select(delivery => delivery.Count).ShouldBe([2, 1]);
         (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[3].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
 
         await Pause(cluster, Visibility / 2);
-        GroupRead expired = await Receive(cluster[2], 9);
+        GroupAnswer expired = await Receive(cluster[2], 9);
         Values(expired).ShouldBe([1]);
         expired.Deliveries[0].Count.ShouldBe(2);
     });
@@ -186,12 +186,12 @@ public sealed class ConsumerGroupTests
     public void Rollover_WhileCallsWaitForTheLog_HandsOutNothingTwiceAndSkipsNothing() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupRead first = await Receive(cluster[1], 1);
+        GroupAnswer first = await Receive(cluster[1], 1);
         cluster[1].Appender.Refuse = partition => partition == Moves ? new AppendOutcome(AppendFate.RollingOver) : null;
         using CancellationTokenSource slow = new();
         Task acknowledging = cluster[1].Groups.AcknowledgeAsync(Topic, Billing, Receipts(first), slow.Token).AsTask();
-        Task<GroupRead> taking = Take(cluster[2], 2);
-        Task<GroupRead> receiving = Receive(cluster[3], 2);
+        Task<GroupAnswer> taking = Take(cluster[2], 2);
+        Task<GroupAnswer> receiving = Receive(cluster[3], 2);
         await Pause(cluster, TimeSpan.FromSeconds(1));
         await slow.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(() => acknowledging);
@@ -209,7 +209,7 @@ public sealed class ConsumerGroupTests
     public void NextOwner_OnAnotherNode_HandsOutOnlyWhatWasNotAcknowledged() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupRead first = await Receive(cluster[3], 4);
+        GroupAnswer first = await Receive(cluster[3], 4);
         _ = await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[0].Receipt, first.Deliveries[2].Receipt], CancellationToken.None);
         cluster.Roll(Moves, 2);
         cluster.TellAll();
@@ -217,7 +217,7 @@ public sealed class ConsumerGroupTests
 
         // What nobody else was given since is acknowledged by its old receipt.
         (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[3].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
-        GroupRead again = await Receive(cluster[1], 9);
+        GroupAnswer again = await Receive(cluster[1], 9);
         Values(again).ShouldBe([2, 5, 6]);
         (await cluster[3].Groups.AcknowledgeAsync(Topic, Billing, [first.Deliveries[1].Receipt], CancellationToken.None)).Late.Length.ShouldBe(1, "another consumer has it");
         (await Acknowledge(cluster[2], again)).Late.ShouldBeEmpty();
@@ -229,7 +229,7 @@ public sealed class ConsumerGroupTests
     public void AcknowledgeAsync_AgainWhileTheFirstOneWaitsToBeWrittenByAnOwnerThatGoes_IsNotDoneByThat() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2);
-        GroupRead got = await Receive(cluster[1], 2);
+        GroupAnswer got = await Receive(cluster[1], 2);
         cluster[1].Appender.Refuse = partition => partition == Moves ? new AppendOutcome(AppendFate.RollingOver) : null;
         using CancellationTokenSource first = new();
         Task given = cluster[1].Groups.AcknowledgeAsync(Topic, Billing, Receipts(got), first.Token).AsTask();
@@ -249,7 +249,7 @@ public sealed class ConsumerGroupTests
     public void AcknowledgeAsync_WhoseRecordEndsUnknown_IsRepeatedUntilItHolds() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2);
-        GroupRead first = await Receive(cluster[2], 1);
+        GroupAnswer first = await Receive(cluster[2], 1);
         bool isLost = true;
         cluster[1].Appender.LosesAnswer = partition => partition == Moves && isLost;
         Task<GroupSettlement> settling = Acknowledge(cluster[2], first);
@@ -282,7 +282,7 @@ public sealed class ConsumerGroupTests
         cluster.Put(Logs, 1, 2, 3);
         int asked = 0;
         cluster[2].Calls.Fault = _ => asked++ == 0 ? LinkFault.LostAfter : LinkFault.None;
-        GroupRead read = await Receive(cluster[2], 1);
+        GroupAnswer read = await Receive(cluster[2], 1);
         Values(read).ShouldBe([2], "the first is with nobody until its time has passed");
         asked = 0;
         (await Acknowledge(cluster[2], read)).Fate.ShouldBe(CursorFate.Done);
@@ -319,7 +319,7 @@ public sealed class ConsumerGroupTests
     public void SeekAsync_BackAndForth_ForgetsWhatConsumersHave() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4);
-        GroupRead first = await Receive(cluster[2], 3);
+        GroupAnswer first = await Receive(cluster[2], 3);
         (await cluster[3].Groups.SeekAsync(Logs, Billing, new Offset(1), CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
         (await Acknowledge(cluster[2], first)).Late.Length.ShouldBe(3);
         Values(await Take(cluster[2], 9)).ShouldBe([2, 3, 4]);
@@ -367,7 +367,7 @@ public sealed class ConsumerGroupTests
     public void AnyCall_OfADeletedTopic_IsGone() => Run(async cluster =>
     {
         cluster.Put(Logs, 1);
-        Task<GroupRead> waiting = cluster[3].Groups.ReceiveAsync(Topic, new CursorName("w"), 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
+        Task<GroupAnswer> waiting = cluster[3].Groups.ReceiveAsync(Topic, new CursorName("w"), 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
         _ = await waiting;
         cluster.Scene.Does(new DeleteTopic(Topic));
         cluster[1].Learn(cluster.Scene.State);
@@ -380,7 +380,7 @@ public sealed class ConsumerGroupTests
     {
         cluster.Put(Logs, 1);
         cluster[1].Reader.Fails = partition => partition == Logs;
-        GroupRead read = await Receive(cluster[2], 1);
+        GroupAnswer read = await Receive(cluster[2], 1);
         read.Fate.ShouldBe(CursorFate.Unavailable);
         read.Reason.ShouldNotBeNull().ShouldContain("the fake does not read now");
         cluster[1].Reader.Fails = _ => false;
@@ -405,32 +405,32 @@ public sealed class ConsumerGroupTests
         }
 
         got.Order().ToArray().ShouldBe([10, 11, 12, 20, 21, 22]);
-        GroupDescription description = await cluster[1].Groups.DescribeAsync(wide, Billing, CancellationToken.None);
+        GroupAnswer description = await cluster[1].Groups.DescribeAsync(wide, Billing, CancellationToken.None);
         description.Places.Select(place => place.Position).ShouldBe([new Offset(2), new Offset(2), new Offset(2)]);
     });
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<GroupRead> Take(FakeNode node, int max) => node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
+    private static Task<GroupAnswer> Take(FakeNode node, int max) => node.Groups.TakeAsync(Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
 
-    private static Task<GroupRead> Receive(FakeNode node, int max, TimeSpan wait = default) =>
+    private static Task<GroupAnswer> Receive(FakeNode node, int max, TimeSpan wait = default) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, Visibility, wait, CancellationToken.None).AsTask();
 
-    private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupRead read) =>
+    private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupAnswer read) =>
         node.Groups.AcknowledgeAsync(Topic, Billing, Receipts(read), CancellationToken.None).AsTask();
 
     private static async Task<GroupPlace> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
 
     private static async Task<string[]> List(FakeNode node)
     {
-        GroupList list = await node.Groups.ListAsync(Topic, CancellationToken.None);
+        GroupAnswer list = await node.Groups.ListAsync(Topic, CancellationToken.None);
         list.Fate.ShouldBe(CursorFate.Done, list.Reason);
         return [.. list.Names.Select(name => name.Value)];
     }
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRead read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupAnswer read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 
-    private static byte[] Values(GroupRead read)
+    private static byte[] Values(GroupAnswer read)
     {
         read.Fate.ShouldBe(CursorFate.Done, read.Reason);
         return [.. read.Deliveries.Select(delivery => delivery.Entry.Value.Span[0])];

@@ -15,10 +15,10 @@ public sealed class GoneEntriesTests
     public void ReceiveAsync_OfTrimmedEntries_GoesOnAtTheStart() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        GroupRead first = await Receive(cluster[1], 3);
+        GroupAnswer first = await Receive(cluster[1], 3);
         (await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(first), CancellationToken.None)).Late.ShouldBeEmpty();
         cluster.GiveUpFirst(Logs, 4, 5);
-        GroupRead read = await Receive(cluster[2], 9);
+        GroupAnswer read = await Receive(cluster[2], 9);
         Values(read).ShouldBe([4, 5]);
         (await Acknowledge(cluster[2], read)).Late.ShouldBeEmpty();
         (await Acknowledge(cluster[2], first)).Late.ShouldBeEmpty("they are done with, because they are gone");
@@ -33,7 +33,7 @@ public sealed class GoneEntriesTests
     public void DescribeAsync_OfAGroupWhoseEntriesWereTrimmed_CountsWhatIsLeft() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        GroupRead got = await Receive(cluster[2], 3);
+        GroupAnswer got = await Receive(cluster[2], 3);
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [got.Deliveries[1].Receipt, got.Deliveries[2].Receipt], CancellationToken.None)).Late.ShouldBeEmpty();
 
         cluster.GiveUpFirst(Logs, 4, 5);
@@ -46,7 +46,7 @@ public sealed class GoneEntriesTests
     {
         cluster.Put(Logs, 1, 2, 3);
         cluster.GiveUpFirst(Logs, 4, 5);
-        GroupRead read = await Receive(cluster[2], 9);
+        GroupAnswer read = await Receive(cluster[2], 9);
         Values(read).ShouldBe([4, 5]);
         (await Place(cluster[2])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(3), 0, 2));
         (await Acknowledge(cluster[2], read)).Late.ShouldBeEmpty();
@@ -58,7 +58,7 @@ public sealed class GoneEntriesTests
     public void ReceiveAsync_AfterEntriesWereLostThatHadBeenHandedOut_HandsOutThoseThatTakeTheirPlace() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupRead first = await Receive(cluster[2], 9);
+        GroupAnswer first = await Receive(cluster[2], 9);
         DeliveryReceipt[] done = [first.Deliveries[0].Receipt, first.Deliveries[2].Receipt, first.Deliveries[4].Receipt];
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [.. done], CancellationToken.None)).Late.ShouldBeEmpty();
 
@@ -79,7 +79,7 @@ public sealed class GoneEntriesTests
     public void ReceiveAsync_AfterMoreCameThanWasLost_HandsOutAllOfIt(bool isOwnerNew) => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupRead first = await Receive(cluster[2], 9);
+        GroupAnswer first = await Receive(cluster[2], 9);
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [.. first.Deliveries.Select(delivery => delivery.Receipt)], CancellationToken.None)).Late.ShouldBeEmpty();
 
         cluster.Lose(Logs, 4);
@@ -109,7 +109,7 @@ public sealed class GoneEntriesTests
     public void ReceiveAsync_AfterEntriesWereLostThatHadBeenReadAhead_HandsOutThoseThatTakeTheirPlace() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6);
-        GroupRead first = await Receive(cluster[2], 2);
+        GroupAnswer first = await Receive(cluster[2], 2);
         cluster.Lose(Logs, 2);
         cluster.Put(Logs, 7, 8, 9);
         (await Acknowledge(cluster[2], first)).Late.ShouldBeEmpty();
@@ -166,7 +166,7 @@ public sealed class GoneEntriesTests
         Values(await Receive(cluster[2], 9)).ShouldBe([1, 2]);
         cluster.Roll(Logs, 1);
         cluster.Put(Logs, 3, 4);
-        Task<GroupChange> seek = cluster[2].Groups.SeekAsync(Logs, Billing, new Offset(4), CancellationToken.None).AsTask();
+        Task<GroupAnswer> seek = cluster[2].Groups.SeekAsync(Logs, Billing, new Offset(4), CancellationToken.None).AsTask();
         await Task.Delay(TimeSpan.FromMilliseconds(50), cluster.Time);
         seek.IsCompleted.ShouldBeFalse();
         cluster.TellAll();
@@ -177,10 +177,10 @@ public sealed class GoneEntriesTests
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<GroupRead> Receive(FakeNode node, int max) =>
+    private static Task<GroupAnswer> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, TimeSpan.FromSeconds(12), TimeSpan.Zero, CancellationToken.None).AsTask();
 
-    private static Task<GroupRead> Take(FakeNode node, int max, TopicId? topic = null) =>
+    private static Task<GroupAnswer> Take(FakeNode node, int max, TopicId? topic = null) =>
         node.Groups.TakeAsync(topic ?? Topic, Billing, max, TimeSpan.Zero, CancellationToken.None).AsTask();
 
     private static async Task<byte[]> TakeAll(FakeNode node, TopicId? topic = null)
@@ -194,14 +194,14 @@ public sealed class GoneEntriesTests
         return [.. values];
     }
 
-    private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupRead read) =>
+    private static Task<GroupSettlement> Acknowledge(FakeNode node, GroupAnswer read) =>
         node.Groups.AcknowledgeAsync(Topic, Billing, Receipts(read), CancellationToken.None).AsTask();
 
     private static async Task<GroupPlace> Place(FakeNode node) => (await node.Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Places.ShouldHaveSingleItem();
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRead read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupAnswer read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 
-    private static byte[] Values(GroupRead read)
+    private static byte[] Values(GroupAnswer read)
     {
         read.Fate.ShouldBe(CursorFate.Done, read.Reason);
         return [.. read.Deliveries.Select(delivery => delivery.Entry.Value.Span[0])];

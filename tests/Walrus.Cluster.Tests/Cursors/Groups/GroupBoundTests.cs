@@ -26,17 +26,17 @@ public sealed class GroupBoundTests
         DeliveryReceipt last = default;
         for (int received = 0; received < Limits.GroupInFlightMax;)
         {
-            GroupRead read = await Receive(cluster[2], Limits.GroupEntriesMax);
+            GroupAnswer read = await Receive(cluster[2], Limits.GroupEntriesMax);
             read.Deliveries.Length.ShouldBeLessThanOrEqualTo(Limits.GroupEntriesMax);
             received += read.Deliveries.Length;
             last = read.Deliveries[^1].Receipt;
         }
 
-        GroupRead beyond = await Receive(cluster[2], 1);
+        GroupAnswer beyond = await Receive(cluster[2], 1);
         beyond.Fate.ShouldBe(CursorFate.Refused);
         beyond.Reason.ShouldNotBeNull().ShouldContain("too many entries are in flight");
         (await cluster[2].Groups.TakeAsync(Topic, Billing, 1, TimeSpan.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done, "what is taken for good is in nobody's hands");
-        Task<GroupRead> waiting = cluster[3].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
+        Task<GroupAnswer> waiting = cluster[3].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
         await Pause(cluster, TimeSpan.FromSeconds(1));
         waiting.IsCompleted.ShouldBeFalse();
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [last], CancellationToken.None)).Late.ShouldBeEmpty();
@@ -152,12 +152,12 @@ public sealed class GroupBoundTests
     public void Read_ForAnEntryThatCameBack_IsNotKeptWhenNothingElseIsThere() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2, 3);
-        using (GroupRead first = await Receive(cluster[1], 3))
+        using (GroupAnswer first = await Receive(cluster[1], 3))
         {
             await cluster[1].Groups.ReleaseAsync(Topic, Billing, [first.Deliveries[0].Receipt], CancellationToken.None);
         }
 
-        using (GroupRead again = await Receive(cluster[1], 1))
+        using (GroupAnswer again = await Receive(cluster[1], 1))
         {
             again.Deliveries.Length.ShouldBe(1);
         }
@@ -176,7 +176,7 @@ public sealed class GroupBoundTests
             (await cluster[1].Groups.SeekAsync(Logs, new CursorName($"g{i}"), Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Done);
         }
 
-        GroupRead read = await Receive(cluster[2], 1);
+        GroupAnswer read = await Receive(cluster[2], 1);
         read.Fate.ShouldBe(CursorFate.Refused);
         read.Reason.ShouldNotBeNull().ShouldContain($"the topic has {Limits.GroupsPerTopicMax} groups");
         (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorFate.Refused);
@@ -188,12 +188,12 @@ public sealed class GroupBoundTests
     [Fact]
     public void Waits_AtAnotherNode_BeyondTheBound_AreAnsweredAtOnce() => Run(async cluster =>
     {
-        Task<GroupRead>[] waiting =
+        Task<GroupAnswer>[] waiting =
         [
             .. Enumerable.Range(0, Limits.GroupWaitsForwardedMax)
                 .Select(_ => cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask()),
         ];
-        Task<GroupRead> beyond = cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask();
+        Task<GroupAnswer> beyond = cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask();
         await Pause(cluster, TimeSpan.FromSeconds(1));
         (await beyond).Fate.ShouldBe(CursorFate.Empty);
         waiting.ShouldAllBe(wait => !wait.IsCompleted);
@@ -206,9 +206,9 @@ public sealed class GroupBoundTests
     public void Group_ThatNobodyUses_ForgetsHowOftenEntriesWereHandedOut() => Run(async cluster =>
     {
         cluster.Put(Logs, 1);
-        GroupRead first = await Receive(cluster[1], 1);
+        GroupAnswer first = await Receive(cluster[1], 1);
         await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(first), CancellationToken.None);
-        GroupRead second = await Receive(cluster[1], 1);
+        GroupAnswer second = await Receive(cluster[1], 1);
         second.Deliveries[0].Count.ShouldBe(2);
         await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(second), CancellationToken.None);
         for (int i = 0; i < 2; i++)
@@ -236,7 +236,7 @@ public sealed class GroupBoundTests
         for (byte value = 1; value < 9; value++)
         {
             cluster.Put(wide.Of(2), value);
-            GroupRead read = await ReceiveWide(TimeSpan.Zero);
+            GroupAnswer read = await ReceiveWide(TimeSpan.Zero);
             read.Fate.ShouldBe(CursorFate.Done, read.Reason);
         }
 
@@ -245,7 +245,7 @@ public sealed class GroupBoundTests
         reader.Fails = _ => false;
         (await ReceiveWide(Limits.GroupWaitMax)).Deliveries.ShouldHaveSingleItem().Entry.Value.ToArray().ShouldBe([9], "one that is back is read");
 
-        Task<GroupRead> ReceiveWide(TimeSpan wait) => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, wait, CancellationToken.None).AsTask();
+        Task<GroupAnswer> ReceiveWide(TimeSpan wait) => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, wait, CancellationToken.None).AsTask();
     });
 
     /// <summary>Whoever had entries could not say so while others were told again and again that there may be more, and was told that nobody took it, though the group's owner was well.</summary>
@@ -255,9 +255,9 @@ public sealed class GroupBoundTests
         cluster.Create("wide", 1, 1, 1);
         TopicId wide = new(3);
         cluster.Put(wide.Of(2), 1);
-        GroupRead got = await ReceiveWide();
+        GroupAnswer got = await ReceiveWide();
         cluster[1].Reader.Fails = partition => partition.Topic == wide && partition.Number.Value < 2;
-        Task<GroupRead> waiting = ReceiveWide();
+        Task<GroupAnswer> waiting = ReceiveWide();
         await Pause(cluster, TimeSpan.FromSeconds(1));
 
         long began = cluster.Time.GetTimestamp();
@@ -267,7 +267,7 @@ public sealed class GroupBoundTests
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromMilliseconds(100));
         (await waiting).Fate.ShouldBe(CursorFate.Unavailable);
 
-        Task<GroupRead> ReceiveWide() => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
+        Task<GroupAnswer> ReceiveWide() => cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
     });
 
     [Fact]
@@ -305,7 +305,7 @@ public sealed class GroupBoundTests
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
 
-    private static Task<GroupRead> Receive(FakeNode node, int max) =>
+    private static Task<GroupAnswer> Receive(FakeNode node, int max) =>
         node.Groups.ReceiveAsync(Topic, Billing, max, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
 
     private static async Task<GroupAnswer> Ask(CursorOwnership ownership, GroupQuestion question)
@@ -315,7 +315,7 @@ public sealed class GroupBoundTests
         return await turn.End;
     }
 
-    private static ImmutableArray<DeliveryReceipt> Receipts(GroupRead read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
+    private static ImmutableArray<DeliveryReceipt> Receipts(GroupAnswer read) => [.. read.Deliveries.Select(delivery => delivery.Receipt)];
 
     private static Task Pause(FakeCluster cluster, TimeSpan time) => Task.Delay(time, cluster.Time);
 }

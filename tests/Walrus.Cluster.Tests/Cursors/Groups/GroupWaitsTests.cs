@@ -12,8 +12,8 @@ public sealed class GroupWaitsTests
     [InlineData(2)]
     public void EndWaitsAsync_OfANode_EndsTheWaitsOfItsConsumersOnly_WhoeverOwnsTheGroup(int node) => FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
     {
-        Task<GroupRead> waiting = WaitAsync(cluster[node]);
-        Task<GroupRead> other = WaitAsync(cluster[3]);
+        Task<GroupAnswer> waiting = WaitAsync(cluster[node]);
+        Task<GroupAnswer> other = WaitAsync(cluster[3]);
         await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
         long began = cluster.Time.GetTimestamp();
         using CancellationTokenSource drained = new();
@@ -33,7 +33,7 @@ public sealed class GroupWaitsTests
     [Fact]
     public void EndWaitsAsync_WhoseQuestionIsLost_AsksAgain() => FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
     {
-        Task<GroupRead> waiting = WaitAsync(cluster[2]);
+        Task<GroupAnswer> waiting = WaitAsync(cluster[2]);
         await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
         cluster[2].Calls.Fault = _ => LinkFault.LostBefore;
         using CancellationTokenSource drained = new();
@@ -54,7 +54,7 @@ public sealed class GroupWaitsTests
     {
         cluster[2].Calls.Fault = _ => LinkFault.Down;
         long began = cluster.Time.GetTimestamp();
-        Task<GroupRead> waiting = WaitAsync(cluster[2]);
+        Task<GroupAnswer> waiting = WaitAsync(cluster[2]);
         using CancellationTokenSource drained = new();
         Task ending = cluster[2].Groups.EndWaitsAsync(drained.Token);
 
@@ -65,6 +65,6 @@ public sealed class GroupWaitsTests
         await ending;
     });
 
-    private static Task<GroupRead> WaitAsync(FakeNode node) =>
+    private static Task<GroupAnswer> WaitAsync(FakeNode node) =>
         node.Groups.TakeAsync(new TopicId(1), new CursorName("billing"), 1, Limits.GroupWaitMax, CancellationToken.None).AsTask();
 }

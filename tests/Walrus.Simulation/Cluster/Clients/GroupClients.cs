@@ -122,9 +122,9 @@ internal sealed class GroupClients(ClusterWorld world)
         }
 
         long asked = world.Oracle.Groups.Ask();
-        GroupRead? answer = await node.AskAsync(
+        GroupAnswer? answer = await node.AskAsync(
             each => each.View.State.FindPartition(partition) is null ? default : each.Data.Groups.ReceiveAsync(partition.Topic, Receiving, max, visibility, wait, CancellationToken.None), world.Clock, Patience);
-        using GroupRead read = answer ?? default;
+        using GroupAnswer read = answer ?? default;
         GroupDelivery[] entries = read is { Fate: CursorFate.Done, Deliveries.IsDefault: false } ? [.. read.Deliveries] : [];
         Tell("RECEIVE", partition, node, answer?.Fate, $"{string.Join(' ', entries.Select(entry => entry.Receipt))} {answer?.Reason}");
         foreach (GroupDelivery delivery in entries)
@@ -183,7 +183,7 @@ internal sealed class GroupClients(ClusterWorld world)
         }
     }
 
-    private async Task<GroupRead?> TakeOnceAsync(PartitionId partition)
+    private async Task<GroupAnswer?> TakeOnceAsync(PartitionId partition)
     {
         if (world.Any() is not { } node)
         {
@@ -191,10 +191,10 @@ internal sealed class GroupClients(ClusterWorld world)
         }
 
         Offset before = world.Oracle.Cursors.Next(partition, Taking);
-        GroupRead? answer = await node.AskAsync(each => each.View.State.FindPartition(partition) is null
-            ? new ValueTask<GroupRead>(new GroupRead(CursorFate.Unavailable, []))
+        GroupAnswer? answer = await node.AskAsync(each => each.View.State.FindPartition(partition) is null
+            ? new ValueTask<GroupAnswer>(new GroupAnswer(CursorFate.Unavailable))
             : each.Data.Groups.TakeAsync(partition.Topic, Taking, 1, TimeSpan.Zero, CancellationToken.None), world.Clock, Patience);
-        using GroupRead read = answer ?? default;
+        using GroupAnswer read = answer ?? default;
         Tell("TAKE", partition, node, answer?.Fate, $"{(answer is { Deliveries: [var taken] } ? taken.Entry.Offset : null)} {answer?.Reason}");
         if (answer is { Fate: CursorFate.Done, Deliveries: [var delivery] })
         {

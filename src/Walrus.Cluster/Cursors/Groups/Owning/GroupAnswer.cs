@@ -2,19 +2,24 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>What an owner answers. <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried.</summary>
-internal sealed record GroupAnswer(CursorFate Fate, string? Reason = null) : IOwnerAnswer<GroupAnswer>
+/// <summary>
+/// The end of a call to a group. From an owner, <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried. Dispose one with entries when their values are no
+/// longer used; otherwise they are left to the collector.
+/// </summary>
+/// <param name="Fate">How it ended; empty when there was nothing to hand out, or no group to describe.</param>
+/// <param name="Reason">Which node failed and why, as text; null when done or empty.</param>
+public readonly record struct GroupAnswer(CursorFate Fate, string? Reason = null) : IOwnerAnswer<GroupAnswer>, IDisposable
 {
-    /// <summary>Entries that were handed out.</summary>
+    /// <summary>Entries that were handed out, in the order of each partition. Their values are lent until <see cref="Dispose"/>.</summary>
     public ImmutableArray<GroupDelivery> Deliveries { get; init; } = [];
 
     /// <summary>Holds the values of the entries, until the answer's receiver disposes it; null when they are the answer's own.</summary>
-    public ValueHolds? Holds { get; init; }
+    internal ValueHolds? Holds { get; init; }
 
     /// <summary>Which receipts, by their place in the question, say nothing any more.</summary>
     public ImmutableArray<int> Late { get; init; } = [];
 
-    /// <summary>Where the group is.</summary>
+    /// <summary>Where the group is in each partition of which its owner knows something; it is at the start of the others.</summary>
     public ImmutableArray<GroupPlace> Places { get; init; } = [];
 
     /// <summary>The groups of a topic.</summary>
@@ -43,4 +48,7 @@ internal sealed record GroupAnswer(CursorFate Fate, string? Reason = null) : IOw
 
     /// <summary>Not done, and not to be tried again as it is.</summary>
     public static GroupAnswer Refused(string reason) => new(CursorFate.Refused, reason);
+
+    /// <summary>Gives the values back, of this and of every copy of it. Any number of times.</summary>
+    public void Dispose() => Holds?.Dispose();
 }

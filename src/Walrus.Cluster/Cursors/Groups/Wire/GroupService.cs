@@ -29,8 +29,7 @@ internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerReques
             return PeerReply.Refuse(Malformed, "The call to a group cannot be read.");
         }
 
-        GroupAnswer answer = await host.Take(new GroupTurn(question, request.From.Node, cancellationToken)).End;
-        using ValueHolds? holds = answer.Holds;
+        using GroupAnswer answer = await host.Take(new GroupTurn(question, request.From.Node, cancellationToken)).End;
         return PeerReply.Answer(new PeerPayload(GroupAnswerCodec.Encode(answer)));
     }
 }
