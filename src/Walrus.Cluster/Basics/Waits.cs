@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Walrus.Cluster;
 
 /// <summary>Waiting for a condition, and waiting for a time at most.</summary>
@@ -29,4 +31,7 @@ internal static class Waits
             return false;
         }
     }
+
+    /// <summary>Awaits the end of <paramref name="task"/>, whatever it is, on the caller's scheduler.</summary>
+    public static ConfiguredTaskAwaitable Quietly(this Task task) => task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 }

@@ -203,7 +203,7 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
             using CancellationTokenSource timeout = new(Limits.CursorTrimMax, parts.Time);
             using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
             ProposalOutcome outcome = await parts.Proposer.ProposeAsync(new TrimSegments(owned.Partition, through), either.Token);
-            problem = outcome.IsSuccess ? null : outcome.Result is { } result ? RefusalTexts.Describe(result) : outcome.Fate.ToString();
+            problem = outcome.IsSuccess ? null : outcome.Describe();
         }
         catch (OperationCanceledException)
         {

@@ -94,7 +94,7 @@ public sealed class SharedCursors : IAsyncDisposable
                 return problem is null ? new CursorAnswer(CursorFate.Empty) : CursorAnswer.Unmoved(problem);
             }
 
-            await Task.Delay(pause, _route.Time, _gates.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Task.Delay(pause, _route.Time, _gates.Stopping).Quietly();
         }
     }
 

@@ -194,17 +194,10 @@ public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     /// <summary>Null when no answer comes in time.</summary>
     private async Task<ProposalOutcome?> MarkAsync(SegmentLeader leader, CancellationToken stop)
     {
-        using CancellationTokenSource late = new(Limits.ProducerMarkMax, _time);
-        using CancellationTokenSource bound = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-        try
-        {
-            return await _proposer.ProposeAsync(new MarkSequenced(leader.Lease.Partition, leader.Lease.Segment, leader.Lease.Epoch, _view.Own), bound.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            stop.ThrowIfCancellationRequested();
-            return null;
-        }
+        ProposalOutcome? outcome = null;
+        MarkSequenced mark = new(leader.Lease.Partition, leader.Lease.Segment, leader.Lease.Epoch, _view.Own);
+        await _time.WithinAsync(Limits.ProducerMarkMax, async bound => outcome = await _proposer.ProposeAsync(mark, bound), stop);
+        return outcome;
     }
 
     /// <summary>What was known of producers at the end of <paramref name="last"/>, from this node if it can, else from all; null when that is not known yet.</summary>

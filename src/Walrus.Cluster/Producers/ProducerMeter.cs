@@ -10,7 +10,7 @@ internal sealed class ProducerMeter : IDisposable
 
     public ProducerMeter(NodeId node)
     {
-        _meter = new Meter(new MeterOptions(FailoverMeter.Name) { Tags = [new KeyValuePair<string, object?>("walrus.node.id", node.Value)] });
+        _meter = Meters.Of(FailoverMeter.Name, node);
         _forgotten = _meter.CreateCounter<long>(
             "walrus.producers.forgotten", "{producer}", "Producers that this node evicted within 15 minutes of their last batch, because the partition had too many.");
     }

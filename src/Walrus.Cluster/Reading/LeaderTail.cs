@@ -21,17 +21,6 @@ internal sealed class LeaderTail(IClusterView view, ISegmentPeers peers, TimePro
 
     /// <summary>Completes when the metadata has changed, or some time has passed in which the leader's link may have come back.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task ChangeOrPauseAsync(ClusterMetadata seen, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource pause = new(Limits.ReadPause, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(pause.Token, cancellationToken);
-        try
-        {
-            await view.ChangedAsync(seen, either.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            // The pause is over.
-        }
-    }
+    public Task ChangeOrPauseAsync(ClusterMetadata seen, CancellationToken cancellationToken) =>
+        time.WithinAsync(Limits.ReadPause, either => view.ChangedAsync(seen, either), cancellationToken);
 }

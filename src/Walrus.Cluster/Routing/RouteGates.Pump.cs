@@ -33,7 +33,10 @@ internal sealed partial class RouteGates<TKey>
             }
 
             Task<RetryReason?> attempt = first.TryAsync(first.AnswerTime(time));
-            if (!await SettlesAsync(attempt))
+
+            // Not longer than a refusal takes to come back: an attempt that takes longer was accepted.
+            await attempt.WaitAsync(Limits.RouteProbeMax, time, Stopping).Quietly();
+            if (!attempt.IsCompleted)
             {
                 _ = WatchAsync(gate.Key, first, attempt);
             }
@@ -74,19 +77,6 @@ internal sealed partial class RouteGates<TKey>
         await Task.WhenAny(due, changed, linked, obstacle?.Before ?? due);
         await over.CancelAsync();
         Stopping.ThrowIfCancellationRequested();
-    }
-
-    /// <summary>Waits until an attempt ends, but not longer than a refusal takes to come back: an attempt that takes longer was accepted.</summary>
-    private async Task<bool> SettlesAsync(Task<RetryReason?> attempt)
-    {
-        if (!attempt.IsCompleted)
-        {
-            using CancellationTokenSource settled = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
-            await Task.WhenAny(attempt, Task.Delay(Limits.RouteProbeMax, time, settled.Token));
-            await settled.CancelAsync();
-        }
-
-        return attempt.IsCompleted;
     }
 
     /// <summary>The next that is still worth trying. When there is none the gate is gone: a later call is tried at once. Throws when the node stops.</summary>

@@ -5,8 +5,8 @@ namespace Walrus.Cluster;
 /// <summary>Announces each new state of the metadata on this node. Thread-safe: the machine publishes, any thread reads or waits.</summary>
 public sealed class MetadataFeed : IMetadataListener
 {
+    private readonly ChangeSignal _changed = new();
     private ClusterMetadata _state = ClusterMetadata.Empty;
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The newest state that was applied here.</summary>
     public ClusterMetadata State => Volatile.Read(ref _state);
@@ -21,13 +21,13 @@ public sealed class MetadataFeed : IMetadataListener
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken)
     {
         // Taken before the look at the state, so that a change between the two completes it.
-        Task changed = Volatile.Read(ref _changed).Task;
+        Task changed = _changed.Next();
         return ReferenceEquals(State, seen) ? changed.WaitAsync(cancellationToken) : Task.CompletedTask;
     }
 
     private void Publish(ClusterMetadata state)
     {
         Volatile.Write(ref _state, state);
-        Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        _changed.Raise();
     }
 }

@@ -94,7 +94,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
 
     private static async Task LetGoAsync(Task<PartitionRead> read)
     {
-        await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await read.Quietly();
         if (read.IsCompletedSuccessfully)
         {
             (await read).Lent?.LetGo();

@@ -264,7 +264,7 @@ internal sealed partial class LiveGroup
         foreach (Task wait in waits.Skip(1))
         {
             // However the wait ended (cancelled, or the store closes), the next read finds out.
-            await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await wait.Quietly();
         }
 
         return first != woken && first != timer;
