@@ -27,64 +27,22 @@ internal static class CursorRecordCodec
     public static void Write(IBufferWriter<byte> into, CursorRecord record)
     {
         MetadataWriter writer = new(into);
-        writer.Byte(Version);
-        switch (record)
+        _ = record switch
         {
-            case CursorMoved moved:
-                WriteHead(writer, Kind.Moved, record.Segment);
-                WritePosition(writer, moved.To);
-                break;
-            case CursorPlaced placed:
-                WriteHead(writer, Kind.Placed, record.Segment);
-                WritePosition(writer, placed.To);
-                break;
-            case CursorDropped dropped:
-                WriteHead(writer, Kind.Dropped, record.Segment);
-                WriteKey(writer, dropped.Key);
-                break;
-            case CursorsBegin begin:
-                WriteHead(writer, Kind.Begin, record.Segment);
-                writer.Number(begin.Snapshot);
-                writer.Number(begin.Cursors);
-                break;
-            case CursorsPiece piece:
-                WriteHead(writer, Kind.Piece, record.Segment);
-                writer.Number(piece.Snapshot);
-                writer.List(piece.Cursors, WritePosition);
-                break;
-            case CursorsEnd end:
-                WriteHead(writer, Kind.End, record.Segment);
-                writer.Number(end.Snapshot);
-                writer.Number(end.Cursors);
-                break;
-            case GroupCreated created:
-                WriteHead(writer, Kind.GroupCreated, record.Segment);
-                GroupRecordCodec.WriteKey(writer, created.Key);
-                GroupRecordCodec.WriteStamp(writer, created.Stamp);
-                break;
-            case GroupAcknowledged acknowledged:
-                WriteHead(writer, Kind.GroupAcknowledged, record.Segment);
-                GroupRecordCodec.WriteKey(writer, acknowledged.Key);
-                writer.List(acknowledged.Parts, GroupRecordCodec.WritePart);
-                break;
-            case GroupPlaced placed:
-                WriteHead(writer, Kind.GroupPlaced, record.Segment);
-                GroupRecordCodec.WriteKey(writer, placed.Key);
-                writer.Number(placed.Partition.Value);
-                GroupRecordCodec.WriteStamp(writer, placed.Stamp);
-                writer.Number(placed.Position.Value);
-                writer.Number(placed.Newest.Value);
-                break;
-            case GroupDropped dropped:
-                WriteHead(writer, Kind.GroupDropped, record.Segment);
-                GroupRecordCodec.WriteKey(writer, dropped.Key);
-                break;
-            case GroupsPiece piece:
-                WriteHead(writer, Kind.GroupsPiece, record.Segment);
-                writer.Number(piece.Snapshot);
-                writer.List(piece.Items, GroupRecordCodec.WriteItem);
-                break;
-        }
+            CursorMoved moved => writer.Begin(Kind.Moved, record).Write(moved.To),
+            CursorPlaced placed => writer.Begin(Kind.Placed, record).Write(placed.To),
+            CursorDropped dropped => writer.Begin(Kind.Dropped, record).Write(dropped.Key),
+            CursorsBegin begin => writer.Begin(Kind.Begin, record).Number(begin.Snapshot).Number(begin.Cursors),
+            CursorsPiece piece => writer.Begin(Kind.Piece, record).Number(piece.Snapshot).List(piece.Cursors, Write),
+            CursorsEnd end => writer.Begin(Kind.End, record).Number(end.Snapshot).Number(end.Cursors),
+            GroupCreated created => writer.Begin(Kind.GroupCreated, record).Write(created.Key).Write(created.Stamp),
+            GroupAcknowledged acknowledged => writer.Begin(Kind.GroupAcknowledged, record).Write(acknowledged.Key).List(acknowledged.Parts, GroupRecordCodec.Write),
+            GroupPlaced placed => writer.Begin(Kind.GroupPlaced, record)
+                .Write(placed.Key).Number(placed.Partition.Value).Write(placed.Stamp).Number(placed.Position.Value).Number(placed.Newest.Value),
+            GroupDropped dropped => writer.Begin(Kind.GroupDropped, record).Write(dropped.Key),
+            GroupsPiece piece => writer.Begin(Kind.GroupsPiece, record).Number(piece.Snapshot).List(piece.Items, GroupRecordCodec.Write),
+            _ => throw new ArgumentException($"{record.GetType().Name} has no encoding.", nameof(record)),
+        };
     }
 
     /// <summary>The bytes of a record.</summary>
@@ -133,47 +91,26 @@ internal static class CursorRecordCodec
         return reader.IsAtEnd && segment.Value > 0 ? record : null;
     }
 
-    internal static void WriteKey(MetadataWriter writer, CursorKey key)
-    {
-        writer.Write(key.Partition);
-        writer.Name(key.Name.Value);
-    }
+    internal static MetadataWriter Write(this MetadataWriter writer, CursorKey key) => writer.Write(key.Partition).Name(key.Name.Value);
 
     internal static CursorKey ReadKey(ref MetadataReader reader)
     {
         PartitionId partition = reader.ReadPartitionId();
-        if (partition.Topic < TopicId.First || partition.Number.Value >= Limits.TopicPartitionsMax)
-        {
-            reader.Break();
-        }
-
+        reader.Require(partition.Topic >= TopicId.First && partition.Number.Value < Limits.TopicPartitionsMax);
         return new CursorKey(partition, ReadName(ref reader));
     }
 
     internal static CursorName ReadName(ref MetadataReader reader)
     {
-        if (!CursorName.TryParse(reader.Name(), out CursorName name))
-        {
-            reader.Break();
-        }
-
+        reader.Require(CursorName.TryParse(reader.Name(), out CursorName name));
         return name;
     }
 
-    private static void WriteHead(MetadataWriter writer, Kind kind, SegmentNumber segment)
-    {
-        writer.Byte((byte)kind);
-        writer.Number(segment.Value);
-    }
+    private static MetadataWriter Begin(this MetadataWriter writer, Kind kind, CursorRecord record) => writer.Byte(Version).Byte((byte)kind).Number(record.Segment.Value);
 
     internal static SegmentNumber ReadNewest(ref MetadataReader reader, bool hasNewest) => hasNewest ? reader.ReadSegmentNumber() : default;
 
-    private static void WritePosition(MetadataWriter writer, CursorPosition cursor)
-    {
-        WriteKey(writer, cursor.Key);
-        writer.Number(cursor.Position.Value);
-        writer.Number(cursor.Newest.Value);
-    }
+    private static MetadataWriter Write(this MetadataWriter writer, CursorPosition cursor) => writer.Write(cursor.Key).Number(cursor.Position.Value).Number(cursor.Newest.Value);
 
     private static CursorPosition ReadPosition(ref MetadataReader reader, bool hasNewest) =>
         new(ReadKey(ref reader), new Offset(reader.Number()), ReadNewest(ref reader, hasNewest));

@@ -14,7 +14,7 @@ internal static class CursorQuestionCodec
         MetadataWriter writer = new(into);
         writer.Byte(Version);
         writer.Byte((byte)question.Verb);
-        CursorRecordCodec.WriteKey(writer, question.Key);
+        writer.Write(question.Key);
         if (question.Verb == CursorVerb.Place)
         {
             writer.Number(question.Position.Value);

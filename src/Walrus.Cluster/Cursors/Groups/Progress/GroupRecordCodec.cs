@@ -6,44 +6,29 @@ namespace Walrus.Cluster;
 /// <summary>The fields of records about groups, docs/formats/cursors.md; what stands before them is <see cref="CursorRecordCodec"/>'s.</summary>
 internal static class GroupRecordCodec
 {
-    public static void WriteKey(MetadataWriter writer, in GroupKey key)
-    {
-        writer.Number(key.Topic.Value);
-        writer.Name(key.Name.Value);
-    }
+    public static MetadataWriter Write(this MetadataWriter writer, GroupKey key) => writer.Number(key.Topic.Value).Name(key.Name.Value);
 
     public static GroupKey ReadKey(ref MetadataReader reader)
     {
         TopicId topic = new(reader.Number());
-        if (topic < TopicId.First)
-        {
-            reader.Break();
-        }
-
-        return new GroupKey(topic, CursorRecordCodec.ReadName(ref reader));
+        return new GroupKey(reader.Checked(topic, topic >= TopicId.First), CursorRecordCodec.ReadName(ref reader));
     }
 
-    public static void WriteStamp(MetadataWriter writer, HandOutStamp stamp)
-    {
-        writer.Number(stamp.Segment.Value);
-        writer.Number(stamp.Number);
-    }
+    public static MetadataWriter Write(this MetadataWriter writer, HandOutStamp stamp) => writer.Number(stamp.Segment.Value).Number(stamp.Number);
 
     public static HandOutStamp ReadStamp(ref MetadataReader reader) => new(reader.ReadSegmentNumber(), reader.Number());
 
-    public static void WritePart(MetadataWriter writer, AckedPart part)
+    public static MetadataWriter Write(this MetadataWriter writer, AckedPart part)
     {
-        writer.Number(part.Partition.Value);
-        writer.Number(part.Position.Value);
-        writer.Number(part.Newest.Value);
-        writer.Number(part.Ranges.Length);
+        writer.Number(part.Partition.Value).Number(part.Position.Value).Number(part.Newest.Value).Number(part.Ranges.Length);
         Offset before = part.Position;
         foreach (OffsetRange range in part.Ranges)
         {
-            writer.Number(range.From - before);
-            writer.Number(range.To - range.From);
+            writer.Number(range.From - before).Number(range.To - range.From);
             before = range.To;
         }
+
+        return writer;
     }
 
     public static AckedPart ReadPart(ref MetadataReader reader, bool hasNewest)
@@ -73,15 +58,10 @@ internal static class GroupRecordCodec
 
     public static PartitionNumber ReadPartition(ref MetadataReader reader) => new(reader.Number(Limits.TopicPartitionsMax - 1));
 
-    public static void WriteItem(MetadataWriter writer, GroupItem item)
+    public static MetadataWriter Write(this MetadataWriter writer, GroupItem item)
     {
-        WriteKey(writer, item.Key);
-        WriteStamp(writer, item.Stamp);
-        writer.Flag(item.Part is not null);
-        if (item.Part is { } part)
-        {
-            WritePart(writer, part);
-        }
+        writer.Write(item.Key).Write(item.Stamp).Flag(item.Part is not null);
+        return item.Part is { } part ? writer.Write(part) : writer;
     }
 
     public static GroupItem ReadItem(ref MetadataReader reader, bool hasNewest) =>

@@ -44,13 +44,10 @@ internal static class GroupAnswerCodec
         return reader.IsAtEnd ? answer : null;
     }
 
-    private static void WriteDelivery(MetadataWriter writer, GroupDelivery delivery)
-    {
-        GroupQuestionCodec.WriteReceipt(writer, delivery.Receipt);
-        writer.Number(delivery.Count);
-        writer.Number(Math.Clamp(delivery.Entry.Timestamp.UnixMilliseconds, 0, Limits.MetadataNumberMax));
-        writer.Blob(delivery.Entry.Value.Span);
-    }
+    private static MetadataWriter WriteDelivery(MetadataWriter writer, GroupDelivery delivery) => GroupQuestionCodec.WriteReceipt(writer, delivery.Receipt)
+        .Number(delivery.Count)
+        .Number(Math.Clamp(delivery.Entry.Timestamp.UnixMilliseconds, 0, Limits.MetadataNumberMax))
+        .Blob(delivery.Entry.Value.Span);
 
     private static GroupDelivery ReadDelivery(ref MetadataReader reader)
     {
@@ -58,13 +55,8 @@ internal static class GroupAnswerCodec
         return new GroupDelivery(receipt, reader.Number(int.MaxValue), new Entry(receipt.Offset, new EntryTimestamp(reader.Number()), reader.Blob(int.MaxValue).ToArray()));
     }
 
-    private static void WritePlace(MetadataWriter writer, GroupPlace place)
-    {
-        writer.Number(place.Partition.Value);
-        writer.Number(place.Position.Value);
-        writer.Number(place.DoneAbove);
-        writer.Number(place.InFlight);
-    }
+    private static MetadataWriter WritePlace(MetadataWriter writer, GroupPlace place) =>
+        writer.Number(place.Partition.Value).Number(place.Position.Value).Number(place.DoneAbove).Number(place.InFlight);
 
     private static GroupPlace ReadPlace(ref MetadataReader reader) =>
         new(GroupRecordCodec.ReadPartition(ref reader), new Offset(reader.Number()), reader.Number(), reader.Number(int.MaxValue));

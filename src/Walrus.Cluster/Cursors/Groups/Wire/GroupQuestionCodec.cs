@@ -21,7 +21,7 @@ internal static class GroupQuestionCodec
             return into.WrittenSpan.ToArray();
         }
 
-        GroupRecordCodec.WriteKey(writer, question.Key);
+        writer.Write(question.Key);
         if (question.IsForEntries)
         {
             writer.Number(question.EntriesMax);
@@ -63,12 +63,8 @@ internal static class GroupQuestionCodec
         return reader.IsAtEnd ? question : null;
     }
 
-    public static void WriteReceipt(MetadataWriter writer, DeliveryReceipt receipt)
-    {
-        writer.Number(receipt.Partition.Value);
-        writer.Number(receipt.Offset.Value);
-        GroupRecordCodec.WriteStamp(writer, receipt.Stamp);
-    }
+    public static MetadataWriter WriteReceipt(MetadataWriter writer, DeliveryReceipt receipt) =>
+        writer.Number(receipt.Partition.Value).Number(receipt.Offset.Value).Write(receipt.Stamp);
 
     public static DeliveryReceipt ReadReceipt(ref MetadataReader reader) =>
         new(GroupRecordCodec.ReadPartition(ref reader), new Offset(reader.Number()), GroupRecordCodec.ReadStamp(ref reader));
@@ -78,11 +74,7 @@ internal static class GroupQuestionCodec
         if (question.IsForEntries)
         {
             int max = reader.Number(Limits.GroupEntriesMax);
-            if (max == 0)
-            {
-                reader.Break();
-            }
-
+            reader.Require(max > 0);
             question = question with { EntriesMax = max, Wait = ReadTime(ref reader, Limits.GroupWaitMax) };
         }
 
