@@ -72,16 +72,13 @@ public sealed class EntryLookup(IPartitionReader reader)
     {
         lock (_gate)
         {
-            foreach (Coming other in _coming)
+            Coming? near = _coming.Find(other => other.Segment == own.Segment && own.At >= other.At && own.At - other.At < Limits.ClientReadAheadEntriesMax);
+            if (near is null)
             {
-                if (other.Segment == own.Segment && own.At >= other.At && own.At - other.At < Limits.ClientReadAheadEntriesMax)
-                {
-                    return other;
-                }
+                _coming.Add(own);
             }
 
-            _coming.Add(own);
-            return null;
+            return near;
         }
     }
 
@@ -98,12 +95,8 @@ public sealed class EntryLookup(IPartitionReader reader)
     }
 
     /// <summary>A read that is under way.</summary>
-    private sealed class Coming(SegmentId segment, Offset at)
+    private sealed record Coming(SegmentId Segment, Offset At)
     {
-        public SegmentId Segment { get; } = segment;
-
-        public Offset At { get; } = at;
-
         /// <summary>How it ended; for one that was cancelled, as if it had met the end.</summary>
         public TaskCompletionSource<EntryRead> End { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
