@@ -3,7 +3,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>Asks other nodes. Behind it are the links; tests put their own network there.</summary>
-public interface INodeCalls
+internal interface INodeCalls
 {
     /// <summary>Sends a question and waits for its end. It is queued in order, and its bytes are copied, before this returns its task.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled: the question may be carried out.</exception>
@@ -15,7 +15,7 @@ public interface INodeCalls
 }
 
 /// <summary>What became of a question to another node.</summary>
-public enum NodeAnswerFate
+internal enum NodeAnswerFate
 {
     /// <summary>It answered.</summary>
     Answered = 0,
@@ -35,7 +35,7 @@ public enum NodeAnswerFate
 /// <param name="Payload">The answer's bytes.</param>
 /// <param name="Text">Why there is no answer, for people.</param>
 /// <param name="Owner">Of the payload's memory.</param>
-public readonly record struct NodeAnswer(NodeAnswerFate Fate, ReadOnlyMemory<byte> Payload, string Text, IDisposable? Owner = null) : IDisposable
+internal readonly record struct NodeAnswer(NodeAnswerFate Fate, ReadOnlyMemory<byte> Payload, string Text, IDisposable? Owner = null) : IDisposable
 {
     /// <inheritdoc/>
     public void Dispose() => Owner?.Dispose();

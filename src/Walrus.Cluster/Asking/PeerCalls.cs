@@ -3,7 +3,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>Questions over the links of a network. Before <see cref="Join"/> no node can be reached.</summary>
-public sealed class PeerCalls : INodeCalls
+internal sealed class PeerCalls : INodeCalls
 {
     private PeerNetwork? _network;
 

@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// The cursors that this node owns: those in partitions of the cursor topic whose open segment this incarnation leads (docs/cluster.md, "Cursors and groups"). A cursor
 /// moves, and its entry is answered, once the move is acknowledged in that segment. Only its leader may write the segment, so no two nodes hand out one entry.
 /// </summary>
-public sealed class CursorHost : IAsyncDisposable
+internal sealed class CursorHost : IAsyncDisposable
 {
     private readonly OwnerContext _parts;
     private readonly PartitionOwners<CursorTable, CursorOwnership> _owners;
@@ -36,21 +36,21 @@ public sealed class CursorHost : IAsyncDisposable
     public ValueTask DisposeAsync() => _owners.DisposeAsync();
 
     /// <summary>Takes a call in, in order of arrival for each cursor; it is completed when it has ended, at once when this node is not the owner.</summary>
-    internal CursorTurn Take(CursorTurn turn)
+    public CursorTurn Take(CursorTurn turn)
     {
         FindOwner(turn)?.Take(turn);
         return turn;
     }
 
     /// <summary>Takes a call to a group in; it is completed when it has ended, at once when this node is not the owner.</summary>
-    internal GroupTurn Take(GroupTurn turn)
+    public GroupTurn Take(GroupTurn turn)
     {
         FindOwner(turn)?.Groups.Take(turn);
         return turn;
     }
 
     /// <summary>Clients of <paramref name="node"/> wait no longer for entries of groups that are owned here: they get what there is.</summary>
-    internal void EndWaits(NodeId node)
+    public void EndWaits(NodeId node)
     {
         foreach (CursorOwnership ownership in _owners.Serving)
         {

@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// nothing was moved. What may have been carried out is never sent again.
 /// </summary>
 /// <remarks>Calls to one cursor are carried out in the order in which this node was asked, as long as none of them fails.</remarks>
-public sealed class SharedCursors : IAsyncDisposable
+internal sealed class SharedCursors : IAsyncDisposable
 {
     private readonly OwnerRoute _route;
     private readonly RouteGates<CursorKey> _gates;
@@ -25,7 +25,7 @@ public sealed class SharedCursors : IAsyncDisposable
     }
 
     /// <summary>What answers other nodes.</summary>
-    internal IPeerRequestHandler Service { get; }
+    public IPeerRequestHandler Service { get; }
 
     /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
     public void RegisterWith(PeerServices services)
@@ -77,9 +77,9 @@ public sealed class SharedCursors : IAsyncDisposable
             string? problem = null;
             for (int i = 0; i < partitions; i++)
             {
-                TimeSpan left = Limits.RouteWaitMax - _route.Time.GetElapsedTime(began);
-                CursorCall call = new(_route, new CursorQuestion(CursorVerb.Next, new CursorKey(topic.PartitionId((first + i) % partitions), name)), CancellationToken.None);
-                if (await call.TryAsync(left > Limits.RouteAnswerMin ? left : Limits.RouteAnswerMin) is { } obstacle)
+                CursorQuestion next = new(CursorVerb.Next, new CursorKey(topic.PartitionId((first + i) % partitions), name));
+                CursorCall call = new(_route, next, CancellationToken.None) { StartedAt = began };
+                if (await call.TryAsync(call.AnswerTime(_route.Time)) is { } obstacle)
                 {
                     problem = obstacle.Reason;
                 }

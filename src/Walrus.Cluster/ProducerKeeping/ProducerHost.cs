@@ -15,7 +15,7 @@ namespace Walrus.Cluster;
 /// To be put together in this order: <see cref="RegisterWith"/> the services, the start of the <see cref="SegmentHost"/>, <see cref="Load"/>. Dispose it before the
 /// segment host.
 /// </remarks>
-public sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
+internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 {
     private readonly IClusterView _view;
     private readonly IMetadataProposer _proposer;

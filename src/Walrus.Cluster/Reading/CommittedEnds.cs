@@ -3,29 +3,12 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Cluster;
 
 /// <summary>Finds out how much of a partition readers see, wherever its open segment is led.</summary>
-public sealed class CommittedEnds
+internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    private readonly IClusterView _view;
-    private readonly ISegmentPeers _peers;
-    private readonly LeaderTail _word;
-    private readonly TimeProvider _time;
+    private readonly LeaderTail _word = new(view, peers, time);
 
     /// <summary>Segments whose end a caller has waited for in vain, keyed by their metadata record: a segment that is removed or changed drops out.</summary>
     private readonly ConditionalWeakTable<SegmentMetadata, SegmentMetadata> _silent = [];
-
-    /// <summary>Asks through <paramref name="peers"/>.</summary>
-    public CommittedEnds(IClusterView view, SegmentPeers peers, TimeProvider time)
-        : this(view, (ISegmentPeers)peers, time)
-    {
-    }
-
-    internal CommittedEnds(IClusterView view, ISegmentPeers peers, TimeProvider time)
-    {
-        _view = view;
-        _peers = peers;
-        _word = new LeaderTail(view, peers, time);
-        _time = time;
-    }
 
     /// <summary>
     /// Whether a partition's open segment was led by one leader alone when this was asked: then everything that was acknowledged in it until then is known to that leader.
@@ -33,7 +16,7 @@ public sealed class CommittedEnds
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<bool> IsLedAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        _view.State.FindPartition(partition)?.Last is { } last && _word.IsLed(last) ? _word.HoldsAsync(partition, last, cancellationToken) : new ValueTask<bool>(false);
+        view.State.FindPartition(partition)?.Last is { } last && _word.IsLed(last) ? _word.HoldsAsync(partition, last, cancellationToken) : new ValueTask<bool>(false);
 
     /// <summary>
     /// The offset after the last committed entry, as the open segment's leader reports and confirms it; zero for a partition that does not exist. Null when it is not known
@@ -43,14 +26,14 @@ public sealed class CommittedEnds
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource patience = new(Limits.EndWaitMax, _time);
+        using CancellationTokenSource patience = new(Limits.EndWaitMax, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         SegmentMetadata? first = null;
         try
         {
             while (true)
             {
-                ClusterMetadata state = _view.State;
+                ClusterMetadata state = view.State;
                 if (state.FindPartition(partition) is not { Last: { } last })
                 {
                     return Offset.Zero;
@@ -80,14 +63,14 @@ public sealed class CommittedEnds
 
     private async ValueTask<Offset?> AskLeaderAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
     {
-        if (!_word.IsLed(segment) || !_view.IsLive(segment.Leader.Node))
+        if (!_word.IsLed(segment) || !view.IsLive(segment.Leader.Node))
         {
             return null;
         }
 
         // Asked for entries beyond all, it answers with how far it is.
         ReadRequest beyond = new(new SegmentId(partition, segment.Number), new Offset(Limits.MetadataNumberMax), null, 1);
-        using SegmentPiece? piece = await _peers.ReadAsync(segment.Leader.Node, beyond, cancellationToken);
+        using SegmentPiece? piece = await peers.ReadAsync(segment.Leader.Node, beyond, cancellationToken);
         return piece?.Header.Fate == CopyFate.AtEnd && await _word.HoldsAsync(partition, segment, cancellationToken) ? piece.Header.Committed : null;
     }
 }

@@ -6,32 +6,11 @@ namespace Walrus.Cluster;
 /// Reads committed entries of any partition from any node. A copy here comes first; of a sealed segment then the other replicas, each in its turn; of the others its leader,
 /// which alone knows that there is no more, and then the other replicas. A copy that cannot be read, or is shorter than its segment, is passed over.
 /// </summary>
-public sealed class PartitionReader : IPartitionReader
+internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time) : IPartitionReader
 {
-    private readonly IClusterView _view;
-    private readonly ISegmentPeers _peers;
-    private readonly ReadLog _log;
-    private readonly CommittedWait _wait;
-    private readonly LeaderTail _word;
-    private readonly TimeProvider _time;
+    private readonly CommittedWait _wait = new(view, peers, replicas, time);
+    private readonly LeaderTail _word = new(view, peers, time);
     private uint _turn;
-
-    /// <summary>Reads through <paramref name="peers"/>.</summary>
-    public PartitionReader(IClusterView view, SegmentPeers peers, ISegmentReplicas replicas, TimeProvider time)
-        : this(view, peers, replicas, (peers ?? throw new ArgumentNullException(nameof(peers))).Log, time)
-    {
-    }
-
-    internal PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time)
-    {
-        ArgumentNullException.ThrowIfNull(view);
-        _view = view;
-        _peers = peers;
-        _log = log;
-        _time = time;
-        _wait = new CommittedWait(view, peers, replicas, time);
-        _word = new LeaderTail(view, peers, time);
-    }
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
@@ -64,7 +43,7 @@ public sealed class PartitionReader : IPartitionReader
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<(Offset Offset, EntryTimestamp Time)?> FindTimeAsync(PartitionId partition, EntryTimestamp time, CancellationToken cancellationToken)
     {
-        if (_view.State.FindPartition(partition) is not { } chain)
+        if (view.State.FindPartition(partition) is not { } chain)
         {
             return null;
         }
@@ -77,9 +56,9 @@ public sealed class PartitionReader : IPartitionReader
                 continue;
             }
 
-            foreach (NodeId node in Sources(segment, _view.Own.Node))
+            foreach (NodeId node in Sources(segment, view.Own.Node))
             {
-                if (await _peers.FindTimeAsync(node, request, cancellationToken) is not { } answer)
+                if (await peers.FindTimeAsync(node, request, cancellationToken) is not { } answer)
                 {
                     continue;
                 }
@@ -127,10 +106,10 @@ public sealed class PartitionReader : IPartitionReader
     /// </summary>
     private async ValueTask<PartitionRead> PersistAsync(PartitionId partition, Place place, CancellationToken cancellationToken)
     {
-        long began = _time.GetTimestamp();
+        long began = time.GetTimestamp();
         while (true)
         {
-            ClusterMetadata state = _view.State;
+            ClusterMetadata state = view.State;
             if (state.FindPartition(partition) is not { } chain)
             {
                 return Ended(ReadFate.Gone, Offset.Zero);
@@ -152,8 +131,8 @@ public sealed class PartitionReader : IPartitionReader
             }
 
             PartitionRead read = await ReadAsync(partition, chain, segment, place, cancellationToken);
-            bool hasMoved = !ReferenceEquals(_view.State.FindPartition(partition), chain);
-            if (read.Fate != ReadFate.Unavailable || (!hasMoved && segment.IsSealed) || _time.GetElapsedTime(began) >= Limits.ReadWaitMax)
+            bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), chain);
+            if (read.Fate != ReadFate.Unavailable || (!hasMoved && segment.IsSealed) || time.GetElapsedTime(began) >= Limits.ReadWaitMax)
             {
                 return read with { Newest = chain.Last.Number };
             }
@@ -172,9 +151,9 @@ public sealed class PartitionReader : IPartitionReader
         bool isLed = _word.IsLed(segment);
         string? problem = null;
         string reason = segment.IsSealed ? "no node that holds it answers" : "it is being sealed, or its leader does not answer";
-        foreach (NodeId node in Sources(segment, _view.Own.Node))
+        foreach (NodeId node in Sources(segment, view.Own.Node))
         {
-            using SegmentPiece? piece = await _peers.ReadAsync(node, request, cancellationToken);
+            using SegmentPiece? piece = await peers.ReadAsync(node, request, cancellationToken);
             if (piece is { Header.Fate: CopyFate.Batches } && Unpack(node, request, piece, place) is { } read)
             {
                 return read with { Start = chain.Start };
@@ -196,26 +175,24 @@ public sealed class PartitionReader : IPartitionReader
             reason = piece is null || !segment.IsSealed ? reason : $"the copy on node {node} is not complete or cannot be read";
         }
 
-        return Ended(ReadFate.Unavailable, chain.Start, $"segment {_view.State.NameOf(request.Segment)}: {problem ?? reason}");
+        return Ended(ReadFate.Unavailable, chain.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");
     }
 
     /// <summary>The nodes to ask, in order.</summary>
     private IEnumerable<NodeId> Sources(SegmentMetadata segment, NodeId own)
     {
-        ReplicaSet replicas = segment.Replicas;
-
         // Here first even when the metadata names others: a copy may still be there, and its extent says what it is good for.
         yield return own;
-        if (!segment.IsSealed && segment.Leader.Node != own && _view.IsLive(segment.Leader.Node))
+        if (!segment.IsSealed && segment.Leader.Node != own && view.IsLive(segment.Leader.Node))
         {
             yield return segment.Leader.Node;
         }
 
         uint first = Interlocked.Increment(ref _turn);
-        for (int i = 0; i < replicas.Count; i++)
+        for (int i = 0; i < segment.Replicas.Count; i++)
         {
-            NodeId node = replicas.Nodes[(int)((first + (uint)i) % (uint)replicas.Count)];
-            if (node != own && (segment.IsSealed || node != segment.Leader.Node) && _view.IsLive(node))
+            NodeId node = segment.Replicas.Nodes[(int)((first + (uint)i) % (uint)segment.Replicas.Count)];
+            if (node != own && (segment.IsSealed || node != segment.Leader.Node) && view.IsLive(node))
             {
                 yield return node;
             }
@@ -225,9 +202,9 @@ public sealed class PartitionReader : IPartitionReader
     /// <summary>What is committed of a piece, in the form that is wanted: of batches the whole ones, or the committed part of the first. Null when there is nothing, or the piece is damaged.</summary>
     private PartitionRead? Unpack(NodeId node, in ReadRequest request, SegmentPiece piece, in Place place)
     {
-        if (node != _view.Own.Node && !RecordBatches.TryMeasure(piece.Batches.Span, out _, out string fault))
+        if (node != view.Own.Node && !RecordBatches.TryMeasure(piece.Batches.Span, out _, out string fault))
         {
-            _log.Nonsense(node, request.Segment, fault);
+            log.Nonsense(node, request.Segment, fault);
             return null;
         }
 
@@ -242,7 +219,7 @@ public sealed class PartitionReader : IPartitionReader
             : RecordBatches.ReadChecked(piece.Batches.Span, request.From, until);
         if (entries.Count == 0)
         {
-            _log.Nonsense(node, request.Segment, "there is no entry at the requested offset");
+            log.Nonsense(node, request.Segment, "there is no entry at the requested offset");
             return null;
         }
 

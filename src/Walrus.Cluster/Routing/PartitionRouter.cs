@@ -13,7 +13,7 @@ namespace Walrus.Cluster;
 /// reach the leader's log in the order of the calls, as long as none of them fails: a refused one holds up those after it, also those that are on their way to another
 /// node already (<see cref="AppendRun"/>).
 /// </remarks>
-public sealed class PartitionRouter : IAsyncDisposable
+internal sealed class PartitionRouter : IAsyncDisposable
 {
     private readonly IClusterView _view;
     private readonly IPartitionAppender _appender;
@@ -40,10 +40,10 @@ public sealed class PartitionRouter : IAsyncDisposable
     }
 
     /// <summary>Batches of producers that are on their way.</summary>
-    internal ProducerOrder Producers { get; } = new();
+    public ProducerOrder Producers { get; } = new();
 
     /// <summary>What answers other nodes.</summary>
-    internal IPeerRequestHandler Service { get; }
+    public IPeerRequestHandler Service { get; }
 
     /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
     public void RegisterWith(PeerServices services)
@@ -114,7 +114,7 @@ public sealed class PartitionRouter : IAsyncDisposable
     }
 
     /// <summary>One attempt, see <see cref="RoutedCall.TryAsync"/>.</summary>
-    internal async Task<RetryReason?> TryAsync(PendingCall append, TimeSpan timeout)
+    public async Task<RetryReason?> TryAsync(PendingCall append, TimeSpan timeout)
     {
         ClusterMetadata state = _view.State;
         if (state.FindPartition(append.Partition) is not { Last: { } open })

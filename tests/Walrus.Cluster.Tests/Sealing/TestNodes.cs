@@ -54,7 +54,7 @@ internal sealed class TestNode : IAsyncDisposable
         Replicas = replicas;
         Peers = peers;
         Network = network;
-        Reader = new PartitionReader(view, peers, replicas, time);
+        Reader = new PartitionReader(view, peers, replicas, peers.Log, time);
     }
 
     public FakeView View { get; }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Walrus.Broker.Clustering;
 using Walrus.Broker.Http.Watching;
 using Walrus.Cluster;
+using GroupKey = Walrus.Broker.Http.Watching.GroupKey;
 
 namespace Walrus.Node.Tests.Http;
 

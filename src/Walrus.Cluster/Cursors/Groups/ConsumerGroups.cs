@@ -13,7 +13,7 @@ namespace Walrus.Cluster;
 /// An entry is with one consumer at a time until its time has passed; when the owner changes, what consumers have is handed out again, and
 /// only what was acknowledged is not.
 /// </remarks>
-public sealed class ConsumerGroups : IAsyncDisposable
+internal sealed class ConsumerGroups : IAsyncDisposable
 {
     private readonly OwnerRoute _route;
     private readonly RouteGates<GroupGate> _gates;
@@ -32,7 +32,7 @@ public sealed class ConsumerGroups : IAsyncDisposable
     }
 
     /// <summary>What answers other nodes.</summary>
-    internal IPeerRequestHandler Service { get; }
+    public IPeerRequestHandler Service { get; }
 
     /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
     public void RegisterWith(PeerServices services)

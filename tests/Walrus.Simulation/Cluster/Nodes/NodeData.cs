@@ -42,7 +42,7 @@ internal sealed class NodeData
         Router = new PartitionRouter(view, setting.World.Plan.HasPipelining ? new BusyNowAndThen(appender, new Random(setting.Draw())) : appender, mistake.Calls(_calls), time, logs);
         _peers = new SegmentPeers(view, mistake.SealedReplicas(Segments, setting), time, logs);
         ISegmentPeers others = mistake.Peers(_peers, setting);
-        Reader = mistake.Reader(new PartitionReader(view, _peers, mistake.ReadReplicas(Segments, setting), time), setting);
+        Reader = mistake.Reader(new PartitionReader(view, _peers, mistake.ReadReplicas(Segments, setting), _peers.Log, time), setting);
         _failover = new FailoverController(view, node.Proposer, others, leads, time, logs);
         ISealedCopies copies = mistake.SealedCopies(Segments);
         _gaps = new GapFiller(view, Segments, copies, _peers.Fill, time, logs);
