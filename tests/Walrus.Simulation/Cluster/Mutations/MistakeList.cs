@@ -57,10 +57,10 @@ internal static class MistakeList
         [nameof(MovesOneCopyTooMany)] = 16,
         [nameof(ForgetsWhatIsDoneAhead)] = 62,
         [nameof(ShowsWhatIsNotCommitted)] = 72,
-        [nameof(AcknowledgesAFailedFlush)] = 54,
-        [nameof(LeavesDamageAlone)] = 41,
-        [nameof(TakesDamageForTheEnd)] = 41,
-        [nameof(TrimsOneMoreThanItMust)] = 24,
+        [nameof(AcknowledgesAFailedFlush)] = 909,
+        [nameof(LeavesDamageAlone)] = 114,
+        [nameof(TakesDamageForTheEnd)] = 114,
+        [nameof(TrimsOneMoreThanItMust)] = 134,
     };
 
     /// <summary>The seeds to try, the best first.</summary>
