@@ -3,11 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>Fills a copy of a sealed segment here from another node's, in pieces, no faster than the node's rate for repairs.</summary>
-internal sealed class SegmentFill(ISegmentReplicas replicas, ISegmentPeers peers, RepairPace pace, ReadLog log, TimeProvider time)
+internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, ISegmentPeers peers, RepairPace pace, ReadLog log, TimeProvider time)
 {
-    /// <summary>Whether other nodes give batches as they are stored.</summary>
-    public Func<bool> AreStored { get; init; } = static () => false;
-
     /// <summary>Where bytes are counted.</summary>
     public RepairProgress Progress { get; init; } = new();
 
@@ -42,7 +39,7 @@ internal sealed class SegmentFill(ISegmentReplicas replicas, ISegmentPeers peers
             }
 
             using SegmentPiece? piece = await peers.ReadAsync(
-                source, new ReadRequest(segment, end, sealedEnd, Limits.SegmentPieceBytesMax) { AreStored = AreStored() }, cancellationToken);
+                source, new ReadRequest(segment, end, sealedEnd, Limits.SegmentPieceBytesMax) { AreStored = view.State.Level > FormatLevel.First }, cancellationToken);
             if (piece is not { Header.Fate: CopyFate.Batches } || !IsSound(source, segment, end, piece))
             {
                 return new CopyAnswer(CopyProgress.SourceFailed, end);
@@ -50,9 +47,8 @@ internal sealed class SegmentFill(ISegmentReplicas replicas, ISegmentPeers peers
 
             if (!hasAsked)
             {
-                // A copy is as old as its original.
                 hasAsked = true;
-                ages = (await peers.AgesAsync(source, new AgesRequest(segment, 0), cancellationToken))?.Ages;
+                ages = await OriginalAges.AskAsync(view, peers, segment, cancellationToken);
             }
 
             await pace.WaitAsync(piece.Batches.Length, cancellationToken);

@@ -34,7 +34,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         _reads = new ReadService(_copies);
         Progress = new RepairProgress();
         _repair = new OwnRepair(replicas, Progress);
-        Fill = new SegmentFill(replicas, this, new RepairPace(Limits.RepairBytesPerSecond, time), _log, time) { Progress = Progress, AreStored = () => view.State.Level > FormatLevel.First };
+        Fill = new SegmentFill(view, replicas, this, new RepairPace(Limits.RepairBytesPerSecond, time), _log, time) { Progress = Progress };
         _copyWork = new CopyWork(replicas, Fill, time);
         _seals = new SealService(view, replicas, _copyWork, loggers);
     }

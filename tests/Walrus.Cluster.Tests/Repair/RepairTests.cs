@@ -246,7 +246,7 @@ public sealed class RepairTests
         await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 2);
         nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60));
         ManualTime time = new();
-        SegmentFill fill = new(nodes[2].Replicas, nodes[2].Peers, new RepairPace(long.MaxValue, time), nodes[2].Peers.Log, time);
+        SegmentFill fill = new(nodes[2].View, nodes[2].Replicas, nodes[2].Peers, new RepairPace(long.MaxValue, time), nodes[2].Peers.Log, time);
         using CopyWork work = new(nodes[2].Replicas, fill, time);
         CopyAnswer answer = await Wait.For(work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None));
         answer.ShouldBe(new CopyAnswer(CopyProgress.Whole, new Offset(60)));

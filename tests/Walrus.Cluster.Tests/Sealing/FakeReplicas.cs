@@ -236,7 +236,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
     public CopyContent? Describe(SegmentId segment) => _copies.TryGetValue(segment, out Copy? copy) ? new CopyContent(copy.Log.End, copy.Log.Statistics.Entries, copy.Log.Statistics.Bytes, null) : null;
 
     public CopyAges? AgesOf(SegmentId segment, long bytesKept) => _copies.TryGetValue(segment, out Copy? copy)
-        ? new CopyAges(copy.Committed, copy.Log.Statistics.Bytes, Offset.Min(copy.Log.FindWithin(bytesKept), copy.Committed), [.. copy.Log.AgesOf(copy.Log.Start, copy.Committed)])
+        ? new CopyAges(copy.Committed, copy.Log.Statistics.Bytes, Offset.Min(copy.Log.FindWithin(bytesKept), copy.Committed), [.. copy.Ages ?? copy.Log.AgesOf(copy.Log.Start, copy.Committed)])
         : null;
 
     public (Offset Offset, EntryTimestamp Time)? FindTime(SegmentId segment, EntryTimestamp time, Offset end) =>
@@ -252,6 +252,9 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
 
     internal sealed class Copy(Offset start, PartitionLog log)
     {
+        /// <summary>What the copy says in place of its true ages.</summary>
+        public IReadOnlyList<StoredAge>? Ages { get; set; }
+
         public Offset Base { get; } = start;
 
         public PartitionLog Log { get; } = log;
