@@ -5,14 +5,19 @@ internal sealed partial class Committer
 {
     private const int RoleLooksMax = 50;
     private const int RoleLookSpins = 10;
+    private static readonly TimeSpan RolePatience = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
     /// Takes the role for a write without a queue; <see cref="ReturnRole"/> follows. False when another thread holds it for longer than a moment, or anything waits: a
     /// caller's earlier appends may be among it, and nothing may overtake them. False for good once the engine has stopped or failed.
     /// </summary>
-    public bool TryTakeRole()
+    /// <param name="blocks">
+    /// The caller blocks until its append is done, so it may sleep until the role is free. With more writers than cores the holder is often not running; the queue would then cost
+    /// every append two changes of threads.
+    /// </param>
+    public bool TryTakeRole(bool blocks)
     {
-        if (!TryEnterRole())
+        if (!(blocks ? !_hasQueued && !_isGroupRunning && _role.TryEnter(RolePatience) : TryEnterRole()))
         {
             return false;
         }

@@ -13,11 +13,11 @@ internal sealed class DirectAppend(
 {
     /// <summary>Appends one entry. False when it has to queue: nothing was done.</summary>
     /// <exception cref="StorageException">The write failed, and with it the engine.</exception>
-    public bool TryAppend(PartitionIndex index, EntryTimestamp now, ReadOnlySpan<byte> value, out AppendResult result)
+    public bool TryAppend(PartitionIndex index, EntryTimestamp now, ReadOnlySpan<byte> value, bool blocks, out AppendResult result)
     {
         result = default;
         int bytes = SingleEntryBatch.RecordBytes(value.Length);
-        if (bytes > Limits.JournalStagedRecordBytesMax || !committer.TryTakeRole())
+        if (bytes > Limits.JournalStagedRecordBytesMax || !committer.TryTakeRole(blocks))
         {
             return false;
         }
@@ -49,10 +49,10 @@ internal sealed class DirectAppend(
 
     /// <summary>Appends a batch, or one entry with a key. False when it has to queue: nothing was done.</summary>
     /// <exception cref="StorageException">The write failed, and with it the engine.</exception>
-    public bool TryAppend(PartitionIndex index, EntryTimestamp now, in AppendedEntries entries, int bytesMax, out AppendResult result)
+    public bool TryAppend(PartitionIndex index, EntryTimestamp now, in AppendedEntries entries, int bytesMax, bool blocks, out AppendResult result)
     {
         result = default;
-        if (HasHeaders(entries.Batch) || !committer.TryTakeRole())
+        if (HasHeaders(entries.Batch) || !committer.TryTakeRole(blocks))
         {
             return false;
         }

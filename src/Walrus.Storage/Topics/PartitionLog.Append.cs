@@ -10,7 +10,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();
-        return Cancellable(Staging.Append(key, value, mayRunHere: !_context.FlushesEach), cancellationToken);
+        return Cancellable(Staging.Append(key, value, blocks: false), cancellationToken);
     }
 
     /// <summary>Appends one entry with a key and blocks. Otherwise as <see cref="Append(ReadOnlySpan{byte})"/>.</summary>
@@ -19,7 +19,7 @@ public sealed partial class PartitionLog
     public AppendResult Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         ThrowIfNotAppendable();
-        return SyncWait.For(Staging.Append(key, value, mayRunHere: true));
+        return SyncWait.For(Staging.Append(key, value, blocks: true));
     }
 
     /// <summary>
@@ -38,7 +38,7 @@ public sealed partial class PartitionLog
 
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();
-        return Cancellable(Staging.Append(batch, producer, mayRunHere: !_context.FlushesEach), cancellationToken);
+        return Cancellable(Staging.Append(batch, producer, blocks: false), cancellationToken);
     }
 
     /// <summary>
@@ -56,6 +56,6 @@ public sealed partial class PartitionLog
         }
 
         ThrowIfNotAppendable();
-        return SyncWait.For(Staging.Append(batch, producer: null, mayRunHere: true));
+        return SyncWait.For(Staging.Append(batch, producer: null, blocks: true));
     }
 }

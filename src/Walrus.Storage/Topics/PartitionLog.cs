@@ -71,7 +71,7 @@ public sealed partial class PartitionLog
     {
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();
-        return Cancellable(Staging.Append(value, mayRunHere: !_context.FlushesEach), cancellationToken);
+        return Cancellable(Staging.Append(value, blocks: false), cancellationToken);
     }
 
     /// <summary>
@@ -88,7 +88,7 @@ public sealed partial class PartitionLog
 
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();
-        return Cancellable(Staging.Append(batch, producer: null, mayRunHere: !_context.FlushesEach), cancellationToken);
+        return Cancellable(Staging.Append(batch, producer: null, blocks: false), cancellationToken);
     }
 
     /// <summary>
@@ -98,7 +98,7 @@ public sealed partial class PartitionLog
     public AppendResult Append(ReadOnlySpan<byte> value)
     {
         ThrowIfNotAppendable();
-        return SyncWait.For(Staging.Append(value, mayRunHere: true));
+        return SyncWait.For(Staging.Append(value, blocks: true));
     }
 
     /// <summary>

@@ -12,28 +12,28 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     private readonly Lock _gate = new();
     private StagedBatch? _open;
 
-    /// <summary>Encodes one entry; <paramref name="mayRunHere"/> as for <see cref="Committer.Kick"/>.</summary>
+    /// <summary>Encodes one entry. <paramref name="blocks"/> says that the caller waits for the result on its own thread.</summary>
     /// <exception cref="EntryTooLargeException">Nothing was staged.</exception>
-    public ValueTask<AppendResult> Append(ReadOnlySpan<byte> value, bool mayRunHere)
+    public ValueTask<AppendResult> Append(ReadOnlySpan<byte> value, bool blocks)
     {
         int bytes = BatchBuilder.EntryBytesMax(value.Length);
         CheckSize(bytes, "The entry");
         long started = StartMeasuring();
-        if (context.Direct is { } direct && direct.TryAppend(log.Index, Now(), value, out AppendResult result))
+        if (context.Direct is { } direct && direct.TryAppend(log.Index, Now(), value, blocks, out AppendResult result))
         {
             return Done(result, started);
         }
 
-        return Queue(new AppendedEntries(value), bytes, producer: null, mayRunHere);
+        return Queue(new AppendedEntries(value), bytes, producer: null, blocks);
     }
 
     /// <summary>Encodes one entry with a key.</summary>
     /// <exception cref="EntryTooLargeException">Nothing was staged.</exception>
-    public ValueTask<AppendResult> Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool mayRunHere)
+    public ValueTask<AppendResult> Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool blocks)
     {
         int bytes = BatchBuilder.EntryBytesMax((long)key.Length + value.Length);
         CheckSize(bytes, "The entry");
-        return Append(new AppendedEntries(key, value), bytes, producer: null, mayRunHere);
+        return Append(new AppendedEntries(key, value), bytes, producer: null, blocks);
     }
 
     /// <summary>
@@ -42,7 +42,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     /// </summary>
     /// <exception cref="EntryTooLargeException">They are too many, too large, or one has too many headers.</exception>
     /// <exception cref="ArgumentException">A header has no name, or one that is no text.</exception>
-    public ValueTask<AppendResult> Append(ReadOnlySpan<NewEntry> entries, ProducerStamp? producer, bool mayRunHere)
+    public ValueTask<AppendResult> Append(ReadOnlySpan<NewEntry> entries, ProducerStamp? producer, bool blocks)
     {
         if (entries.Length > Limits.BatchEntriesMax)
         {
@@ -56,7 +56,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
         }
 
         CheckSize(total, "The batch");
-        return Append(new AppendedEntries(entries), (int)total, producer, mayRunHere);
+        return Append(new AppendedEntries(entries), (int)total, producer, blocks);
     }
 
     /// <summary>The committer takes <paramref name="batch"/>: no more appends join it.</summary>
@@ -90,16 +90,16 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     }
 
     /// <summary>Writes the entries at once where that is possible, else queues them.</summary>
-    private ValueTask<AppendResult> Append(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool mayRunHere)
+    private ValueTask<AppendResult> Append(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool blocks)
     {
         long started = StartMeasuring();
-        return producer is null && context.Direct is { } direct && direct.TryAppend(log.Index, Now(), entries, bytes, out AppendResult result)
+        return producer is null && context.Direct is { } direct && direct.TryAppend(log.Index, Now(), entries, bytes, blocks, out AppendResult result)
             ? Done(result, started)
-            : Queue(entries, bytes, producer, mayRunHere);
+            : Queue(entries, bytes, producer, blocks);
     }
 
     /// <summary>Encodes the entries, of at most <paramref name="bytes"/>, into a batch that waits for the committer.</summary>
-    private ValueTask<AppendResult> Queue(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool mayRunHere)
+    private ValueTask<AppendResult> Queue(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool blocks)
     {
         context.Budget.Take(bytes);
         bool isNew = false;
@@ -137,7 +137,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
             // The caller that opened a batch kicks the committer, also for appends that join it, and also when its own entry was refused.
             if (isNew)
             {
-                context.Committer.Kick(mayRunHere);
+                context.Committer.Kick(mayRunHere: blocks || !context.FlushesEach);
             }
         }
     }

@@ -198,7 +198,7 @@ public sealed class DirectAppendTests
         await Task.WhenAll(readers).Within();
     }
 
-    /// <summary>Writers that meet at the role: each one's entries are in its own order, none is lost.</summary>
+    /// <summary>Writers that meet at the role: each one's entries are in its own order, none is lost. Two of them block for every other entry, which may sleep on the role.</summary>
     [Theory]
     [EveryPlace]
     public async Task Append_ManyThreadsOnOnePartition_KeepsEachOnesOrder(PlaceKind kind)
@@ -213,7 +213,8 @@ public sealed class DirectAppendTests
             Task<AppendResult>? last = null;
             for (int i = 0; i < each; i++)
             {
-                last = log.AppendAsync(TestLog.Value((writer * each) + i, 60)).AsTask();
+                byte[] value = TestLog.Value((writer * each) + i, 60);
+                last = writer % 2 == 1 && i % 2 == 1 ? Task.FromResult(log.Append(value)) : log.AppendAsync(value).AsTask();
             }
 
             _ = await last!;
