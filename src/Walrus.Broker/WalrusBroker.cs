@@ -4,7 +4,8 @@ using Walrus.Broker.Options;
 namespace Walrus.Broker;
 
 /// <summary>
-/// A broker in this process: for tests, and for programs that want a log without another service. Kafka clients and those of Walrus reach it at <see cref="Address"/>. It handles no signals and never ends the process.
+/// A broker in this process: for tests, and for programs that want a log without another service. Kafka clients and those of Walrus reach it at
+/// <see cref="Address"/>. It handles no signals and never ends the process.
 /// </summary>
 public sealed class WalrusBroker : IAsyncDisposable
 {
@@ -20,7 +21,9 @@ public sealed class WalrusBroker : IAsyncDisposable
         NodeAddress = host.Raft.ToString();
     }
 
-    /// <summary>Where clients connect, such as <c>127.0.0.1:40123</c>: <c>BootstrapServers</c> of Kafka clients, <c>WalrusClientOptions.Address</c> of ours.</summary>
+    /// <summary>
+    /// Where clients connect, such as <c>127.0.0.1:40123</c>: <c>BootstrapServers</c> of Kafka clients, <c>WalrusClientOptions.Address</c> of ours.
+    /// </summary>
     public string Address { get; }
 
     /// <summary>The same, by the name that Kafka clients have for it.</summary>

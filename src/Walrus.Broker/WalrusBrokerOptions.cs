@@ -26,7 +26,10 @@ public sealed record WalrusBrokerOptions
     /// <summary>The password of the user <c>admin</c>: with it, a new broker serves only clients that log in. Null serves all.</summary>
     public string? AdminPassword { get; init; }
 
-    /// <summary>A folder with <c>ca.crt</c>, <c>node.crt</c> and <c>node.key</c>, as <c>walrus-cli certs</c> makes it: all ports speak TLS then. Null for plain connections.</summary>
+    /// <summary>
+    /// A folder with <c>ca.crt</c>, <c>node.crt</c> and <c>node.key</c>, as <c>walrus-cli certs</c> makes it: all ports speak TLS then. Null for plain
+    /// connections.
+    /// </summary>
     public string? CertificatesDirectory { get; init; }
 
     /// <summary>How long a Kafka consumer group without members waits for more than the first one. Kafka waits 3 s; tests need not.</summary>

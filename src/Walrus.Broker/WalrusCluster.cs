@@ -5,8 +5,8 @@ using Walrus.Kafka;
 namespace Walrus.Broker;
 
 /// <summary>
-/// A cluster in this process that fails on command, for tests of what programs do then: with Kafka clients and with ours. It has free ports, which stay its own over all lives of its nodes, and a folder that goes with it.
-/// Nodes count from 1.
+/// A cluster in this process that fails on command, for tests of what programs do then: with Kafka clients and with ours. It has free ports, which stay its own
+/// over all lives of its nodes, and a folder that goes with it. Nodes count from 1.
 /// </summary>
 public sealed class WalrusCluster : IAsyncDisposable
 {
@@ -20,7 +20,9 @@ public sealed class WalrusCluster : IAsyncDisposable
     private WalrusCluster(int nodes, bool hasConsole) =>
         _members = [.. Enumerable.Range(1, nodes).Select(node => new ClusterMember(node, Path.Combine(_folder.FullName, $"node-{node}"), _links, _answers, hasConsole))];
 
-    /// <summary>Where clients connect, all nodes with commas between them: <c>BootstrapServers</c> of Kafka clients, <c>WalrusClientOptions.Address</c> of ours.</summary>
+    /// <summary>
+    /// Where clients connect, all nodes with commas between them: <c>BootstrapServers</c> of Kafka clients, <c>WalrusClientOptions.Address</c> of ours.
+    /// </summary>
     public string BootstrapServers => string.Join(',', _members.Select(static member => member.Address));
 
     /// <summary>The same as a URL.</summary>
@@ -71,8 +73,8 @@ public sealed class WalrusCluster : IAsyncDisposable
     public Task RestartAsync(int node, CancellationToken cancellationToken = default) => Member(node).StartAsync(null, cancellationToken);
 
     /// <summary>
-    /// Completes when the running nodes have all copies of all entries again: a node that was away may have missed some, and until it has fetched them another one that fails may take the last ones along. For tests that kill one
-    /// node after the other.
+    /// Completes when the running nodes have all copies of all entries again: a node that was away may have missed some, and until it has fetched them another
+    /// one that fails may take the last ones along. For tests that kill one node after the other.
     /// </summary>
     public async Task WaitForCopiesAsync(CancellationToken cancellationToken = default)
     {
@@ -100,7 +102,9 @@ public sealed class WalrusCluster : IAsyncDisposable
     /// <summary>Gives the disk its room back.</summary>
     public void EmptyDisk(int node) => Member(node).IsDiskFull = false;
 
-    /// <summary>The next request of a client about a topic, to whichever node, is answered with an error, and not carried out. Several wait for their turn.</summary>
+    /// <summary>
+    /// The next request of a client about a topic, to whichever node, is answered with an error, and not carried out. Several wait for their turn.
+    /// </summary>
     /// <param name="request">Which.</param>
     /// <param name="topic">The topic.</param>
     /// <param name="error">What a Kafka client is told; one of ours is told the same in words.</param>

@@ -13,7 +13,8 @@ public sealed partial class WalrusClient
     private volatile bool _takesTextOnly;
 
     /// <summary>
-    /// Appends an entry with key, headers and time. Completes when the broker acknowledged it, with its place. A broker of version 0.1 takes one that is only text, and does not tell where: then the place is null.
+    /// Appends an entry with key, headers and time. Completes when the broker acknowledged it, with its place. A broker of version 0.1 takes one that is only
+    /// text, and does not tell where: then the place is null.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="entry">The entry.</param>
@@ -77,7 +78,9 @@ public sealed partial class WalrusClient
         }
     }
 
-    /// <summary>Record batches from a place on, and the offset at which its segment begins; null at the segment's end. Segment 0 stands for the whole partition.</summary>
+    /// <summary>
+    /// Record batches from a place on, and the offset at which its segment begins; null at the segment's end. Segment 0 stands for the whole partition.
+    /// </summary>
     /// <exception cref="BrokerTooOldException">The broker gives text only.</exception>
     /// <exception cref="WalrusException">See the type's remarks.</exception>
     internal async Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> ReadBlockAsync(

@@ -9,8 +9,8 @@ public sealed partial class WalrusClient
     private const int BatchEntriesDefault = 16;
 
     /// <summary>
-    /// Entries for a consumer group, at least once: each goes to one of the group's consumers, which acknowledges it with <see cref="Delivery.AckAsync"/>. What is not acknowledged in time is handed out
-    /// again, to any of them. A group that is not there begins at the topic's start. Uses a connection of its own.
+    /// Entries for a consumer group, at least once: each goes to one of the group's consumers, which acknowledges it with <see cref="Delivery.AckAsync"/>. What
+    /// is not acknowledged in time is handed out again, to any of them. A group that is not there begins at the topic's start. Uses a connection of its own.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">1 to 249 bytes without white space and control characters, not beginning with <c>__walrus_</c>.</param>
@@ -22,12 +22,16 @@ public sealed partial class WalrusClient
         ConsumeGroupAsync(RequestKind.Receive, topic, group, options ?? new GroupOptions(), cancellationToken);
 
     /// <summary>
-    /// Entries for a consumer group, at most once: each goes to one of the group's consumers, for good, before it is here. As <see cref="ReceiveAsync"/> otherwise.
+    /// Entries for a consumer group, at most once: each goes to one of the group's consumers, for good, before it is here. As <see cref="ReceiveAsync"/>
+    /// otherwise.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
     /// <param name="options">How; null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the stream, after the entries that are on their way: for those it waits up to <see cref="Limits.GroupLookMin"/> when following, and <see cref="Limits.ClientLastEntryWait"/> when not.</param>
+    /// <param name="cancellationToken">
+    /// Ends the stream, after the entries that are on their way: for those it waits up to <see cref="Limits.GroupLookMin"/> when following, and
+    /// <see cref="Limits.ClientLastEntryWait"/> when not.
+    /// </param>
     /// <inheritdoc cref="ReceiveAsync"/>
     public IAsyncEnumerable<Delivery> TakeAsync(string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeGroupAsync(RequestKind.Take, topic, group, options ?? new GroupOptions(), cancellationToken);
@@ -37,7 +41,10 @@ public sealed partial class WalrusClient
     /// <param name="group">The group.</param>
     /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
     /// <param name="visibility">How long they are this consumer's; 30 s unless set.</param>
-    /// <param name="wait">How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. The answers to all later requests of this client wait behind it.</param>
+    /// <param name="wait">
+    /// How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. The answers to all later requests
+    /// of this client wait behind it.
+    /// </param>
     /// <param name="cancellationToken">Stops the wait; entries that were handed out come back when their time has passed.</param>
     /// <exception cref="ArgumentException">A bound is broken.</exception>
     /// <exception cref="WalrusException">See the type's remarks.</exception>
@@ -49,7 +56,10 @@ public sealed partial class WalrusClient
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
     /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
-    /// <param name="wait">How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. The answers to all later requests of this client wait behind it.</param>
+    /// <param name="wait">
+    /// How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. The answers to all later requests
+    /// of this client wait behind it.
+    /// </param>
     /// <param name="cancellationToken">Stops the wait; entries may have been taken.</param>
     /// <exception cref="ArgumentException">A bound is broken.</exception>
     /// <exception cref="WalrusException">See the type's remarks.</exception>

@@ -31,7 +31,8 @@ public sealed partial class WalrusClient
         Submit(_pipeline.Rent().As(RequestKind.Delete, NameOf(topic)), cancellationToken).AsTask().AsTask();
 
     /// <summary>
-    /// Gives up what a partition has before a segment, for good: consumers that stand there go on with that segment. Also what cannot be read any more, because its only copy was lost, and would keep them waiting.
+    /// Gives up what a partition has before a segment, for good: consumers that stand there go on with that segment. Also what cannot be read any more, because
+    /// its only copy was lost, and would keep them waiting.
     /// </summary>
     /// <param name="topic">The topic.</param>
     /// <param name="firstSegment">The first segment that stays, from 1; up to the open one.</param>
@@ -67,8 +68,8 @@ public sealed partial class WalrusClient
         Submit(_pipeline.Rent().AsChange(RequestKind.SetDefaults, default, Checked(change)), cancellationToken).AsTask().AsTask();
 
     /// <summary>
-    /// Removes a node from the cluster once it holds nothing: the first call begins to drain it, each call says how far that is, and the one that finds it empty
-    /// removes it. With <paramref name="force"/> it goes at once, with the only copy of whatever only it has.
+    /// Removes a node from the cluster once it holds nothing: the first call begins to drain it, each call says how far that is, and the one that finds it
+    /// empty removes it. With <paramref name="force"/> it goes at once, with the only copy of whatever only it has.
     /// </summary>
     /// <param name="node">From 1.</param>
     /// <param name="force">For a node that will not come back.</param>

@@ -34,7 +34,9 @@ public sealed partial class WalrusClient
         return Submit(_pipeline.Rent().AsFrame(RequestKind.Restore, default, frame.WrittenMemory), cancellationToken).AsTask().AsTask();
     }
 
-    /// <summary>Whole record batches from a place of a segment on, as the broker sends them; null at the segment's end. The first one may begin before the place.</summary>
+    /// <summary>
+    /// Whole record batches from a place of a segment on, as the broker sends them; null at the segment's end. The first one may begin before the place.
+    /// </summary>
     /// <exception cref="WalrusException">See the type's remarks.</exception>
     internal async Task<ReadOnlyMemory<byte>?> ReadBatchesAsync(TopicName topic, TopicId id, int partition, SegmentNumber segment, long index, int bytesMax, CancellationToken cancellationToken) =>
         await Submit(_pipeline.Rent().AsRead(topic, id, segment, index, partition, bytesMax), cancellationToken).AsFetchedTask().ConfigureAwait(false) is { } read ? read.Payload : null;

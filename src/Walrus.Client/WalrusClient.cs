@@ -8,8 +8,9 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// A connection to a broker, or to one node of a cluster at a time (<see cref="WalrusClientOptions.Servers"/>), shared by any number of concurrent callers: requests are pipelined, small ones leave together in large
-/// writes, answers come in order. Connects with the first request, and again, with growing pauses, whenever a request waits.
+/// A connection to a broker, or to one node of a cluster at a time (<see cref="WalrusClientOptions.Servers"/>), shared by any number of concurrent callers:
+/// requests are pipelined, small ones leave together in large writes, answers come in order. Connects with the first request, and again, with growing pauses,
+/// whenever a request waits.
 /// </summary>
 /// <remarks>
 /// <para>Failures of the broker and the way to it are <see cref="WalrusException"/>s; <see cref="WalrusException.IsTransient"/> says whether asking
@@ -170,7 +171,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="options">How; null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the enumeration, after the entry that is on its way: for that one it waits up to <see cref="Limits.ClientLastEntryWait"/>.</param>
+    /// <param name="cancellationToken">
+    /// Ends the enumeration, after the entry that is on its way: for that one it waits up to <see cref="Limits.ClientLastEntryWait"/>.
+    /// </param>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> ConsumeAsync(
         string topic, ConsumeOptions? options = null, CancellationToken cancellationToken = default)
@@ -181,8 +184,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Entries of one partition in their order from a place on, across segments, read ahead; none is left out. When retention removes some before they are read, the enumeration ends with an
-    /// <see cref="OffsetOutOfRangeException"/>, which says where to go on; when the topic is deleted, with a <see cref="ServerErrorException"/>, also when it is made anew at once. Moves no cursor. Enumerate once.
+    /// Entries of one partition in their order from a place on, across segments, read ahead; none is left out. When retention removes some before they are
+    /// read, the enumeration ends with an <see cref="OffsetOutOfRangeException"/>, which says where to go on; when the topic is deleted, with a
+    /// <see cref="ServerErrorException"/>, also when it is made anew at once. Moves no cursor. Enumerate once.
     /// </summary>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
     public IAsyncEnumerable<LogEntry> ReadAsync(
@@ -198,7 +202,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <summary>As <see cref="DisposeAsync"/>, but does not wait until the background loop has ended.</summary>
     public void Dispose() => _ = _pipeline.DisposeAsync().AsTask();
 
-    /// <summary>Goes to the next server, if there is one, because the present one cannot do what was asked. What is on its way ends as with any lost connection.</summary>
+    /// <summary>
+    /// Goes to the next server, if there is one, because the present one cannot do what was asked. What is on its way ends as with any lost connection.
+    /// </summary>
     internal void TryAnotherServer()
     {
         if (_pipeline.Link.HasOthers)

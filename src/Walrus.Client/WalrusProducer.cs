@@ -7,8 +7,9 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// Stores each entry once, also when nodes die and connections break while it is on its way: the cluster recognises what it has stored already (KIP-98), so this producer tries again, on
-/// whatever node answers, until <see cref="WalrusProducerOptions.DeliveryTimeout"/>. Entries of one partition keep the order of the calls. Thread-safe.
+/// Stores each entry once, also when nodes die and connections break while it is on its way: the cluster recognises what it has stored already (KIP-98), so
+/// this producer tries again, on whatever node answers, until <see cref="WalrusProducerOptions.DeliveryTimeout"/>. Entries of one partition keep the order of
+/// the calls. Thread-safe.
 /// </summary>
 /// <remarks>
 /// <para>A put that fails says whether the entry may be stored all the same: <see cref="OutcomeUnknownException"/>, or <see cref="RequestTimeoutException.IsOutcomeUnknown"/>. Putting that entry
@@ -53,7 +54,9 @@ public sealed class WalrusProducer : IAsyncDisposable
         return Put(topic, new ProducerItem(record, target, Deadline) { IsText = Utf8.IsValid(payload.Span), Bytes = payload.Length }, cancellationToken);
     }
 
-    /// <summary>Stores an entry with key, headers and time. As the other <see cref="PutAsync(string, ReadOnlyMemory{byte}, PutTarget, CancellationToken)"/> otherwise.</summary>
+    /// <summary>
+    /// Stores an entry with key, headers and time. As the other <see cref="PutAsync(string, ReadOnlyMemory{byte}, PutTarget, CancellationToken)"/> otherwise.
+    /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="entry">The entry.</param>
     /// <param name="target">Which partition; the default takes that of the key, or the partitions in turn when there is none.</param>
@@ -111,7 +114,10 @@ public sealed class WalrusProducer : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends everything: what is not acknowledged fails with <see cref="ObjectDisposedException"/> and may be stored. <see cref="FlushAsync"/> first, to wait for it.</summary>
+    /// <summary>
+    /// Ends everything: what is not acknowledged fails with <see cref="ObjectDisposedException"/> and may be stored. <see cref="FlushAsync"/> first, to wait
+    /// for it.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)

@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// One node of a Raft cluster at work: drives the core with a clock, keeps its promises in the engine's journal, applies what is committed to a state machine, and answers
-/// proposals and reads. Thread-safe.
+/// One node of a Raft cluster at work: drives the core with a clock, keeps its promises in the engine's journal, applies what is committed to a state machine,
+/// and answers proposals and reads. Thread-safe.
 /// </summary>
 /// <remarks>
 /// The first failure of the disk or the machine is final: the host stops, <see cref="Stopped"/> gives the cause, and every call from then on is
@@ -36,7 +36,10 @@ public sealed class RaftHost : IAsyncDisposable
         _timer = parts.Options.Time.CreateTimer(_ => parts.Inbox.AddTicks(ticks), null, period, period);
     }
 
-    /// <summary>This node's role or leader changed, and <see cref="Status"/> shows it. Raised on the host's loop: handlers must return quickly. What it says of other nodes may be out of date.</summary>
+    /// <summary>
+    /// This node's role or leader changed, and <see cref="Status"/> shows it. Raised on the host's loop: handlers must return quickly. What it says of other
+    /// nodes may be out of date.
+    /// </summary>
     public event EventHandler? RoleChanged;
 
     /// <summary>How the node stands.</summary>
@@ -98,8 +101,8 @@ public sealed class RaftHost : IAsyncDisposable
     public ValueTask<RaftAnswer> ReadIndexAsync(CancellationToken cancellationToken = default) => AskAsync(new ReadBarrierRequest(), cancellationToken);
 
     /// <summary>
-    /// Waits until this node's machine has applied everything through <paramref name="index"/>, so that <see cref="RaftStatus.Applied"/> shows it. False when the
-    /// host stops before. Does not ask whether such an entry will ever be: for an index that was answered by a proposal or a read.
+    /// Waits until this node's machine has applied everything through <paramref name="index"/>, so that <see cref="RaftStatus.Applied"/> shows it. False when
+    /// the host stops before. Does not ask whether such an entry will ever be: for an index that was answered by a proposal or a read.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<bool> WaitAppliedAsync(LogIndex index, CancellationToken cancellationToken) => _parts.Applied.WaitAsync(index, cancellationToken);

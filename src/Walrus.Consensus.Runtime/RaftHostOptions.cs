@@ -12,7 +12,9 @@ public sealed record RaftHostOptions
     /// <summary>What an empty store means.</summary>
     public RaftStart Start { get; init; } = RaftStart.Resume;
 
-    /// <summary>The founding voters, the same on each of them. Means something only with <see cref="RaftStart.Found"/> and until the first entry is there.</summary>
+    /// <summary>
+    /// The founding voters, the same on each of them. Means something only with <see cref="RaftStart.Found"/> and until the first entry is there.
+    /// </summary>
     public MemberSet InitialMembers { get; init; } = MemberSet.Empty;
 
     /// <summary>How long a tick is.</summary>
@@ -51,7 +53,8 @@ public enum RaftStart
     Resume = 0,
 
     /// <summary>
-    /// This is the first start of a founding member; an empty store begins a cluster. The operator asserts this: a node that starts so after losing its disk can vote twice.
+    /// This is the first start of a founding member; an empty store begins a cluster. The operator asserts this: a node that starts so after losing its disk
+    /// can vote twice.
     /// </summary>
     Found = 1,
 

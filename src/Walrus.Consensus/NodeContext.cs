@@ -25,8 +25,8 @@ internal sealed class NodeContext(RaftOptions options, SafetyRules rules, Standi
     public MemberSet Members => log.Memberships.Current;
 
     /// <summary>
-    /// True when this node may stand for election: as a voter, and also when the change that took its vote is not committed yet (thesis 4.2.2). The other voters may not hold
-    /// that change; then this node's log is the longest, and no other node can be elected.
+    /// True when this node may stand for election: as a voter, and also when the change that took its vote is not committed yet (thesis 4.2.2). The other
+    /// voters may not hold that change; then this node's log is the longest, and no other node can be elected.
     /// </summary>
     public bool IsElectable => options.MayVote && (IsVoterIn(Members) || IsVoterIn(log.Memberships.At(log.Committed)));
 

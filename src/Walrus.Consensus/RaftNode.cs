@@ -83,13 +83,15 @@ public sealed partial class RaftNode
     /// <summary>The membership at <paramref name="index"/>, applied and not compacted: what a snapshot taken there records.</summary>
     public MemberSet MembersAt(LogIndex index) => _parts.Log.Memberships.At(index);
 
-    /// <summary>How a leader sends to <paramref name="node"/> and what it knows to be there; null when this node does not lead or knows no such member.</summary>
+    /// <summary>
+    /// How a leader sends to <paramref name="node"/> and what it knows to be there; null when this node does not lead or knows no such member.
+    /// </summary>
     public (ProgressState State, LogIndex Matched)? ProgressOf(NodeId node) =>
         _leadership?.Table.Find(node) is { } progress ? (progress.State, progress.Matched) : null;
 
     /// <summary>
-    /// The owner is about to drop the entries up to <paramref name="through"/>, of which a durable snapshot exists. False, and nothing may be dropped, when some are not
-    /// applied, not covered by the snapshot, or dropped already, or when the snapshot could not be sent: without members, or longer than
+    /// The owner is about to drop the entries up to <paramref name="through"/>, of which a durable snapshot exists. False, and nothing may be dropped, when
+    /// some are not applied, not covered by the snapshot, or dropped already, or when the snapshot could not be sent: without members, or longer than
     /// <see cref="Limits.SnapshotBytesMax"/>.
     /// </summary>
     public bool Compact(LogIndex through)

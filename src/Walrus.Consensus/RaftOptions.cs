@@ -36,7 +36,9 @@ public sealed record RaftOptions
     /// <summary>Bytes of a snapshot in one message.</summary>
     public int SnapshotChunkBytes { get; init; } = Limits.SnapshotChunkBytesDefault;
 
-    /// <summary>Whether a command is one after which older builds must not go on: it becomes an entry that they refuse (<see cref="EntryKind.Barrier"/>).</summary>
+    /// <summary>
+    /// Whether a command is one after which older builds must not go on: it becomes an entry that they refuse (<see cref="EntryKind.Barrier"/>).
+    /// </summary>
     public Func<ReadOnlyMemory<byte>, bool> IsBarrier { get; init; } = static _ => false;
 
     /// <summary>Nothing when every value is in its range.</summary>

@@ -17,16 +17,20 @@ internal class SafetyRules
     /// <summary>The fewest of <paramref name="voters"/> that any two such groups share a member (paper, section 5.2).</summary>
     public virtual int Majority(int voters) => (voters / 2) + 1;
 
-    /// <summary>One vote per term, first come, first served (paper, section 5.2). <paramref name="leader"/>: a term that has its leader needs no vote.</summary>
+    /// <summary>
+    /// One vote per term, first come, first served (paper, section 5.2). <paramref name="leader"/>: a term that has its leader needs no vote.
+    /// </summary>
     public virtual bool HasVoteFor(NodeId candidate, NodeId vote, NodeId leader) => vote == candidate || (vote.IsNone && leader.IsNone);
 
-    /// <summary>A candidate's log must be at least as up-to-date as the voter's (paper, section 5.4.1); in pre-votes too, or they would promise too much.</summary>
+    /// <summary>
+    /// A candidate's log must be at least as up-to-date as the voter's (paper, section 5.4.1); in pre-votes too, or they would promise too much.
+    /// </summary>
     public virtual bool IsUpToDate(LogPosition candidate, LogPosition own) =>
         candidate.Term > own.Term || (candidate.Term == own.Term && candidate.Index >= own.Index);
 
     /// <summary>
-    /// A node that cannot vouch for the term it was in promises nothing at all: it may have voted for the next leader and forgotten it, and what it now acknowledged to the
-    /// old one, entries or leadership, would count twice.
+    /// A node that cannot vouch for the term it was in promises nothing at all: it may have voted for the next leader and forgotten it, and what it now
+    /// acknowledged to the old one, entries or leadership, would count twice.
     /// </summary>
     public virtual bool MayPromise(bool mayVote) => mayVote;
 

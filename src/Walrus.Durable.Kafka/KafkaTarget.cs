@@ -7,7 +7,8 @@ using Walrus.Durable.Outbox;
 namespace Walrus.Durable.Kafka;
 
 /// <summary>
-/// Sends entries to Kafka. Within one life of librdkafka's idempotent producer it does not lose or repeat any. Each life is another producer to the brokers: so before the next one sends, what has arrived is read.
+/// Sends entries to Kafka. Within one life of librdkafka's idempotent producer it does not lose or repeat any. Each life is another producer to the brokers: so
+/// before the next one sends, what has arrived is read.
 /// </summary>
 internal sealed class KafkaTarget : IDurableTarget
 {

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace Walrus.Durable.Kafka;
 
-/// <summary>MurmurHash2 in 32 bits with the seed of Kafka's own client: so equal keys go where other producers put them (https://kafka.apache.org, DefaultPartitioner).</summary>
+/// <summary>
+/// MurmurHash2 in 32 bits with the seed of Kafka's own client: so equal keys go where other producers put them (https://kafka.apache.org, DefaultPartitioner).
+/// </summary>
 internal static class Murmur2
 {
     private const uint Seed = 0x9747b28c;

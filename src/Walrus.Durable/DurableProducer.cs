@@ -5,16 +5,19 @@ using Walrus.Durable.Outbox;
 namespace Walrus.Durable;
 
 /// <summary>
-/// A producer that outlives its broker. A put completes when the entry is in a log on this machine's disk; from there it goes on to Walrus, or to any Kafka, in order within its partition, also after a restart of the program
-/// and after days without a broker. Thread-safe.
+/// A producer that outlives its broker. A put completes when the entry is in a log on this machine's disk; from there it goes on to Walrus, or to any Kafka, in
+/// order within its partition, also after a restart of the program and after days without a broker. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Each entry arrives; to Walrus once; to Kafka once, unless the broker carries out a request of a killed process more than a minute late. Where the producer may not read the topic, or retention has removed the place, an
-/// entry may come twice, and the header <see cref="EntryHeader"/> tells.
+/// Each entry arrives; to Walrus once; to Kafka once, unless the broker carries out a request of a killed process more than a minute late. Where the producer
+/// may not read the topic, or retention has removed the place, an entry may come twice, and the header <see cref="EntryHeader"/> tells.
 /// </remarks>
 public sealed class DurableProducer : IAsyncDisposable
 {
-    /// <summary>The header that each entry carries when it arrives: the id of the log that it comes from, a colon, and its number in that. A consumer that sees one twice may pass the second over.</summary>
+    /// <summary>
+    /// The header that each entry carries when it arrives: the id of the log that it comes from, a colon, and its number in that. A consumer that sees one
+    /// twice may pass the second over.
+    /// </summary>
     public const string EntryHeader = StoredEntry.Header;
 
     private readonly EntryStore _store;
@@ -26,7 +29,10 @@ public sealed class DurableProducer : IAsyncDisposable
         _forwarder = forwarder;
     }
 
-    /// <summary>The number that the next entry gets, and so how many have been put since the log was made: a program that puts the lines of a file knows by it where it had got to.</summary>
+    /// <summary>
+    /// The number that the next entry gets, and so how many have been put since the log was made: a program that puts the lines of a file knows by it where it
+    /// had got to.
+    /// </summary>
     public long Next => _store.End;
 
     /// <summary>Entries that are here and did not arrive yet, as far as is known.</summary>
@@ -63,7 +69,9 @@ public sealed class DurableProducer : IAsyncDisposable
     /// <summary>Completes when everything that was put before has arrived. Without a broker that does not happen: a token bounds the wait.</summary>
     public Task FlushAsync(CancellationToken cancellationToken = default) => _forwarder.WaitAsync(_store.End, cancellationToken);
 
-    /// <summary>Stops forwarding, for which what is on its way has some seconds, and closes the log. What did not arrive leaves with the next producer that opens it.</summary>
+    /// <summary>
+    /// Stops forwarding, for which what is on its way has some seconds, and closes the log. What did not arrive leaves with the next producer that opens it.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await _forwarder.DisposeAsync().ConfigureAwait(false);

@@ -6,7 +6,10 @@ public static class KafkaLimits
     /// <summary>Items of all arrays of one request: a Fetch of every partition of 10,000 topics has a quarter of it.</summary>
     public const int RequestItemsMax = 200_000;
 
-    /// <summary>Bytes of a request: four fifths of what Kafka's producers may be set to send, and all that the first bytes of a connection can tell from the text protocol.</summary>
+    /// <summary>
+    /// Bytes of a request: four fifths of what Kafka's producers may be set to send, and all that the first bytes of a connection can tell from the text
+    /// protocol.
+    /// </summary>
     public const int RequestBytesMax = 32 * 1024 * 1024;
 
     /// <summary>Bytes of the text beside a committed offset: Kafka's <c>offset.metadata.max.bytes</c>.</summary>
@@ -27,7 +30,9 @@ public static class KafkaLimits
     /// <summary>Positions in one record of the log: half a megabyte with long texts beside them.</summary>
     public const int PositionsInRecordMax = 1_000;
 
-    /// <summary>How long a group without members is kept after its last word: Kafka's <c>offsets.retention.minutes</c>. Counted while one coordinator has it.</summary>
+    /// <summary>
+    /// How long a group without members is kept after its last word: Kafka's <c>offsets.retention.minutes</c>. Counted while one coordinator has it.
+    /// </summary>
     public static readonly TimeSpan PositionsKept = TimeSpan.FromDays(7);
 
     /// <summary>The shortest session time that a member may ask for: Kafka's <c>group.min.session.timeout.ms</c>.</summary>

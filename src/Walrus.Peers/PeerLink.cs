@@ -51,8 +51,8 @@ public sealed class PeerLink
     }
 
     /// <summary>
-    /// Sends a one-way message after waiting for room in the queue. The payload must not change until the task has completed. Calls that wait are served in order.
-    /// Does not wait for a connection: without one the outcome is <see cref="SendOutcome.LinkDown"/>, also when it is lost while waiting.
+    /// Sends a one-way message after waiting for room in the queue. The payload must not change until the task has completed. Calls that wait are served in
+    /// order. Does not wait for a connection: without one the outcome is <see cref="SendOutcome.LinkDown"/>, also when it is lost while waiting.
     /// </summary>
     /// <exception cref="ArgumentException">The payload is larger than a frame may be.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled while waiting; nothing was sent.</exception>
@@ -64,13 +64,16 @@ public sealed class PeerLink
     }
 
     /// <summary>
-    /// Sends a request and waits for its end. Expected ends are outcomes of the answer, which the caller disposes. The payload may change as soon as the call has
-    /// returned its task. Does not wait for room: too much under way is <see cref="PeerOutcome.QueueFull"/>.
+    /// Sends a request and waits for its end. Expected ends are outcomes of the answer, which the caller disposes. The payload may change as soon as the call
+    /// has returned its task. Does not wait for room: too much under way is <see cref="PeerOutcome.QueueFull"/>.
     /// </summary>
     /// <param name="channel">Where; its order holds for requests, too.</param>
     /// <param name="kind">What.</param>
     /// <param name="payload">The question.</param>
-    /// <param name="timeout">How long to wait, up to <see cref="Limits.PeerWaitMax"/>; met to within <see cref="Limits.PeerSweepInterval"/>; one below <see cref="Limits.PeerSweepIntervalMax"/> may take that long.</param>
+    /// <param name="timeout">
+    /// How long to wait, up to <see cref="Limits.PeerWaitMax"/>; met to within <see cref="Limits.PeerSweepInterval"/>; one below
+    /// <see cref="Limits.PeerSweepIntervalMax"/> may take that long.
+    /// </param>
     /// <param name="cancellationToken">Stops the wait and tells the other side; the request may have been carried out.</param>
     /// <exception cref="ArgumentException">The payload is larger than a frame may be, or the timeout is out of range.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

@@ -19,7 +19,8 @@ namespace Walrus.Peers;
 /// no retries here: whether something may be repeated only the service knows.</item>
 /// </list>
 /// <para>The set of peers comes from outside and may change at any time: <see cref="SetPeer(NodeId, PeerAddress)"/>, <see cref="RemovePeer"/>. Where a peer is, its own calls tell too: when it
-/// cannot be reached, or has started anew, it is dialled where it says that it is. Nodes that this one was not told of are peers as soon as they call, when they belong to the
+/// cannot be reached, or has started anew, it is dialled where it says that it is. Nodes that this one was not told of are peers as soon as they call, when
+/// they belong to the
 /// cluster: they may have joined while this one was away, and it could not learn of them if it could not answer.</para>
 /// <para>Bad input ends the connection it came from, is counted by reason (meter <c>Walrus.Peers</c>), and does nothing else.</para>
 /// </remarks>
@@ -130,8 +131,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// As above, with the address that a peer had in one of its lives. When a later one has called or answered, the peer is where that one says that it is: metadata may be older than what the peer tells, and
-    /// a node that followed it could not answer the very leader that brings it up to date.
+    /// As above, with the address that a peer had in one of its lives. When a later one has called or answered, the peer is where that one says that it is:
+    /// metadata may be older than what the peer tells, and a node that followed it could not answer the very leader that brings it up to date.
     /// </summary>
     /// <exception cref="ArgumentException">It is this node itself, or no node.</exception>
     /// <exception cref="InvalidOperationException">The network has stopped.</exception>
@@ -253,8 +254,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// A call tells where its caller is. There may be no other source: a node that has moved cannot change the metadata before it is reached, and one that joined while this
-    /// node was away is not in the metadata that this node has. Without a way back to it, this node could not answer when it leads Raft.
+    /// A call tells where its caller is. There may be no other source: a node that has moved cannot change the metadata before it is reached, and one that
+    /// joined while this node was away is not in the metadata that this node has. Without a way back to it, this node could not answer when it leads Raft.
     /// </summary>
     private void OnCaller(PeerIdentity caller, bool isNewer)
     {

@@ -42,13 +42,19 @@ public sealed class PeerTls : IDisposable
     /// <summary>When the node's own certificate expires.</summary>
     public DateTimeOffset Expires => new(_now.Own.NotAfter);
 
-    /// <summary>Reads PEM files: the node's certificate and those that lead from it to an authority, its private key without a password, and the authorities to trust.</summary>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">A file holds something else, or key and certificate do not belong together.</exception>
+    /// <summary>
+    /// Reads PEM files: the node's certificate and those that lead from it to an authority, its private key without a password, and the authorities to trust.
+    /// </summary>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">
+    /// A file holds something else, or key and certificate do not belong together.
+    /// </exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public static PeerTls FromPemFiles(string certificatePath, string keyPath, string authoritiesPath, bool takesPlain = false) =>
         new(Read(certificatePath, keyPath, authoritiesPath)) { TakesPlain = takesPlain };
 
-    /// <summary>Handshakes from now on use these; connections that stand go on. The old ones are not released, because handshakes may have them in use.</summary>
+    /// <summary>
+    /// Handshakes from now on use these; connections that stand go on. The old ones are not released, because handshakes may have them in use.
+    /// </summary>
     /// <exception cref="System.Security.Cryptography.CryptographicException">As <see cref="FromPemFiles"/>: the old ones stay in use.</exception>
     /// <exception cref="IOException">A file cannot be read: the old ones stay in use.</exception>
     public void Reread(string certificatePath, string keyPath, string authoritiesPath) => _now = Read(certificatePath, keyPath, authoritiesPath);

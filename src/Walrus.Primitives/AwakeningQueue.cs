@@ -3,12 +3,12 @@ using System.Collections.Concurrent;
 namespace Walrus;
 
 /// <summary>
-/// Resumes callers whose appends have completed, in batches on the thread pool: a group of hundreds costs a few work items instead of one each (measured with 512 callers:
-/// see docs/engine.md).
+/// Resumes callers whose appends have completed, in batches on the thread pool: a group of hundreds costs a few work items instead of one each (measured with
+/// 512 callers: see docs/engine.md).
 /// </summary>
 /// <remarks>
-/// A continuation that blocks cannot stall the queue, even if it waits for an append queued after it: while more callers wait, another worker is requested before a
-/// continuation runs.
+/// A continuation that blocks cannot stall the queue, even if it waits for an append queued after it: while more callers wait, another worker is requested
+/// before a continuation runs.
 /// </remarks>
 public sealed class AwakeningQueue : IThreadPoolWorkItem
 {

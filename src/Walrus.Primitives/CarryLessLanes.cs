@@ -31,7 +31,9 @@ internal static class CarryLessLanes
     /// <summary>Whether this processor has both instructions.</summary>
     public static bool IsSupported => (Sse42.X64.IsSupported && Pclmulqdq.IsSupported) || (System.Runtime.Intrinsics.Arm.Crc32.Arm64.IsSupported && ArmAes.IsSupported);
 
-    /// <summary>The state after 3 * <paramref name="words"/> words from <paramref name="at"/> on; <paramref name="words"/> is from 1 to <see cref="WordsMax"/>.</summary>
+    /// <summary>
+    /// The state after 3 * <paramref name="words"/> words from <paramref name="at"/> on; <paramref name="words"/> is from 1 to <see cref="WordsMax"/>.
+    /// </summary>
     public static uint Append(uint state, ref byte at, int words)
     {
         int laneBytes = words * sizeof(ulong);

@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus;
 
 /// <summary>
-/// The name of a cursor: any word of 1 to 249 bytes in UTF-8, without white space and control characters. Compared byte for byte. An engine by itself takes plain ones only (<see cref="IsPlain"/>).
+/// The name of a cursor: any word of 1 to 249 bytes in UTF-8, without white space and control characters. Compared byte for byte. An engine by itself takes
+/// plain ones only (<see cref="IsPlain"/>).
 /// </summary>
 public readonly record struct CursorName
 {
@@ -27,7 +28,10 @@ public readonly record struct CursorName
     /// <summary>The cursor that GET moves: one per topic, shared by all clients.</summary>
     public static CursorName Shared { get; } = new("shared");
 
-    /// <summary>True for 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>: names that are safe for files, that an engine by itself takes, and that a cluster takes at its first level.</summary>
+    /// <summary>
+    /// True for 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>: names that are safe for files, that an engine by itself takes, and that a cluster
+    /// takes at its first level.
+    /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 
     /// <summary>False when <paramref name="value"/> is not a cursor name.</summary>

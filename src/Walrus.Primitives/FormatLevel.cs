@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// What a store and a cluster may hold: everything that builds of this level read. A build stores, proposes and sends nothing that is newer than the level that is in force, so the build
-/// before it can come back until an operator raises the level. docs/formats lists what each level added.
+/// What a store and a cluster may hold: everything that builds of this level read. A build stores, proposes and sends nothing that is newer than the level that
+/// is in force, so the build before it can come back until an operator raises the level. docs/formats lists what each level added.
 /// </summary>
 public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
 {

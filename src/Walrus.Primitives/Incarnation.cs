@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>A node's start counter, from 1, persisted before the node sends any message. A restart is a new incarnation; the highest one is the current one.</summary>
+/// <summary>
+/// A node's start counter, from 1, persisted before the node sends any message. A restart is a new incarnation; the highest one is the current one.
+/// </summary>
 public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
 {
     /// <inheritdoc cref="CompareTo"/>

@@ -36,7 +36,9 @@ public static partial class Limits
     /// <summary>How long a client waits for the answer to a wrong password.</summary>
     public static readonly TimeSpan LoginPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The longest pause of a client that is above its user's bound. Longer ones come one after another, so that the connection does not look dead.</summary>
+    /// <summary>
+    /// The longest pause of a client that is above its user's bound. Longer ones come one after another, so that the connection does not look dead.
+    /// </summary>
     public static readonly TimeSpan RateWaitMax = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a password that was right is taken by HTTP without being checked again; a new one holds at the latest then.</summary>

@@ -3,7 +3,9 @@ namespace Walrus;
 /// <content>Appending: what waits, what one flush takes and what is kept for reuse.</content>
 public static partial class Limits
 {
-    /// <summary>Bytes after which a coalesced batch is closed and another begun: large enough to carry the overhead, small enough to read one entry from.</summary>
+    /// <summary>
+    /// Bytes after which a coalesced batch is closed and another begun: large enough to carry the overhead, small enough to read one entry from.
+    /// </summary>
     public const int CoalescedBatchBytesMax = 256 * 1024;
 
     /// <summary>Bytes handed over by appenders and not yet written to the journal; above it appenders wait.</summary>

@@ -42,7 +42,9 @@ public static partial class Limits
     /// <summary>The longest measurement.</summary>
     public static readonly TimeSpan BenchDurationMax = TimeSpan.FromHours(12);
 
-    /// <summary>The pause of a lane after a failure, and of a consumer that found nothing: long enough not to ask a broker in trouble as fast as it answers.</summary>
+    /// <summary>
+    /// The pause of a lane after a failure, and of a consumer that found nothing: long enough not to ask a broker in trouble as fast as it answers.
+    /// </summary>
     public static readonly TimeSpan BenchPause = TimeSpan.FromMilliseconds(5);
 
     /// <summary>How often nodes are asked what they use: their peak is that of these looks.</summary>

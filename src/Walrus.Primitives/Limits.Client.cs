@@ -3,7 +3,9 @@ namespace Walrus;
 /// <content>Walrus.Client: what is in flight, read ahead and kept.</content>
 public static partial class Limits
 {
-    /// <summary>Requests that a client sends ahead of their answers by default: enough that a connection is never idle (measured: depth 256 saturates it).</summary>
+    /// <summary>
+    /// Requests that a client sends ahead of their answers by default: enough that a connection is never idle (measured: depth 256 saturates it).
+    /// </summary>
     public const int ClientInFlightRequestsDefault = 1_024;
 
     /// <summary>The most that the setting takes: each costs a small object in the client and a place in the broker's order of answers.</summary>
@@ -30,13 +32,18 @@ public static partial class Limits
     /// <summary>Idle request objects that a client keeps for reuse.</summary>
     public const int ClientPooledRequestsMax = 1_024;
 
-    /// <summary>After this time without a word the client's system asks whether the broker is still there: less than the four minutes after which the first load balancers forget a connection.</summary>
+    /// <summary>
+    /// After this time without a word the client's system asks whether the broker is still there: less than the four minutes after which the first load
+    /// balancers forget a connection.
+    /// </summary>
     public static readonly TimeSpan ClientProbeAfter = TimeSpan.FromMinutes(1);
 
     /// <summary>Time between two such questions while there is no answer.</summary>
     public static readonly TimeSpan ClientProbeEvery = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a stopping consumer waits for the entry that it has asked for: a GET takes milliseconds, and a longer wait after Ctrl-C is noticeable.</summary>
+    /// <summary>
+    /// How long a stopping consumer waits for the entry that it has asked for: a GET takes milliseconds, and a longer wait after Ctrl-C is noticeable.
+    /// </summary>
     public static readonly TimeSpan ClientLastEntryWait = TimeSpan.FromSeconds(2);
 
     /// <summary>The longest timeout or pause that the client's options take: within the range of the runtime's timers (2^32 - 2 ms).</summary>

@@ -53,7 +53,9 @@ public static partial class Limits
     /// <summary>Characters of an advertised host name: what DNS allows (RFC 1035, 2.3.4).</summary>
     public const int NodeHostCharsMax = 253;
 
-    /// <summary>Open segments that a node may lead beyond the node with the fewest and still be next in the rotation: rotation goes on though loads differ a little.</summary>
+    /// <summary>
+    /// Open segments that a node may lead beyond the node with the fewest and still be next in the rotation: rotation goes on though loads differ a little.
+    /// </summary>
     public const int LeadershipSlackSegments = 1;
 
     /// <summary>
@@ -65,7 +67,9 @@ public static partial class Limits
     /// <summary>Rollovers under way at once: each drains a segment and waits for a metadata commit, and commits that come together share a flush.</summary>
     public const int RolloversAtOnceMax = 256;
 
-    /// <summary>Time after which a rollover is called off whose segment cannot be drained, so that writers are not refused for ever: less than what their requests wait.</summary>
+    /// <summary>
+    /// Time after which a rollover is called off whose segment cannot be drained, so that writers are not refused for ever: less than what their requests wait.
+    /// </summary>
     public static readonly TimeSpan RolloverDrainMax = TimeSpan.FromSeconds(6);
 
     /// <summary>Time between two proposals of one rollover, when the first was refused or its outcome is unknown.</summary>
@@ -77,7 +81,9 @@ public static partial class Limits
     /// <summary>Time after which a node whose disk is full, or was, says again how it is: a message may have been lost.</summary>
     public static readonly TimeSpan FullDiskNoticeInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a disk must have had room before the others give its node anything to lead again: longer than it takes to fill what retention frees.</summary>
+    /// <summary>
+    /// How long a disk must have had room before the others give its node anything to lead again: longer than it takes to fill what retention frees.
+    /// </summary>
     public static readonly TimeSpan FullDiskRest = TimeSpan.FromMinutes(10);
 
     /// <summary>How often a node whose disk is full looks at what it leads, to hand it on: well within the time for which writers wait.</summary>
@@ -96,7 +102,8 @@ public static partial class Limits
     public static readonly TimeSpan JoinPauseMin = TimeSpan.FromMilliseconds(25);
 
     /// <summary>
-    /// Highest id of a node. Raft's members are named by it and by which store of the node it is (`RaftMember`), both in one number: 40 bits for the one, 20 for the other.
+    /// Highest id of a node. Raft's members are named by it and by which store of the node it is (`RaftMember`), both in one number: 40 bits for the one, 20
+    /// for the other.
     /// </summary>
     public const long NodeIdMax = (1L << 40) - 1;
 
@@ -104,8 +111,8 @@ public static partial class Limits
     public const long NodeStoresMax = (1L << 20) - 1;
 
     /// <summary>
-    /// Time for which a node with an empty directory asks again while the node whose id it has still seems to answer: a process that was killed is noticed at once, a machine that lost
-    /// its power when its links have been silent for <see cref="NodeSilenceMax"/>.
+    /// Time for which a node with an empty directory asks again while the node whose id it has still seems to answer: a process that was killed is noticed at
+    /// once, a machine that lost its power when its links have been silent for <see cref="NodeSilenceMax"/>.
     /// </summary>
     public static readonly TimeSpan FormerStoreWaitMax = TimeSpan.FromSeconds(8);
 
@@ -125,8 +132,8 @@ public static partial class Limits
     public static readonly TimeSpan NodeBeat = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// Ticks between the heartbeats of the metadata group's leader: five fit into the shortest time after which an election starts, so a lost one still means nothing. Entries, commits and reads do not
-    /// wait for one.
+    /// Ticks between the heartbeats of the metadata group's leader: five fit into the shortest time after which an election starts, so a lost one still means
+    /// nothing. Entries, commits and reads do not wait for one.
     /// </summary>
     public const int NodeHeartbeatTicks = 2;
 
@@ -144,8 +151,8 @@ public static partial class Limits
     public static readonly TimeSpan ReadWaitMax = TimeSpan.FromSeconds(6);
 
     /// <summary>
-    /// How long a request for a partition's end waits until the end is known: long enough for a failover, and short enough that a producer that only lists partitions gets
-    /// its answer while one of them has no leader.
+    /// How long a request for a partition's end waits until the end is known: long enough for a failover, and short enough that a producer that only lists
+    /// partitions gets its answer while one of them has no leader.
     /// </summary>
     public static readonly TimeSpan EndWaitMax = TimeSpan.FromSeconds(3);
 

@@ -3,10 +3,15 @@ namespace Walrus;
 /// <content>Walrus.Consensus: the Raft core. Ticks are its only clock; the runtime says how long one takes.</content>
 public static partial class Limits
 {
-    /// <summary>The largest term and log index that a message may name: far from overflow when sums are taken, and out of reach in practice (a million a second for 36,000 years).</summary>
+    /// <summary>
+    /// The largest term and log index that a message may name: far from overflow when sums are taken, and out of reach in practice (a million a second for
+    /// 36,000 years).
+    /// </summary>
     public const long LogPositionMax = 1L << 60;
 
-    /// <summary>Ticks without a leader after which an election starts, at least; up to twice as many are waited. Ten heartbeats: one lost heartbeat means nothing.</summary>
+    /// <summary>
+    /// Ticks without a leader after which an election starts, at least; up to twice as many are waited. Ten heartbeats: one lost heartbeat means nothing.
+    /// </summary>
     public const int ElectionTicksDefault = 10;
 
     /// <summary>The fewest election ticks: below it one late heartbeat starts an election.</summary>
@@ -18,7 +23,9 @@ public static partial class Limits
     /// <summary>Ticks between two heartbeats. Must stay below the election ticks.</summary>
     public const int HeartbeatTicksDefault = 1;
 
-    /// <summary>Members of a cluster that vote. More make every commit slower and protect no better against what happens in practice; the product stays at five.</summary>
+    /// <summary>
+    /// Members of a cluster that vote. More make every commit slower and protect no better against what happens in practice; the product stays at five.
+    /// </summary>
     public const int VotersMax = 7;
 
     /// <summary>Members of a cluster, learners included: a leader keeps progress for each, and a membership record names them all.</summary>
@@ -33,7 +40,9 @@ public static partial class Limits
     /// <summary>Bytes that a log entry is counted for beside its data, so that empty entries cost something in every byte budget.</summary>
     public const int LogEntryOverheadBytes = 32;
 
-    /// <summary>Bytes of entries in one append message by default: large enough that a round trip moves much, small enough that a heartbeat behind it is not late.</summary>
+    /// <summary>
+    /// Bytes of entries in one append message by default: large enough that a round trip moves much, small enough that a heartbeat behind it is not late.
+    /// </summary>
     public const int AppendBytesDefault = 256 * 1024;
 
     /// <summary>The most bytes of entries in one append message, unless a single entry is larger; what a peer frame has room for.</summary>
@@ -51,7 +60,9 @@ public static partial class Limits
     /// <summary>Bytes of entries on their way to one follower by default, which is what its queues may have to hold.</summary>
     public const int AppendBytesInFlightDefault = 4 * 1024 * 1024;
 
-    /// <summary>Bytes that a leader takes in before any of them is committed; beyond it proposals are refused as busy, so memory stays bounded while a quorum is away.</summary>
+    /// <summary>
+    /// Bytes that a leader takes in before any of them is committed; beyond it proposals are refused as busy, so memory stays bounded while a quorum is away.
+    /// </summary>
     public const int UncommittedBytesDefault = 16 * 1024 * 1024;
 
     /// <summary>Bytes of committed entries handed over in one Ready: a node that has much to catch up with still ticks and answers in between.</summary>

@@ -6,7 +6,9 @@ public static partial class Limits
     /// <summary>The most entries that <c>AtLeastOnce</c> may deliver again: beyond it a cursor is hardly durable, and it fits every counter.</summary>
     public const int CursorPersistEveryMax = 1_000_000;
 
-    /// <summary>Bytes of one durable value: a few hundred times what a Raft node keeps, and small beside a part of the checkpoint, which holds all of them.</summary>
+    /// <summary>
+    /// Bytes of one durable value: a few hundred times what a Raft node keeps, and small beside a part of the checkpoint, which holds all of them.
+    /// </summary>
     public const int ValueBytesMax = 4 * 1024;
 
     /// <summary>Durable values of one store: each stands in every checkpoint. Together with their bytes they also need room there.</summary>

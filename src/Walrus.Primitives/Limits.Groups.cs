@@ -6,7 +6,9 @@ public static partial class Limits
     /// <summary>Entries that one TAKE or RECEIVE brings at most: enough for any batch, little enough for one answer.</summary>
     public const int GroupEntriesMax = 1_000;
 
-    /// <summary>Bytes of entries from which an answer to TAKE or RECEIVE gets no more of them; it has at least one. One read of a partition brings as many.</summary>
+    /// <summary>
+    /// Bytes of entries from which an answer to TAKE or RECEIVE gets no more of them; it has at least one. One read of a partition brings as many.
+    /// </summary>
     public const int GroupAnswerBytes = 512 * 1024;
 
     /// <summary>Receipts of one ACK, RELEASE or EXTEND: what one RECEIVE can bring.</summary>
@@ -16,8 +18,8 @@ public static partial class Limits
     public const int ReceiptCharsMax = 80;
 
     /// <summary>
-    /// Entries of a group that consumers have, or had and gave back, at once: about 100 bytes each at the owner. Bounds the ranges of acknowledged entries above a
-    /// position, too, because each gap between them is such an entry.
+    /// Entries of a group that consumers have, or had and gave back, at once: about 100 bytes each at the owner. Bounds the ranges of acknowledged entries
+    /// above a position, too, because each gap between them is such an entry.
     /// </summary>
     public const int GroupInFlightMax = 10_000;
 
@@ -34,11 +36,14 @@ public static partial class Limits
     public static readonly TimeSpan GroupWaitMax = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long such a request looks for entries at least, also when its client closes its side right behind it: longer than a flush and the way to the group's owner. After that the wait ends when the client leaves.
+    /// How long such a request looks for entries at least, also when its client closes its side right behind it: longer than a flush and the way to the group's
+    /// owner. After that the wait ends when the client leaves.
     /// </summary>
     public static readonly TimeSpan GroupLookMin = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>So often a node that stops asks owners to end what its consumers wait for: a question may have been on its way to them the time before.</summary>
+    /// <summary>
+    /// So often a node that stops asks owners to end what its consumers wait for: a question may have been on its way to them the time before.
+    /// </summary>
     public static readonly TimeSpan GroupEndWaitsPause = TimeSpan.FromSeconds(1);
 
     /// <summary>The shortest visibility time: below it an acknowledgement cannot arrive in time.</summary>

@@ -33,7 +33,10 @@ public static partial class Limits
     /// <summary>Bytes of a journal file that the kernel is told to write to the disk at a time, where no flush follows each append.</summary>
     public const int JournalBehindBytes = 2 * 1024 * 1024;
 
-    /// <summary>Bytes of it that may not have reached the disk before appends wait for them. Bounds what a flush after a burst has to write: 100 ms on a disk of 160 MB/s.</summary>
+    /// <summary>
+    /// Bytes of it that may not have reached the disk before appends wait for them. Bounds what a flush after a burst has to write: 100 ms on a disk of 160
+    /// MB/s.
+    /// </summary>
     public const int JournalBehindBytesMax = 16 * 1024 * 1024;
 
     /// <summary>Bytes that wait in the stage before they are copied to the journal file: beyond it a system call's fixed cost no longer shows.</summary>

@@ -9,13 +9,20 @@ public static partial class Limits
     /// <summary>The largest value that <c>--max-connections</c> takes: more than any one machine's ports and memory serve.</summary>
     public const int ConnectionsMax = 1_000_000;
 
-    /// <summary>Free file descriptors that client connections leave to the store, the links to other nodes and the runtime; where the process may have few, an eighth of them.</summary>
+    /// <summary>
+    /// Free file descriptors that client connections leave to the store, the links to other nodes and the runtime; where the process may have few, an eighth of
+    /// them.
+    /// </summary>
     public const int DescriptorsKept = 256;
 
-    /// <summary>Connections to the port for health and metrics: probes and scrapers are few, and others must not take the descriptors that the store needs.</summary>
+    /// <summary>
+    /// Connections to the port for health and metrics: probes and scrapers are few, and others must not take the descriptors that the store needs.
+    /// </summary>
     public const int HttpConnectionsMax = 256;
 
-    /// <summary>Bytes of requests that one connection has read ahead from its socket: one large read, and what a sender that is never served can occupy.</summary>
+    /// <summary>
+    /// Bytes of requests that one connection has read ahead from its socket: one large read, and what a sender that is never served can occupy.
+    /// </summary>
     public const int ConnectionReadBytesMax = 256 * 1024;
 
     /// <summary>Bytes of answers that one HTTP connection has handed to its socket before it waits for the client to read.</summary>
@@ -46,8 +53,8 @@ public static partial class Limits
     public static readonly TimeSpan FrameIdleMax = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// After this time without a word on a client's connection the system asks whether its machine is still there: one that lost its power or its network says no goodbye. Less than the four
-    /// minutes after which the first load balancers forget a connection.
+    /// After this time without a word on a client's connection the system asks whether its machine is still there: one that lost its power or its network says
+    /// no goodbye. Less than the four minutes after which the first load balancers forget a connection.
     /// </summary>
     public static readonly TimeSpan ConnectionProbeAfter = TimeSpan.FromMinutes(2);
 
@@ -66,7 +73,10 @@ public static partial class Limits
     /// <summary>The longest: what a .NET timer takes is 49 days.</summary>
     public static readonly TimeSpan MonitorIntervalMax = TimeSpan.FromDays(30);
 
-    /// <summary>Topics that <c>/metrics</c> names, and consumer groups: a monitoring system pays for each name. The oldest topics, and the groups that are furthest behind.</summary>
+    /// <summary>
+    /// Topics that <c>/metrics</c> names, and consumer groups: a monitoring system pays for each name. The oldest topics, and the groups that are furthest
+    /// behind.
+    /// </summary>
     public const int NamesInMetricsMax = 1_000;
 
     /// <summary>How long a scrape waits for other nodes to say how far consumers are behind; then it gets what was known before.</summary>
@@ -81,7 +91,10 @@ public static partial class Limits
     /// <summary>How long a stopping node lets connections finish what is in flight before it cuts them.</summary>
     public static readonly TimeSpan ShutdownDrainMax = TimeSpan.FromSeconds(14);
 
-    /// <summary>The same when the store has failed: answers that are ready still go out, and the node waits no longer than this for others to take over what the node leads.</summary>
+    /// <summary>
+    /// The same when the store has failed: answers that are ready still go out, and the node waits no longer than this for others to take over what the node
+    /// leads.
+    /// </summary>
     public static readonly TimeSpan FailedDrainMax = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a stopping node waits for the store to flush and close after that: 30 s in all, the grace period of most supervisors.</summary>

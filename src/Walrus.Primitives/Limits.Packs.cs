@@ -9,22 +9,32 @@ public static partial class Limits
     /// <summary>Bytes that a pack is written in: sequential writes of this size reach the disk's full rate (measured).</summary>
     public const int PackWriteBytes = 1024 * 1024;
 
-    /// <summary>Pause between two such pieces while the journal has room: a default journal file is packed in two seconds then, and not in a burst behind which flushes wait.</summary>
+    /// <summary>
+    /// Pause between two such pieces while the journal has room: a default journal file is packed in two seconds then, and not in a burst behind which flushes
+    /// wait.
+    /// </summary>
     public static readonly TimeSpan PackRest = TimeSpan.FromMilliseconds(30);
 
-    /// <summary>Mean bytes of a partition's stretches in a journal file from which on the file is kept as it is: a read from a pack brings in about as much.</summary>
+    /// <summary>
+    /// Mean bytes of a partition's stretches in a journal file from which on the file is kept as it is: a read from a pack brings in about as much.
+    /// </summary>
     public const int KeptStretchBytesMin = 64 * 1024;
 
     /// <summary>The same while appends wait for a file of the ring.</summary>
     public const int KeptLateStretchBytesMin = 4 * 1024;
 
-    /// <summary>Partitions in such a file up to which, while appends wait, their batches may take turns one by one: a reader of one of them still uses a fair part of each page that it reads.</summary>
+    /// <summary>
+    /// Partitions in such a file up to which, while appends wait, their batches may take turns one by one: a reader of one of them still uses a fair part of
+    /// each page that it reads.
+    /// </summary>
     public const int KeptLatePartitionsMax = 16;
 
     /// <summary>Percent of such a file that its live entries take at least: the room of the rest is lost as long as it is kept.</summary>
     public const int KeptLivePercentMin = 50;
 
-    /// <summary>Mean bytes of a batch in such a file: below that, what frames it is a fifth of what is stored, and joining batches is worth a second write.</summary>
+    /// <summary>
+    /// Mean bytes of a batch in such a file: below that, what frames it is a fifth of what is stored, and joining batches is worth a second write.
+    /// </summary>
     public const int KeptBatchBytesMin = 512;
 
     /// <summary>Bytes of the newest kept journal files that stay in the page cache.</summary>
@@ -38,7 +48,9 @@ public static partial class Limits
     /// <summary>Bytes read from a pack at least: twice the distance between two items of a run's sparse index.</summary>
     public const int PackReadBytesMin = 128 * 1024;
 
-    /// <summary>Bytes of small batches that are joined into one before they are compressed: measured, more gains little and each read inflates a whole batch.</summary>
+    /// <summary>
+    /// Bytes of small batches that are joined into one before they are compressed: measured, more gains little and each read inflates a whole batch.
+    /// </summary>
     public const int PackJoinedBytesMax = 256 * 1024;
 
     /// <summary>Bytes of small batches that are joined into one where packs are not compressed: it fits into the smallest read from a pack.</summary>

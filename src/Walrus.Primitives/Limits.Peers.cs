@@ -15,7 +15,9 @@ public static partial class Limits
     /// <summary>Bytes of the text of a refusal; longer ones are cut. One line for a log.</summary>
     public const int PeerRefusalTextBytesMax = 512;
 
-    /// <summary>Bytes that wait on one lane to one peer by default. A few round trips of a fast network; one frame alone may always wait, whatever its size.</summary>
+    /// <summary>
+    /// Bytes that wait on one lane to one peer by default. A few round trips of a fast network; one frame alone may always wait, whatever its size.
+    /// </summary>
     public const int PeerSendQueueBytesDefault = 8 * 1024 * 1024;
 
     /// <summary>The most that the setting takes: three lanes to each of many peers, and each may fill.</summary>
@@ -33,7 +35,9 @@ public static partial class Limits
     /// <summary>Empty buffers that a lane keeps for reuse: what a busy lane fills while one is written.</summary>
     public const int PeerSendChunksKept = 4;
 
-    /// <summary>Bytes handed to a connection between two flushes: a large frame goes out in pieces of this size, and each shows that the other side reads.</summary>
+    /// <summary>
+    /// Bytes handed to a connection between two flushes: a large frame goes out in pieces of this size, and each shows that the other side reads.
+    /// </summary>
     public const int PeerFlushBytes = 256 * 1024;
 
     /// <summary>Bytes that a connection has read ahead from its socket.</summary>
@@ -64,19 +68,20 @@ public static partial class Limits
     public static readonly TimeSpan PeerSweepInterval = TimeSpan.FromMilliseconds(25);
 
     /// <summary>
-    /// The time between two regular looks: when nothing is due there are no others. A request with a shorter timeout than this may take that long to time out, and a shorter standstill of the process is
-    /// not noticed.
+    /// The time between two regular looks: when nothing is due there are no others. A request with a shorter timeout than this may take that long to time out,
+    /// and a shorter standstill of the process is not noticed.
     /// </summary>
     public static readonly TimeSpan PeerSweepIntervalMax = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// So many times longer than on the urgent lane are keep-alives and the silence that is borne on the others. When the urgent one falls silent they end with it; their own silence only tells of a
-    /// connection that was lost alone.
+    /// So many times longer than on the urgent lane are keep-alives and the silence that is borne on the others. When the urgent one falls silent they end with
+    /// it; their own silence only tells of a connection that was lost alone.
     /// </summary>
     public const int PeerQuietLaneFactor = 4;
 
     /// <summary>
-    /// When a look comes so much too late, the process stood still (a busy machine, a suspended one) and not the other nodes: four looks, more than a collection of the runtime takes.
+    /// When a look comes so much too late, the process stood still (a busy machine, a suspended one) and not the other nodes: four looks, more than a
+    /// collection of the runtime takes.
     /// </summary>
     public static readonly TimeSpan PeerPauseMin = TimeSpan.FromMilliseconds(100);
 
@@ -87,7 +92,8 @@ public static partial class Limits
     public static readonly TimeSpan PeerIdleDefault = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long the other side may take nothing of what is written to it before the connection is given up. A node whose disk or whose calls are slow holds others back for seconds, and that is as it should be.
+    /// How long the other side may take nothing of what is written to it before the connection is given up. A node whose disk or whose calls are slow holds
+    /// others back for seconds, and that is as it should be.
     /// </summary>
     public static readonly TimeSpan PeerStuckMax = TimeSpan.FromSeconds(60);
 

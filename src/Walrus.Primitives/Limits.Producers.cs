@@ -4,18 +4,22 @@ namespace Walrus;
 public static partial class Limits
 {
     /// <summary>
-    /// Runs of a producer's entries that a partition remembers: a client has at most <see cref="ProducerBatchesInFlightMax"/> batches on their way, and as many again may be cut off at a
-    /// failover. A run is one batch or more.
+    /// Runs of a producer's entries that a partition remembers: a client has at most <see cref="ProducerBatchesInFlightMax"/> batches on their way, and as many
+    /// again may be cut off at a failover. A run is one batch or more.
     /// </summary>
     public const int ProducerRunsKept = 2 * ProducerBatchesInFlightMax;
 
     /// <summary>Batches of one producer that may be on their way to one partition: what KIP-98 remembers.</summary>
     public const int ProducerBatchesInFlightMax = 5;
 
-    /// <summary>Producers that one partition remembers: 300 to 600 bytes of memory each. Beyond them the one that has been silent longest is forgotten.</summary>
+    /// <summary>
+    /// Producers that one partition remembers: 300 to 600 bytes of memory each. Beyond them the one that has been silent longest is forgotten.
+    /// </summary>
     public const int ProducersPerPartitionMax = 100_000;
 
-    /// <summary>Producers that one partition remembers however long they are silent; also all that the formats of level 0 take from one segment to the next.</summary>
+    /// <summary>
+    /// Producers that one partition remembers however long they are silent; also all that the formats of level 0 take from one segment to the next.
+    /// </summary>
     public const int ProducersKeptSilentMax = 1_024;
 
     /// <summary>Entries of one run: far below half of the sequence numbers, so that old and new cannot be mixed up.</summary>
@@ -28,8 +32,8 @@ public static partial class Limits
     public const int ProducerIdBlock = 1_000;
 
     /// <summary>
-    /// Bytes of the state of a partition's producers, as it goes to other nodes and to the disk: one message with room for what is said before it. 100,000 producers come to some 2 MB, and with all their runs to less
-    /// than 10 MB.
+    /// Bytes of the state of a partition's producers, as it goes to other nodes and to the disk: one message with room for what is said before it. 100,000
+    /// producers come to some 2 MB, and with all their runs to less than 10 MB.
     /// </summary>
     public const int ProducerStateBytesMax = PeerFrameBytesMax - 1024;
 
@@ -46,14 +50,18 @@ public static partial class Limits
     public const int ClientServersMax = 64;
 
     /// <summary>
-    /// How long a producer that is silent is remembered, while there are no more than <see cref="ProducersPerPartitionMax"/>. Clients give up retrying long before (<see cref="ProducerDeliveryMax"/>).
+    /// How long a producer that is silent is remembered, while there are no more than <see cref="ProducersPerPartitionMax"/>. Clients give up retrying long
+    /// before (<see cref="ProducerDeliveryMax"/>).
     /// </summary>
     public static readonly TimeSpan ProducerIdleMin = TimeSpan.FromMinutes(15);
 
     /// <summary>The longest delivery timeout of a client: what is not known by then must still be remembered.</summary>
     public static readonly TimeSpan ProducerDeliveryMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long the first question about producers is waited for. A node that is slow is asked again, and each time waited for as much longer, up to <see cref="ProducerAsksGrowing"/> times.</summary>
+    /// <summary>
+    /// How long the first question about producers is waited for. A node that is slow is asked again, and each time waited for as much longer, up to
+    /// <see cref="ProducerAsksGrowing"/> times.
+    /// </summary>
     public static readonly TimeSpan ProducerAskPatience = TimeSpan.FromSeconds(1);
 
     /// <summary>See <see cref="ProducerAskPatience"/>: ten seconds are enough for the largest state on a slow network.</summary>

@@ -7,8 +7,8 @@ public static partial class Limits
     public const int BootIdCharsMax = 64;
 
     /// <summary>
-    /// Bytes of batches in one message to a follower, about; a batch that is larger goes alone. Small enough that segments which share a link take turns every few
-    /// milliseconds, large enough that the message's own cost does not count.
+    /// Bytes of batches in one message to a follower, about; a batch that is larger goes alone. Small enough that segments which share a link take turns every
+    /// few milliseconds, large enough that the message's own cost does not count.
     /// </summary>
     public const int ReplicationMessageBytes = 256 * 1024;
 
@@ -30,7 +30,9 @@ public static partial class Limits
     /// <summary>Waits for appends that a host keeps for reuse: as many as may wait in one busy segment.</summary>
     public const int ReplicationPooledWaitersMax = 16_384;
 
-    /// <summary>How often a leader looks for followers whose pause is over or whose answer is overdue, while there are any that pause or owe an answer.</summary>
+    /// <summary>
+    /// How often a leader looks for followers whose pause is over or whose answer is overdue, while there are any that pause or owe an answer.
+    /// </summary>
     public static readonly TimeSpan ReplicationTick = TimeSpan.FromMilliseconds(50);
 
     /// <summary>How often it looks otherwise: so late it may notice that an answer is overdue.</summary>
@@ -39,14 +41,17 @@ public static partial class Limits
     /// <summary>How long a leader waits for the answer to what it sent before it asks the follower where it is. Asking costs one small message.</summary>
     public static readonly TimeSpan ReplicationAnswerPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a follower is left alone after it said that it does not know the segment (its metadata is behind) or has no room; doubled each time.</summary>
+    /// <summary>
+    /// How long a follower is left alone after it said that it does not know the segment (its metadata is behind) or has no room; doubled each time.
+    /// </summary>
     public static readonly TimeSpan ReplicationPauseMin = TimeSpan.FromMilliseconds(20);
 
     /// <summary>The longest such pause.</summary>
     public static readonly TimeSpan ReplicationPauseMax = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a drained segment is kept open for followers that are about to have all of it: some flushes. Those that are later get the rest as a repair, which costs more than the wait.
+    /// How long a drained segment is kept open for followers that are about to have all of it: some flushes. Those that are later get the rest as a repair,
+    /// which costs more than the wait.
     /// </summary>
     public static readonly TimeSpan ReplicationEvenPatience = TimeSpan.FromMilliseconds(50);
 

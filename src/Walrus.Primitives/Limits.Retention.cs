@@ -21,7 +21,9 @@ public static partial class Limits
     /// <summary>The share of a journal file that these times may take in its checkpoint (one part in this many).</summary>
     public const int StoredTimesShareOfFile = 64;
 
-    /// <summary>How far the machine's clock may have moved since the newest entry when a store is opened. Beyond it nothing goes by age for <see cref="ClockDoubt"/>.</summary>
+    /// <summary>
+    /// How far the machine's clock may have moved since the newest entry when a store is opened. Beyond it nothing goes by age for <see cref="ClockDoubt"/>.
+    /// </summary>
     public static readonly TimeSpan ClockGapMax = TimeSpan.FromDays(1);
 
     /// <summary>How long an operator has to correct a wrong clock.</summary>
@@ -33,12 +35,14 @@ public static partial class Limits
     /// <summary>The longest interval.</summary>
     public static readonly TimeSpan RetentionIntervalMax = TimeSpan.FromDays(1);
 
-    /// <summary>Bytes in every journal file, at least, that only records which free disk space may use: on a full disk a topic can still be trimmed or deleted.</summary>
+    /// <summary>
+    /// Bytes in every journal file, at least, that only records which free disk space may use: on a full disk a topic can still be trimmed or deleted.
+    /// </summary>
     public const int JournalFreeingReserveBytes = 2 * 1024;
 
     /// <summary>
-    /// The share of a larger journal file that is kept for them (one part in this many): a pack is dead only when the last of its partitions has been trimmed, and
-    /// this is room to trim as many as the file has kilobytes, four times over at a full disk.
+    /// The share of a larger journal file that is kept for them (one part in this many): a pack is dead only when the last of its partitions has been trimmed,
+    /// and this is room to trim as many as the file has kilobytes, four times over at a full disk.
     /// </summary>
     public const int JournalFreeingShareOfFile = 64;
 
@@ -49,8 +53,8 @@ public static partial class Limits
     public const int PacksMergedMin = 8;
 
     /// <summary>
-    /// Packs that a store may have before those are merged, too, whose entries lie in long runs already: writing them once more costs as much as all else that was done with them, and saves a few opened files. Most topics give up
-    /// their old entries before there are so many.
+    /// Packs that a store may have before those are merged, too, whose entries lie in long runs already: writing them once more costs as much as all else that
+    /// was done with them, and saves a few opened files. Most topics give up their old entries before there are so many.
     /// </summary>
     public const int PacksLeftMax = 1_024;
 
@@ -63,7 +67,9 @@ public static partial class Limits
     /// <summary>Bytes of the largest pack that merging makes: 100 GB then lie in a few dozen packs, and rewriting one is a matter of seconds.</summary>
     public const long MergedPackBytesMax = 4L * 1024 * 1024 * 1024;
 
-    /// <summary>The share of a pack, in percent, from which its dead bytes make it worth rewriting: each byte freed costs then at most one byte written.</summary>
+    /// <summary>
+    /// The share of a pack, in percent, from which its dead bytes make it worth rewriting: each byte freed costs then at most one byte written.
+    /// </summary>
     public const int PackDeadPercentMax = 50;
 
     /// <summary>Dead bytes of a run from which giving their blocks back pays for the call.</summary>

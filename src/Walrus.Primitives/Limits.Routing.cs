@@ -42,7 +42,9 @@ public static partial class Limits
     /// <summary>Calls of one cursor that wait for their turn at the owner.</summary>
     public const int CursorTurnsMax = 16_384;
 
-    /// <summary>How long a call looks for the node that may carry it out: below the 10 s after which clients of Walrus try again, so that they see why.</summary>
+    /// <summary>
+    /// How long a call looks for the node that may carry it out: below the 10 s after which clients of Walrus try again, so that they see why.
+    /// </summary>
     public static readonly TimeSpan RouteWaitMax = TimeSpan.FromSeconds(8);
 
     /// <summary>How long an answer is waited for at least, also at the end of that time.</summary>
@@ -57,7 +59,10 @@ public static partial class Limits
     /// <summary>How long the first of those that waited goes alone: a refusal comes back sooner.</summary>
     public static readonly TimeSpan RouteProbeMax = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long a cursor or a group waits for one of several partitions before others are looked at: longer than a read on another node mostly takes, little against what a consumer waits.</summary>
+    /// <summary>
+    /// How long a cursor or a group waits for one of several partitions before others are looked at: longer than a read on another node mostly takes, little
+    /// against what a consumer waits.
+    /// </summary>
     public static readonly TimeSpan PartitionReadPatience = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The same for one that has answered, only later than that: several round trips between continents.</summary>

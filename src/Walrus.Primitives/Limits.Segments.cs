@@ -3,7 +3,9 @@ namespace Walrus;
 /// <content>Walrus.Cluster: reading other nodes' copies, sealing, failover, repair and retention.</content>
 public static partial class Limits
 {
-    /// <summary>Bytes of record batches that one node asks another for at once, beyond which only a single larger batch goes: long enough to make a round trip cheap.</summary>
+    /// <summary>
+    /// Bytes of record batches that one node asks another for at once, beyond which only a single larger batch goes: long enough to make a round trip cheap.
+    /// </summary>
     public const int SegmentPieceBytesMax = 1024 * 1024;
 
     /// <summary>Read size of a lookup by offset: enough for the next few entries, cheap if only one is wanted.</summary>
@@ -27,7 +29,9 @@ public static partial class Limits
     /// <summary>The longest wait for new entries before the reader looks again: bounds what a lost notice costs.</summary>
     public static readonly TimeSpan SegmentWaitMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Long questions to leaders that a node has open at once: a quarter of what a link takes, so that reads have room beside them. More wait by looking again.</summary>
+    /// <summary>
+    /// Long questions to leaders that a node has open at once: a quarter of what a link takes, so that reads have room beside them. More wait by looking again.
+    /// </summary>
     public const int SegmentWaitsMax = 1_024;
 
     /// <summary>When a reader that waits looks again while the leader of the segment does not answer.</summary>
@@ -36,12 +40,14 @@ public static partial class Limits
     /// <summary>How long a coordinator waits for a replica's promise or for a part to be durable there: beyond any flush that is going to succeed.</summary>
     public static readonly TimeSpan SealPatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a coordinator that knows enough lengths waits for the other replicas: a longer copy among them keeps entries whose outcome was unknown.</summary>
+    /// <summary>
+    /// How long a coordinator that knows enough lengths waits for the other replicas: a longer copy among them keeps entries whose outcome was unknown.
+    /// </summary>
     public static readonly TimeSpan SealStragglerPatience = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// How long a coordinator tries to have the whole segment on an ack quorum before a seal quorum has to do, which is smaller where the number of replicas is even,
-    /// and still survives the loss of any minority of them.
+    /// How long a coordinator tries to have the whole segment on an ack quorum before a seal quorum has to do, which is smaller where the number of replicas is
+    /// even, and still survives the loss of any minority of them.
     /// </summary>
     public static readonly TimeSpan SealCopiesPatience = TimeSpan.FromSeconds(1);
 
@@ -54,7 +60,10 @@ public static partial class Limits
     /// <summary>When a coordinator begins anew, forgetting what replicas said: one that could not vouch for its copy may have recovered.</summary>
     public static readonly TimeSpan SealAttemptMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>A leader whose links broke and that has not come back for so long has lost its segments: long against a pause of the runtime or the network, short against what clients bear.</summary>
+    /// <summary>
+    /// A leader whose links broke and that has not come back for so long has lost its segments: long against a pause of the runtime or the network, short
+    /// against what clients bear.
+    /// </summary>
     public static readonly TimeSpan LeaderSilenceMax = TimeSpan.FromSeconds(1);
 
     /// <summary>How often the failover controller looks while a node is silent or a segment rests: then something may be due by time alone.</summary>
@@ -66,7 +75,9 @@ public static partial class Limits
     /// <summary>The shortest time between two looks at all partitions: a look walks them, and thousands of seals change the metadata as often.</summary>
     public static readonly TimeSpan FailoverLookPause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Segments that a controller seals at once: enough to fill the batches of Raft and of the journal, and few enough to leave room on the links.</summary>
+    /// <summary>
+    /// Segments that a controller seals at once: enough to fill the batches of Raft and of the journal, and few enough to leave room on the links.
+    /// </summary>
     public const int SealsAtOnceMax = 512;
 
     /// <summary>How long a count of the nodes' load is placed by; within it each placement knows of those before.</summary>
@@ -79,7 +90,8 @@ public static partial class Limits
     public static readonly TimeSpan PlacementWaitMax = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Bytes a second of sealed copies that a node reads against their checksums, by default: a terabyte in a day and a half, and less than a tenth of what a slow disk reads.
+    /// Bytes a second of sealed copies that a node reads against their checksums, by default: a terabyte in a day and a half, and less than a tenth of what a
+    /// slow disk reads.
     /// </summary>
     public const long ScrubBytesPerSecondDefault = 8L * 1024 * 1024;
 
@@ -87,8 +99,8 @@ public static partial class Limits
     public const long ScrubBytesPerSecondMax = 1L << 40;
 
     /// <summary>
-    /// Time from one round of scrubbing to the next, by default: damage in unread data is found within days, while the other copies are still there, and a disk is not kept
-    /// busy for nothing.
+    /// Time from one round of scrubbing to the next, by default: damage in unread data is found within days, while the other copies are still there, and a disk
+    /// is not kept busy for nothing.
     /// </summary>
     public static readonly TimeSpan ScrubEveryDefault = TimeSpan.FromDays(7);
 
@@ -113,7 +125,9 @@ public static partial class Limits
     /// <summary>Time that a node has for such a report: an operator waits for the answer.</summary>
     public static readonly TimeSpan RepairReportPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>Bytes a second that a node takes in to repair its copies of sealed segments: half of a gigabit link, so that clients keep the other half.</summary>
+    /// <summary>
+    /// Bytes a second that a node takes in to repair its copies of sealed segments: half of a gigabit link, so that clients keep the other half.
+    /// </summary>
     public const long RepairBytesPerSecond = 64L * 1024 * 1024;
 
     /// <summary>Copies that a node completes at once: more share the same rate.</summary>
@@ -143,7 +157,9 @@ public static partial class Limits
     /// <summary>How long a copy that the metadata does not name is kept after the last request for it.</summary>
     public static readonly TimeSpan CopyKeptMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>From which size on the copy of an open segment gives back what the cluster has given up of it. Smaller ones keep it until they are sealed.</summary>
+    /// <summary>
+    /// From which size on the copy of an open segment gives back what the cluster has given up of it. Smaller ones keep it until they are sealed.
+    /// </summary>
     public const long OpenCopyTrimmedBytesMin = 16 * 1024 * 1024;
 
     /// <summary>How often the Raft leader looks for entries that retention gives up.</summary>

@@ -1,7 +1,12 @@
 namespace Walrus;
 
-/// <summary>Every bound of the platform, with its unit in the name and the reason beside it. A test refuses entries that nothing uses or no test names.</summary>
-/// <remarks>This file: names, frames, entries and batches. The other parts are in Limits.*.cs, by duty. Editors do not offer it to users of the packages: most of it concerns the broker alone.</remarks>
+/// <summary>
+/// Every bound of the platform, with its unit in the name and the reason beside it. A test refuses entries that nothing uses or no test names.
+/// </summary>
+/// <remarks>
+/// This file: names, frames, entries and batches. The other parts are in Limits.*.cs, by duty. Editors do not offer it to users of the packages: most of it
+/// concerns the broker alone.
+/// </remarks>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public static partial class Limits
 {
@@ -17,7 +22,9 @@ public static partial class Limits
     /// <summary>The largest value that <c>--max-frame-bytes</c> takes: an entry of that size must still fit into one batch.</summary>
     public const int FrameBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>A refused frame of up to this many bytes is read and dropped, so that the next frame is understood; beyond it the connection is closed.</summary>
+    /// <summary>
+    /// A refused frame of up to this many bytes is read and dropped, so that the next frame is understood; beyond it the connection is closed.
+    /// </summary>
     public const int DroppedFrameBytesMax = 64 * 1024 * 1024;
 
     /// <summary>Headers of one entry: more are a mistake, and each costs a parse on every read.</summary>

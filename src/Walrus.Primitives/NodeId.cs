@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// A node of a cluster, from 1. In Raft an id stands for one store: a node that lost its disk keeps its id for operators, but is another member of the metadata group
-/// (decision 0011).
+/// A node of a cluster, from 1. In Raft an id stands for one store: a node that lost its disk keeps its id for operators, but is another member of the metadata
+/// group (decision 0011).
 /// </summary>
 public readonly record struct NodeId(long Value) : IComparable<NodeId>
 {

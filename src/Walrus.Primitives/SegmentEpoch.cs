@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>What fences writers and coordinators of a segment, from 1: rises with every beginning of a seal and with every new segment of the partition, and never falls.</summary>
+/// <summary>
+/// What fences writers and coordinators of a segment, from 1: rises with every beginning of a seal and with every new segment of the partition, and never
+/// falls.
+/// </summary>
 public readonly record struct SegmentEpoch(long Value) : IComparable<SegmentEpoch>
 {
     /// <summary>The epoch of a partition's first segment.</summary>

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>A producer's number of an entry in one partition, from 0 to 2^31 - 1, wrapping to 0 as in Kafka. Sequence numbers therefore have a distance but no order.</summary>
+/// <summary>
+/// A producer's number of an entry in one partition, from 0 to 2^31 - 1, wrapping to 0 as in Kafka. Sequence numbers therefore have a distance but no order.
+/// </summary>
 public readonly record struct SequenceNumber
 {
     /// <summary>Wraps <paramref name="value"/>.</summary>

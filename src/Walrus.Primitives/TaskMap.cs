@@ -3,8 +3,8 @@ using System.Threading.Tasks.Sources;
 namespace Walrus;
 
 /// <summary>
-/// Maps the results of tasks without allocating for each. An async method allocates for every call that waits, even with the runtime's pooling, which keeps one object per
-/// processor: thousands of requests that wait for one flush would become garbage at once. Thread-safe.
+/// Maps the results of tasks without allocating for each. An async method allocates for every call that waits, even with the runtime's pooling, which keeps one
+/// object per processor: thousands of requests that wait for one flush would become garbage at once. Thread-safe.
 /// </summary>
 /// <typeparam name="TFrom">What the tasks give.</typeparam>
 /// <typeparam name="TWith">What the caller knows beside it.</typeparam>

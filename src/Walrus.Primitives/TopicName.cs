@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus;
 
 /// <summary>
-/// The name of a topic: any word of 1 to 249 bytes in UTF-8, without white space and control characters. Compared byte for byte. An engine by itself takes plain ones only (<see cref="IsPlain"/>).
+/// The name of a topic: any word of 1 to 249 bytes in UTF-8, without white space and control characters. Compared byte for byte. An engine by itself takes
+/// plain ones only (<see cref="IsPlain"/>).
 /// </summary>
 public readonly record struct TopicName
 {
@@ -33,7 +34,10 @@ public readonly record struct TopicName
     /// <summary>True for names that begin with <c>__walrus_</c>: they are those of the platform's own topics, and clients may not use them.</summary>
     public bool IsReserved => Value.StartsWith(ReservedPrefix, StringComparison.Ordinal);
 
-    /// <summary>True for 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>: names that are safe for files, that an engine by itself takes, and that a cluster takes at its first level.</summary>
+    /// <summary>
+    /// True for 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>: names that are safe for files, that an engine by itself takes, and that a cluster
+    /// takes at its first level.
+    /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 
     /// <summary>False when <paramref name="value"/> is not a topic name. Internal names parse: to reject them, check <see cref="IsInternal"/>.</summary>

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Walrus.Protocol;
 
-/// <summary>The errors of PRODUCE and PRODUCER, without the <c>ERR </c>; as <see cref="ErrorTexts"/>, they never change. Clients read the numbers in them.</summary>
+/// <summary>
+/// The errors of PRODUCE and PRODUCER, without the <c>ERR </c>; as <see cref="ErrorTexts"/>, they never change. Clients read the numbers in them.
+/// </summary>
 public static class ProducerTexts
 {
     /// <summary>PRODUCE that ends before its payload.</summary>
@@ -11,13 +13,21 @@ public static class ProducerTexts
     /// <summary>PRODUCE with something else where a number has to be, or one out of its range.</summary>
     public const string ProduceRequiresNumbers = "PRODUCE requires a numeric partition, producer, epoch and sequence";
 
-    /// <summary>PRODUCE whose lengths are no numbers with commas between them, too many, do not come to the payload's length, or cut a character in two.</summary>
+    /// <summary>
+    /// PRODUCE whose lengths are no numbers with commas between them, too many, do not come to the payload's length, or cut a character in two.
+    /// </summary>
     public const string ProduceInvalidLengths = "PRODUCE requires lengths that make up the payload";
 
-    /// <summary>The partition remembers as many producers as it can that wrote lately. Nothing was stored. Brokers of 0.1 say so; later ones forget the producer that has been silent longest.</summary>
+    /// <summary>
+    /// The partition remembers as many producers as it can that wrote lately. Nothing was stored. Brokers of 0.1 say so; later ones forget the producer that
+    /// has been silent longest.
+    /// </summary>
     public const string TooManyProducers = "too many producers";
 
-    /// <summary>Why an outcome is unknown: the batch is not the producer's first, and the partition does not know the producer, or not any more. This request has stored nothing; an earlier one may have.</summary>
+    /// <summary>
+    /// Why an outcome is unknown: the batch is not the producer's first, and the partition does not know the producer, or not any more. This request has stored
+    /// nothing; an earlier one may have.
+    /// </summary>
     public const string UnknownProducer = "the partition does not know this producer";
 
     private const string OutOfOrderStart = "out of order: expected ";

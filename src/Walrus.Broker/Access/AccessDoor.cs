@@ -10,7 +10,9 @@ namespace Walrus.Broker.Access;
 /// <param name="Audit">Writes down what matters later.</param>
 internal sealed record AccessDoor(AccessGate Gate, LoginDesk Desk, UserRates Rates, AuditLog Audit)
 {
-    /// <summary>The door of a node whose newest metadata <paramref name="state"/> gives. <paramref name="recovers"/>: clients of this machine may do everything.</summary>
+    /// <summary>
+    /// The door of a node whose newest metadata <paramref name="state"/> gives. <paramref name="recovers"/>: clients of this machine may do everything.
+    /// </summary>
     public static AccessDoor Of(Func<ClusterMetadata> state, bool recovers, TokenDesk? tokens, ILoggerFactory loggers, TimeProvider time)
     {
         AuditLog audit = new(loggers);

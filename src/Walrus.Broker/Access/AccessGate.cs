@@ -3,7 +3,10 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Access;
 
-/// <summary>Stands before every command: what a client may not do ends here. Reads the newest metadata that the node has; costs a comparison while access is open and a look-up afterwards.</summary>
+/// <summary>
+/// Stands before every command: what a client may not do ends here. Reads the newest metadata that the node has; costs a comparison while access is open and a
+/// look-up afterwards.
+/// </summary>
 internal sealed class AccessGate(Func<AccessTable> newest, bool recovers, AuditLog audit)
 {
     private readonly RequestRight[] _rights = [.. Enum.GetValues<RequestKind>().Select(kind => RequestRight.All[kind])];

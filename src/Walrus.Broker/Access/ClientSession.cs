@@ -4,7 +4,9 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Access;
 
-/// <summary>What a connection knows of its client: where it is, which user it has proved to be, and what was decided about it. For one request at a time.</summary>
+/// <summary>
+/// What a connection knows of its client: where it is, which user it has proved to be, and what was decided about it. For one request at a time.
+/// </summary>
 /// <param name="host">The client's address, as grants name it.</param>
 /// <param name="isLocal">It is on this machine.</param>
 /// <param name="isSecure">Other machines on the way cannot read along: TLS, or the connection does not leave this one.</param>
@@ -69,7 +71,10 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
         Forget();
     }
 
-    /// <summary>Whether the client may do that, by <paramref name="table"/>, which is the newest. What was decided before holds until the table changes; then nothing is allocated.</summary>
+    /// <summary>
+    /// Whether the client may do that, by <paramref name="table"/>, which is the newest. What was decided before holds until the table changes; then nothing is
+    /// allocated.
+    /// </summary>
     public bool May(AccessTable table, Operation operation, ResourceKind resource, string name)
     {
         if (User is not { } user)

@@ -3,7 +3,9 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Access;
 
-/// <summary>What a text command needs, as data. A command without a row here cannot be dispatched, so a new one fails the first test that starts a broker.</summary>
+/// <summary>
+/// What a text command needs, as data. A command without a row here cannot be dispatched, so a new one fails the first test that starts a broker.
+/// </summary>
 /// <param name="Operation">What its client must be allowed to do; none for commands that every client may use.</param>
 /// <param name="Resource">To what.</param>
 /// <param name="Words">How an error says it.</param>

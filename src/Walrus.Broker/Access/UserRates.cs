@@ -3,13 +3,18 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Access;
 
-/// <summary>What the connections of each user send and are sent, all of a node's together, held to the user's bounds. Users without bounds cost a look-up.</summary>
+/// <summary>
+/// What the connections of each user send and are sent, all of a node's together, held to the user's bounds. Users without bounds cost a look-up.
+/// </summary>
 internal sealed class UserRates(Func<AccessTable> newest, TimeProvider time)
 {
     private readonly ConcurrentDictionary<string, Rates> _users = new(StringComparer.Ordinal);
     private readonly long _began = time.GetTimestamp();
 
-    /// <summary>Counts bytes that a client has sent, and those that it was sent meanwhile. Completes when more may be read from it, or <paramref name="isOver"/> says so.</summary>
+    /// <summary>
+    /// Counts bytes that a client has sent, and those that it was sent meanwhile. Completes when more may be read from it, or <paramref name="isOver"/> says
+    /// so.
+    /// </summary>
     public ValueTask HoldBackAsync(ClientSession session, long bytes, Func<bool> isOver)
     {
         TimeSpan wait = Count(session, bytes, session.TakeSent());

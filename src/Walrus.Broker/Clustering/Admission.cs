@@ -10,13 +10,14 @@ using Walrus.Peers;
 namespace Walrus.Broker.Clustering;
 
 /// <summary>
-/// Finds out the node's identity for this start and where the others are, before anything else starts: reads and writes the node's record, and asks members where the record does not say
-/// enough.
+/// Finds out the node's identity for this start and where the others are, before anything else starts: reads and writes the node's record, and asks members
+/// where the record does not say enough.
 /// </summary>
 internal static class Admission
 {
     /// <summary>
-    /// The record of this life, durably saved, with the cluster's id in it; the peers in it are where to begin. A node that joins is registered when this returns.
+    /// The record of this life, durably saved, with the cluster's id in it; the peers in it are where to begin. A node that joins is registered when this
+    /// returns.
     /// </summary>
     /// <exception cref="NodeStartException">The store belongs to another node or cluster, or no member takes this node in.</exception>
     public static async Task<StartPlan> EnterAsync(ClusterParts parts, NodeRecordStore store, CancellationToken cancellationToken)

@@ -130,8 +130,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     public Task HandOverAsync(PartitionId partition, CancellationToken cancellationToken) => _rollover.HandOverAsync(cancellationToken, partition);
 
     /// <summary>
-    /// Before a graceful stop: hands what this node leads to others that answer, segments first, then the metadata group. Bounded; what does not come to its end is left to failover, as is all of it when
-    /// this node can neither write nor propose: it is to be gone soon.
+    /// Before a graceful stop: hands what this node leads to others that answer, segments first, then the metadata group. Bounded; what does not come to its
+    /// end is left to failover, as is all of it when this node can neither write nor propose: it is to be gone soon.
     /// </summary>
     public async Task HandOverAsync()
     {
@@ -218,8 +218,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// A repaired store may lack what the broker knew of its topics. In a cluster the others know it; one that is alone would give the numbers of forgotten topics and segments, whose entries are still here, to new ones.
-    /// Before anything is done by what it knows.
+    /// A repaired store may lack what the broker knew of its topics. In a cluster the others know it; one that is alone would give the numbers of forgotten
+    /// topics and segments, whose entries are still here, to new ones. Before anything is done by what it knows.
     /// </summary>
     /// <exception cref="NodeStartException">Something is forgotten.</exception>
     private async Task CheckMemoryAsync(CancellationToken cancellationToken)
@@ -239,7 +239,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// A store that has failed ends the part like the rest: the links would go on, and with them the leases and the leadership of the metadata group, for which nothing is written while nothing happens.
+    /// A store that has failed ends the part like the rest: the links would go on, and with them the leases and the leadership of the metadata group, for which
+    /// nothing is written while nothing happens.
     /// </summary>
     private async Task<Exception?> EndAsync()
     {

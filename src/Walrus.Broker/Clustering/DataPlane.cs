@@ -6,7 +6,9 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Clustering;
 
-/// <summary>What carries entries: this node's copies of segments, the ways to those of others, the shared cursors, and what keeps copies whole. Only puts them together.</summary>
+/// <summary>
+/// What carries entries: this node's copies of segments, the ways to those of others, the shared cursors, and what keeps copies whole. Only puts them together.
+/// </summary>
 internal sealed class DataPlane : IAsyncDisposable
 {
     private readonly CursorHost _cursorHost;

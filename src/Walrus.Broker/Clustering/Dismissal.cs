@@ -7,8 +7,8 @@ using Walrus.Peers;
 namespace Walrus.Broker.Clustering;
 
 /// <summary>
-/// Notices that this node has no business in the cluster any more: it was removed, or another process lives under its id. It must stop then, whatever its own metadata says, which
-/// no leader brings up to date any more.
+/// Notices that this node has no business in the cluster any more: it was removed, or another process lives under its id. It must stop then, whatever its own
+/// metadata says, which no leader brings up to date any more.
 /// </summary>
 internal sealed class Dismissal(NodeLife own) : IPeerObserver
 {
@@ -27,7 +27,8 @@ internal sealed class Dismissal(NodeLife own) : IPeerObserver
     }
 
     /// <summary>
-    /// Looks whether the metadata still has this node. A removed one stays as long as it has a vote, without which the others might never have a leader again, and until it is committed that it has none.
+    /// Looks whether the metadata still has this node. A removed one stays as long as it has a vote, without which the others might never have a leader again,
+    /// and until it is committed that it has none.
     /// </summary>
     /// <param name="state">The metadata as applied here.</param>
     /// <param name="group">How this node stands in the metadata group.</param>

@@ -8,8 +8,8 @@ using Walrus.Security;
 namespace Walrus.Broker.Clustering;
 
 /// <summary>
-/// What a node has to say to its cluster before it takes part in this life: its identity and address, and that it has caught up; and, where it founds the cluster, what there is to begin with.
-/// Every step finds itself done when it was done before.
+/// What a node has to say to its cluster before it takes part in this life: its identity and address, and that it has caught up; and, where it founds the
+/// cluster, what there is to begin with. Every step finds itself done when it was done before.
 /// </summary>
 internal sealed partial class Entrance(ClusterParts parts, IClusterView view, IMetadataProposer proposer, Task settled, ILogger<Entrance> log)
 {
@@ -19,7 +19,9 @@ internal sealed partial class Entrance(ClusterParts parts, IClusterView view, IM
     /// <param name="record">What the node begins with.</param>
     /// <param name="becomeMember">Remembers durably that the node is a member (<see cref="RecordKeeper.BecomeMemberAsync"/>).</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="NodeStartException">The cluster refuses the node; the message says why. A removed one waits until it is cancelled: <see cref="Dismissal"/> knows when it may go.</exception>
+    /// <exception cref="NodeStartException">
+    /// The cluster refuses the node; the message says why. A removed one waits until it is cancelled: <see cref="Dismissal"/> knows when it may go.
+    /// </exception>
     /// <exception cref="Storage.StorageException">The store cannot be written.</exception>
     public async Task EnterAsync(NodeRecord record, Func<Task> becomeMember, CancellationToken cancellationToken)
     {
@@ -45,7 +47,8 @@ internal sealed partial class Entrance(ClusterParts parts, IClusterView view, IM
 
         if (record.Phase == NodePhase.Joining)
         {
-            // Before it is active, for then it is given a vote: if it had to be taken in again, the members that take it in might need that vote to have a leader.
+            // Before it is active, for then it is given a vote: if it had to be taken in again, the members that take it in might need that vote to have a
+            // leader.
             await FollowAsync(cancellationToken);
             await becomeMember();
         }

@@ -7,8 +7,8 @@ using Walrus.Peers;
 namespace Walrus.Broker.Clustering;
 
 /// <summary>
-/// Nodes tell each other how they stand when one of them is asked by people: how far the partitions are that they lead, and where the consumer groups are that they own. All of it is in the node's memory, so
-/// it costs no read and no further question.
+/// Nodes tell each other how they stand when one of them is asked by people: how far the partitions are that they lead, and where the consumer groups are that
+/// they own. All of it is in the node's memory, so it costs no read and no further question.
 /// </summary>
 internal sealed class FiguresExchange(IClusterView view, DataPlane data, string directory, TimeProvider time) : IPeerRequestHandler
 {

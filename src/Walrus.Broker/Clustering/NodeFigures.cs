@@ -29,7 +29,9 @@ internal sealed record NodeFigures
 /// <param name="Topic">The topic's id.</param>
 /// <param name="IsKafka">True for one of Kafka's clients.</param>
 /// <param name="Members">Consumers that take part; null where members are not counted.</param>
-/// <param name="Places">For each partition of which something is known: its number, the position, entries above it that are done with, entries that consumers have.</param>
+/// <param name="Places">
+/// For each partition of which something is known: its number, the position, entries above it that are done with, entries that consumers have.
+/// </param>
 internal sealed record GroupFigures(string Name, long Topic, bool IsKafka, int? Members, IReadOnlyList<long> Places)
 {
     /// <summary>Numbers for each partition in <see cref="Places"/>.</summary>

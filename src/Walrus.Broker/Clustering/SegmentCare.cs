@@ -4,7 +4,9 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Clustering;
 
-/// <summary>The loops that keep segments whole: sealing after a node's death, filling gaps, moving copies, scrubbing, retention. Only puts them together.</summary>
+/// <summary>
+/// The loops that keep segments whole: sealing after a node's death, filling gaps, moving copies, scrubbing, retention. Only puts them together.
+/// </summary>
 internal sealed class SegmentCare : IDisposable
 {
     private readonly FailoverController _failover;

@@ -59,7 +59,8 @@ internal enum TimelineKind
 internal sealed record TimelineEvent(DateTimeOffset At, TimelineKind Kind, NodeId Node, NodeId Other, string? Topic, int Count);
 
 /// <summary>
-/// Remembers the newest events of the cluster, for the console. Stands between the metadata and its observers; what the log repeats at a start is left out, because its time is not known any more.
+/// Remembers the newest events of the cluster, for the console. Stands between the metadata and its observers; what the log repeats at a start is left out,
+/// because its time is not known any more.
 /// </summary>
 internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMetadataListener
 {

@@ -10,7 +10,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Commands;
 
 /// <summary>
-/// <c>APPEND topic partition batch</c>: appends a record batch as it is, as Kafka's Produce does: to the partition that it names, or to that of its first key, or to the one whose turn it is.
+/// <c>APPEND topic partition batch</c>: appends a record batch as it is, as Kafka's Produce does: to the partition that it names, or to that of its first key,
+/// or to the one whose turn it is.
 /// </summary>
 internal sealed class AppendHandler(TopicLookup topics, PartitionRouter router, PartitionRotation rotation, BatchIntake intake, TimeProvider time) : ICommandHandler
 {

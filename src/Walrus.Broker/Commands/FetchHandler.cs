@@ -3,7 +3,9 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Commands;
 
-/// <summary><c>FETCH topic segment index [partition [id]]</c>: one committed entry by its place, from any node with a copy; moves no cursor and leaves nothing behind.</summary>
+/// <summary>
+/// <c>FETCH topic segment index [partition [id]]</c>: one committed entry by its place, from any node with a copy; moves no cursor and leaves nothing behind.
+/// </summary>
 internal sealed class FetchHandler(TopicLookup topics, EntryLookup entries) : ICommandHandler
 {
     public RequestKind Kind => RequestKind.Fetch;

@@ -15,7 +15,10 @@ internal interface ICommandHandler
     /// </summary>
     ValueTask<Reply> HandleAsync(in Request request);
 
-    /// <summary>The same for a command that may wait for something to come: <paramref name="left"/> is cancelled when its client sends nothing more, which mostly means that it has gone.</summary>
+    /// <summary>
+    /// The same for a command that may wait for something to come: <paramref name="left"/> is cancelled when its client sends nothing more, which mostly means
+    /// that it has gone.
+    /// </summary>
     ValueTask<Reply> HandleAsync(in Request request, CancellationToken left) => HandleAsync(request);
 
     /// <summary>The same for a command whose answer depends on its client.</summary>

@@ -7,8 +7,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Commands;
 
 /// <summary>
-/// <c>PRODUCE topic partition producer epoch sequence lengths payload</c>: appends a producer's batch to the partition that it names, wherever that is led, unless it is there already.
-/// Answered with the first entry's offset.
+/// <c>PRODUCE topic partition producer epoch sequence lengths payload</c>: appends a producer's batch to the partition that it names, wherever that is led,
+/// unless it is there already. Answered with the first entry's offset.
 /// </summary>
 internal sealed class ProduceHandler(TopicLookup topics, PartitionRouter router) : ICommandHandler
 {

@@ -3,7 +3,8 @@ using Walrus.Cluster;
 namespace Walrus.Broker.Commands;
 
 /// <summary>
-/// Producer ids that no other client has or will get. The node takes <see cref="Limits.ProducerIdBlock"/> of them from the cluster at once, by a committed command; those that are left when it stops are lost. Thread-safe.
+/// Producer ids that no other client has or will get. The node takes <see cref="Limits.ProducerIdBlock"/> of them from the cluster at once, by a committed
+/// command; those that are left when it stops are lost. Thread-safe.
 /// </summary>
 internal sealed class ProducerIds(MetadataChanges changes)
 {

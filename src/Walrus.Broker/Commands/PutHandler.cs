@@ -5,7 +5,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Commands;
 
 /// <summary>
-/// <c>PUT topic payload</c>: appends to the topic's partitions in turn, wherever they are led. Answered when the entry is acknowledged as the topic's configuration says.
+/// <c>PUT topic payload</c>: appends to the topic's partitions in turn, wherever they are led. Answered when the entry is acknowledged as the topic's
+/// configuration says.
 /// </summary>
 internal sealed class PutHandler(TopicLookup topics, PartitionRouter router, PartitionRotation rotation) : ICommandHandler
 {

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Walrus.Broker.Commands;
 
 /// <summary>
-/// PUTs that had to look for their topic: those to one name begin one after the other in the order in which they came. They look at the same time, for a look may take as long as there is no
-/// leader, and a crowd that writes to a topic that is gone would wait for all of them. Others are not held up.
+/// PUTs that had to look for their topic: those to one name begin one after the other in the order in which they came. They look at the same time, for a look
+/// may take as long as there is no leader, and a crowd that writes to a topic that is gone would wait for all of them. Others are not held up.
 /// </summary>
 internal sealed class PutQueue
 {

@@ -3,7 +3,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Commands;
 
-/// <summary><c>READ topic partition segment index bytes [id]</c>: committed record batches from a place on, from any node with a copy; moves no cursor and leaves nothing behind.</summary>
+/// <summary>
+/// <c>READ topic partition segment index bytes [id]</c>: committed record batches from a place on, from any node with a copy; moves no cursor and leaves
+/// nothing behind.
+/// </summary>
 internal sealed class ReadHandler(TopicLookup topics, PartitionReader reader) : ICommandHandler
 {
     public RequestKind Kind => RequestKind.Read;

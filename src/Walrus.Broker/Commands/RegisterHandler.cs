@@ -5,8 +5,9 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Commands;
 
 /// <summary>
-/// <c>REGISTER topic [partitions]</c>: creates the topic, durably in the whole cluster. A topic that exists stays as it is, whatever its partitions. That it exists costs a round trip to the leader of the
-/// metadata: else a client that deleted it through another node would hear <c>OK</c>, and have no topic. Without a leader it cannot be deleted either, and what is known here counts.
+/// <c>REGISTER topic [partitions]</c>: creates the topic, durably in the whole cluster. A topic that exists stays as it is, whatever its partitions. That it
+/// exists costs a round trip to the leader of the metadata: else a client that deleted it through another node would hear <c>OK</c>, and have no topic. Without
+/// a leader it cannot be deleted either, and what is known here counts.
 /// </summary>
 internal sealed class RegisterHandler(TopicLookup topics, MetadataChanges changes, TopicPlacer placer) : ICommandHandler
 {

@@ -86,8 +86,8 @@ internal readonly struct Reply
     public static Reply Error(string message) => new(Form.Error, more: message.ReplaceLineEndings(" "));
 
     /// <summary>
-    /// For a request that was under way to a topic when this node heard that it was deleted. Nothing was done, and there may be a new one of that name: the next try looks for it. Not this one, because it
-    /// would come behind later requests of its client that have found the new one already.
+    /// For a request that was under way to a topic when this node heard that it was deleted. Nothing was done, and there may be a new one of that name: the
+    /// next try looks for it. Not this one, because it would come behind later requests of its client that have found the new one already.
     /// </summary>
     public static Reply TopicGone(TopicName topic) => Error(ErrorTexts.Unavailable($"topic {topic.Value} has just been deleted, and may have been made anew"));
 

@@ -3,8 +3,8 @@ using Walrus.Cluster;
 namespace Walrus.Broker.Commands;
 
 /// <summary>
-/// Finds topics by name. One that this node does not know may have been registered elsewhere a moment ago, so before a client is told that there is no such topic, this node
-/// catches up with the cluster.
+/// Finds topics by name. One that this node does not know may have been registered elsewhere a moment ago, so before a client is told that there is no such
+/// topic, this node catches up with the cluster.
 /// </summary>
 /// <param name="view">The metadata.</param>
 /// <param name="catchUp">Completes when everything is applied here that was answered anywhere before; false when the metadata has no leader.</param>
@@ -49,8 +49,8 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
     }
 
     /// <summary>
-    /// How far readers see in each partition, null where that is not known, and the topic as it is known after that was found out. It takes time, in which segments are sealed and opened: an end may lie in
-    /// one that <paramref name="topic"/> does not have yet.
+    /// How far readers see in each partition, null where that is not known, and the topic as it is known after that was found out. It takes time, in which
+    /// segments are sealed and opened: an end may lie in one that <paramref name="topic"/> does not have yet.
     /// </summary>
     public async Task<(TopicMetadata Topic, Offset?[] Ends)> FindEndsAsync(TopicMetadata topic, CommittedEnds ends)
     {

@@ -3,15 +3,18 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Commands;
 
-/// <summary>Places the segments of new topics, knowing of those that are on their way: many that are registered at the same time spread over the nodes, too. Thread-safe.</summary>
+/// <summary>
+/// Places the segments of new topics, knowing of those that are on their way: many that are registered at the same time spread over the nodes, too.
+/// Thread-safe.
+/// </summary>
 internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly HashSet<ImmutableArray<SegmentAssignment>> _pending = [];
 
     /// <summary>
-    /// Places for <paramref name="partitions"/> partitions, each with <paramref name="copies"/> copies or as many as the cluster's defaults say, to be given back with <see cref="End"/>. Null when too few nodes answer for <see cref="Limits.PlacementWaitMax"/>: mostly they are away for a
-    /// moment only.
+    /// Places for <paramref name="partitions"/> partitions, each with <paramref name="copies"/> copies or as many as the cluster's defaults say, to be given
+    /// back with <see cref="End"/>. Null when too few nodes answer for <see cref="Limits.PlacementWaitMax"/>: mostly they are away for a moment only.
     /// </summary>
     public async ValueTask<ImmutableArray<SegmentAssignment>?> BeginAsync(int partitions, int? copies = null)
     {

@@ -9,7 +9,10 @@ internal sealed class ClientConnection
     private readonly RequestReader _reader;
     private readonly ReplyWriter _writer;
 
-    /// <summary>A connection over <paramref name="transport"/>, whose pipes its owner completes. <paramref name="left"/> is cancelled when the client sends nothing more: what waits for it then ends. <paramref name="onHalfFrame"/> is called whenever the rest of a frame is waited for.</summary>
+    /// <summary>
+    /// A connection over <paramref name="transport"/>, whose pipes its owner completes. <paramref name="left"/> is cancelled when the client sends nothing
+    /// more: what waits for it then ends. <paramref name="onHalfFrame"/> is called whenever the rest of a frame is waited for.
+    /// </summary>
     public ClientConnection(IDuplexPipe transport, ConnectionServices services, ClientSession session, CancellationToken left, Action? onHalfFrame = null)
     {
         RequestWindow window = new(services.Window);

@@ -15,7 +15,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Connections;
 
-/// <summary>The socket side of both protocols for clients: Kestrel calls it for each connection, and the first bytes tell which one it is. Nothing that happens in one reaches another.</summary>
+/// <summary>
+/// The socket side of both protocols for clients: Kestrel calls it for each connection, and the first bytes tell which one it is. Nothing that happens in one
+/// reaches another.
+/// </summary>
 internal sealed partial class ClientConnectionHandler(
     NodeCluster cluster,
     Lazy<ConnectionServices> services,

@@ -8,7 +8,9 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Connections;
 
-/// <summary>TLS at the ports for clients and for HTTP: one port takes both kinds of connections, told apart by their first bytes, unless plain ones are refused.</summary>
+/// <summary>
+/// TLS at the ports for clients and for HTTP: one port takes both kinds of connections, told apart by their first bytes, unless plain ones are refused.
+/// </summary>
 internal sealed class ClientTls : IDisposable
 {
     private readonly NodeCertificates? _certificates;

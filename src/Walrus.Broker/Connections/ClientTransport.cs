@@ -10,7 +10,9 @@ namespace Walrus.Broker.Connections;
 /// <summary>An address at which clients connect. Kestrel leaves it to <see cref="ClientTransport"/>.</summary>
 internal sealed class ClientEndPoint(IPEndPoint at) : IPEndPoint(at.Address, at.Port);
 
-/// <summary>Gives Kestrel the connections of clients as <see cref="SocketConnection"/>s, whose sockets are left alone until it is known what they speak.</summary>
+/// <summary>
+/// Gives Kestrel the connections of clients as <see cref="SocketConnection"/>s, whose sockets are left alone until it is known what they speak.
+/// </summary>
 internal sealed class ClientTransport(IOptions<SocketTransportOptions> options) : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     /// <inheritdoc/>

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Walrus.Broker.Connections;
 
 /// <summary>
-/// Keeps connections from taking the last file descriptors of the process, without which the store and the runtime itself end. The system gives out the lowest free number, so a connection's own number says how many
-/// are taken. (The runtime has raised the soft limit to the hard one by the time that this is asked.)
+/// Keeps connections from taking the last file descriptors of the process, without which the store and the runtime itself end. The system gives out the lowest
+/// free number, so a connection's own number says how many are taken. (The runtime has raised the soft limit to the hard one by the time that this is asked.)
 /// </summary>
 /// <param name="max">The process's limit, <c>ulimit -n</c>.</param>
 internal sealed class FileDescriptors(int max)

@@ -17,8 +17,8 @@ internal enum SpokenProtocol
 }
 
 /// <summary>
-/// Tells from the first bytes of a connection what it speaks, so that one port serves all. Both protocols begin with a length of four bytes, which count from opposite ends; behind it stands a letter in the text
-/// protocol, and the high byte of a small number in Kafka's.
+/// Tells from the first bytes of a connection what it speaks, so that one port serves all. Both protocols begin with a length of four bytes, which count from
+/// opposite ends; behind it stands a letter in the text protocol, and the high byte of a small number in Kafka's.
 /// </summary>
 internal static class FirstBytes
 {

@@ -17,8 +17,8 @@ internal interface IFrameIdleTarget
 
 /// <summary>
 /// Closes connections that stand still in the middle of a frame. One timer for all of them: an idle connection has none of its own,
-/// and a busy one pays a single store per read. The limit is met to within half of itself: a connection is closed at the second look that finds it waiting too long, because at the first one it may be this process
-/// that stood still, while the rest of the frame came.
+/// and a busy one pays a single store per read. The limit is met to within half of itself: a connection is closed at the second look that finds it waiting too
+/// long, because at the first one it may be this process that stood still, while the rest of the frame came.
 /// </summary>
 internal sealed class FrameIdleWatch : IDisposable
 {

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Walrus.Broker.Connections;
 
 /// <summary>
-/// Has Linux acknowledge at once what has come of a frame. A client that sends a frame in two writes, with Nagle's algorithm on, keeps the second one back until the first is acknowledged, which the system otherwise
-/// delays by 40 ms, in the hope that an answer will carry it.
+/// Has Linux acknowledge at once what has come of a frame. A client that sends a frame in two writes, with Nagle's algorithm on, keeps the second one back
+/// until the first is acknowledged, which the system otherwise delays by 40 ms, in the hope that an answer will carry it.
 /// </summary>
 internal static class PromptAcknowledgement
 {

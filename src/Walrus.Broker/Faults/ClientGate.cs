@@ -4,7 +4,8 @@ using System.Net.Sockets;
 namespace Walrus.Broker.Faults;
 
 /// <summary>
-/// The port for clients of a node that may die: it stays taken over all lives of the node. Bytes pass on to the present one; while there is none, connections are reset. Thread-safe.
+/// The port for clients of a node that may die: it stays taken over all lives of the node. Bytes pass on to the present one; while there is none, connections
+/// are reset. Thread-safe.
 /// </summary>
 internal sealed class ClientGate : IAsyncDisposable
 {

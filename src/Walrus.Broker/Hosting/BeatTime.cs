@@ -1,9 +1,9 @@
 namespace Walrus.Broker.Hosting;
 
 /// <summary>
-/// Another clock, with one timer behind all that repeat at a multiple of <see cref="Limits.NodeBeat"/>. What a node costs that has nothing to do is the waking of threads, and each timer of its own wakes
-/// two or three whenever it fires. The first firing comes up to a beat early. Callbacks run one after the other and must be as quick as those of any timer; one that is not delays the
-/// others of its beat, not the next beat.
+/// Another clock, with one timer behind all that repeat at a multiple of <see cref="Limits.NodeBeat"/>. What a node costs that has nothing to do is the waking
+/// of threads, and each timer of its own wakes two or three whenever it fires. The first firing comes up to a beat early. Callbacks run one after the other and
+/// must be as quick as those of any timer; one that is not delays the others of its beat, not the next beat.
 /// </summary>
 internal sealed class BeatTime : TimeProvider, IDisposable
 {

@@ -24,8 +24,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Hosting;
 
 /// <summary>
-/// A node from start to stop: binds the listeners, opens the store, enters its cluster, serves; on stop finishes what is in flight, hands over what it leads, leaves, and closes the store.
-/// The web host is built empty, so no settings file and no <c>ASPNETCORE_*</c> variable of some other program changes it.
+/// A node from start to stop: binds the listeners, opens the store, enters its cluster, serves; on stop finishes what is in flight, hands over what it leads,
+/// leaves, and closes the store. The web host is built empty, so no settings file and no <c>ASPNETCORE_*</c> variable of some other program changes it.
 /// </summary>
 internal sealed partial class NodeHost : IAsyncDisposable
 {
@@ -90,7 +90,9 @@ internal sealed partial class NodeHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Goes on with a new log file and with new certificates, where others have moved or written them. What cannot be read stays as it was, with a warning.</summary>
+    /// <summary>
+    /// Goes on with a new log file and with new certificates, where others have moved or written them. What cannot be read stays as it was, with a warning.
+    /// </summary>
     public void Reread()
     {
         try
@@ -124,9 +126,10 @@ internal sealed partial class NodeHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends Kafka's clients to other nodes, stops accepting, lets requests in flight end (<see cref="Limits.ShutdownDrainMax"/>), hands over what the node leads (<see cref="Limits.HandOverMax"/>), leaves the cluster, then flushes
-    /// and closes the store (<see cref="Limits.ShutdownCloseMax"/>). False when the store could not be closed properly (the next start recovers it), or when the node had to stop by itself. With a store
-    /// that has failed nothing is handed over, and requests have <see cref="Limits.FailedDrainMax"/>: others take what the node led as soon as it is gone.
+    /// Sends Kafka's clients to other nodes, stops accepting, lets requests in flight end (<see cref="Limits.ShutdownDrainMax"/>), hands over what the node
+    /// leads (<see cref="Limits.HandOverMax"/>), leaves the cluster, then flushes and closes the store (<see cref="Limits.ShutdownCloseMax"/>). False when the
+    /// store could not be closed properly (the next start recovers it), or when the node had to stop by itself. With a store that has failed nothing is handed
+    /// over, and requests have <see cref="Limits.FailedDrainMax"/>: others take what the node led as soon as it is gone.
     /// </summary>
     public Task<bool> StopAsync() => StopAsync(isDead: false);
 
@@ -216,7 +219,9 @@ internal sealed partial class NodeHost : IAsyncDisposable
         return app;
     }
 
-    /// <summary>Connections inherit what is set here: one whose client is gone without a goodbye would keep its place among <c>--max-connections</c> for ever.</summary>
+    /// <summary>
+    /// Connections inherit what is set here: one whose client is gone without a goodbye would keep its place among <c>--max-connections</c> for ever.
+    /// </summary>
     private static Socket Listen(EndPoint endPoint)
     {
         Socket listener = SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint);

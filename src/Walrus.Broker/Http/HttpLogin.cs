@@ -10,7 +10,10 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Http;
 
-/// <summary>Finds out which user sends an HTTP request; a password is taken only with TLS, or from this machine. A name and password that were right are remembered for <see cref="Limits.HttpLoginKept"/>: to check them is slow on purpose, and Prometheus sends them with every request.</summary>
+/// <summary>
+/// Finds out which user sends an HTTP request; a password is taken only with TLS, or from this machine. A name and password that were right are remembered for
+/// <see cref="Limits.HttpLoginKept"/>: to check them is slow on purpose, and Prometheus sends them with every request.
+/// </summary>
 internal sealed class HttpLogin(AccessDoor door, TimeProvider time)
 {
     private const string Basic = "Basic ";
@@ -56,7 +59,10 @@ internal sealed class HttpLogin(AccessDoor door, TimeProvider time)
         return session;
     }
 
-    /// <summary>Lets a user log in to the console: the browser gets a cookie, which no script reads and no other page sends along. False when name and password do not belong together.</summary>
+    /// <summary>
+    /// Lets a user log in to the console: the browser gets a cookie, which no script reads and no other page sends along. False when name and password do not
+    /// belong together.
+    /// </summary>
     public async ValueTask<bool> TryEnterAsync(HttpContext context, ClientSession session, string user, string password)
     {
         if (user.Length == 0 || password.Length == 0 || !await door.Desk.IsRightAsync(user, password) || KeyOf(user) is not { } key)

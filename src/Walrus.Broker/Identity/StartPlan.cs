@@ -12,7 +12,8 @@ namespace Walrus.Broker.Identity;
 internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> Ask)
 {
     /// <summary>
-    /// True when it is to found a cluster together with others: those have to say that there is none yet, for this may be one of its nodes that has lost its directory.
+    /// True when it is to found a cluster together with others: those have to say that there is none yet, for this may be one of its nodes that has lost its
+    /// directory.
     /// </summary>
     public bool MayBeKnown { get; init; }
 
@@ -31,8 +32,8 @@ internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> 
     };
 
     /// <summary>
-    /// Decides. A node without a record joins when it is given members to ask, and founds a cluster otherwise; of the nodes that are started with the same list of <c>--initial-peer</c>, the one
-    /// whose own address stands first founds. One with a record goes on as what it was, whatever the flags say.
+    /// Decides. A node without a record joins when it is given members to ask, and founds a cluster otherwise; of the nodes that are started with the same list
+    /// of <c>--initial-peer</c>, the one whose own address stands first founds. One with a record goes on as what it was, whatever the flags say.
     /// </summary>
     /// <exception cref="NodeStartException">The data directory belongs to another node.</exception>
     public static StartPlan Decide(NodeRecord? found, NodeOptions options, PeerAddress own, Func<Guid> newCluster, string directory)

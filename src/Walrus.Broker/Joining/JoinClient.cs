@@ -15,8 +15,8 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
     public static MessageKind Kind => new(1);
 
     /// <summary>
-    /// Asks until a member takes the node in, or says as which incarnation it is to come again (<see cref="JoinAnswer.ComeAs"/>). Members that do not answer are asked again, for
-    /// <see cref="Limits.JoinWaitMax"/>: nodes of a cluster are often started together.
+    /// Asks until a member takes the node in, or says as which incarnation it is to come again (<see cref="JoinAnswer.ComeAs"/>). Members that do not answer
+    /// are asked again, for <see cref="Limits.JoinWaitMax"/>: nodes of a cluster are often started together.
     /// </summary>
     /// <exception cref="NodeStartException">A member refused for good, or none answered in time; the message quotes the last answer.</exception>
     public async Task<JoinAnswer> JoinAsync(JoinRegistration registration, CancellationToken cancellationToken)
@@ -92,8 +92,8 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
     }
 
     /// <summary>
-    /// Whether any of the others, all of which are to begin a cluster together with this node, belongs to one already: then this node is not the first but one that has lost its directory.
-    /// Asks until it is known of each.
+    /// Whether any of the others, all of which are to begin a cluster together with this node, belongs to one already: then this node is not the first but one
+    /// that has lost its directory. Asks until it is known of each.
     /// </summary>
     /// <exception cref="NodeStartException">Of some it could not be known in time, or another one is to found the cluster as well.</exception>
     public async Task<bool> IsThereAClusterAsync(CancellationToken cancellationToken)

@@ -19,9 +19,13 @@ internal sealed record JoinQuestion
 internal sealed record JoinRegistration(
     long Node, Guid Store, long Incarnation, string Name, string ClientHost, int ClientPort, string PeerHost, int PeerPort)
 {
-    /// <summary>The cluster that has taken the node in at an earlier start; empty when none has. What the node may have of its log fits into no other.</summary>
+    /// <summary>
+    /// The cluster that has taken the node in at an earlier start; empty when none has. What the node may have of its log fits into no other.
+    /// </summary>
     public Guid Cluster { get; init; }
 
-    /// <summary>The store takes the place of the one that the cluster knows under the id: a member has said that it may, and which incarnation to come as.</summary>
+    /// <summary>
+    /// The store takes the place of the one that the cluster knows under the id: a member has said that it may, and which incarnation to come as.
+    /// </summary>
     public bool Replaces { get; init; }
 }

@@ -110,8 +110,9 @@ internal sealed partial class JoinService(
     }
 
     /// <summary>
-    /// The id of a node that does not answer, from a store that the cluster does not know: its directory was deleted, or its disk replaced. A node that is alive keeps its id. If it only seems gone from here, it is
-    /// the one that is refused from now on, and does no harm: what it is was taken from it before, by a committed command.
+    /// The id of a node that does not answer, from a store that the cluster does not know: its directory was deleted, or its disk replaced. A node that is
+    /// alive keeps its id. If it only seems gone from here, it is the one that is refused from now on, and does no harm: what it is was taken from it before,
+    /// by a committed command.
     /// </summary>
     private JoinAnswer Refused(JoinAnswer answer, JoinRegistration asked, MetadataResult refused)
     {

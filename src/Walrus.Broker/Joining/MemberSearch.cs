@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Broker.Joining;
 
 /// <summary>
-/// While a node that has a cluster hears of no leader: asks the members that it was told of for their identity, and dials those where they are now. After a move of all nodes at once nothing else
-/// leads from one to another.
+/// While a node that has a cluster hears of no leader: asks the members that it was told of for their identity, and dials those where they are now. After a
+/// move of all nodes at once nothing else leads from one to another.
 /// </summary>
 internal sealed class MemberSearch(JoinClient client, (ClusterId Cluster, NodeId Node) own, PeerNetwork network, Func<bool> hasLeader, TimeProvider time)
 {
@@ -21,7 +21,8 @@ internal sealed class MemberSearch(JoinClient client, (ClusterId Cluster, NodeId
                 Dial(member);
             }
 
-            // What those know of others may be old, so it only counts for nodes that this one cannot reach: the leader, perhaps, which has told the asked one where it is.
+            // What those know of others may be old, so it only counts for nodes that this one cannot reach: the leader, perhaps, which has told the asked one
+            // where it is.
             foreach (FoundMember member in found.Others)
             {
                 if (network.Find(member.Node) is not { } link || !link.IsConnected(PeerLane.Urgent))

@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Broker.Joining;
 
 /// <summary>
-/// What a node with an empty directory says while it waits for a cluster: that it has none. The first of several initial peers founds one only when all others say so, for one that has lost
-/// its directory must not begin another cluster beside its own (decision 0011).
+/// What a node with an empty directory says while it waits for a cluster: that it has none. The first of several initial peers founds one only when all others
+/// say so, for one that has lost its directory must not begin another cluster beside its own (decision 0011).
 /// </summary>
 /// <param name="founds">Whether it waits to found one.</param>
 internal sealed class WaitingService(bool founds) : IPeerRequestHandler

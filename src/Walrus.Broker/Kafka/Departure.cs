@@ -6,8 +6,9 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Kafka;
 
 /// <summary>
-/// Sends Kafka's clients elsewhere before a node that stops closes their connections, as Kafka's controlled shutdown does. Clients that lose a connection ask for leaders at once, so those must have changed by then.
-/// And kafkajs looks for another coordinator only when the old one tells it to: without that it gives up its place in the group after some seconds. Thread-safe.
+/// Sends Kafka's clients elsewhere before a node that stops closes their connections, as Kafka's controlled shutdown does. Clients that lose a connection ask
+/// for leaders at once, so those must have changed by then. And kafkajs looks for another coordinator only when the old one tells it to: without that it gives
+/// up its place in the group after some seconds. Thread-safe.
 /// </summary>
 /// <param name="view">Tells whether there are other nodes.</param>
 /// <param name="handOver">Hands what this node leads to other nodes.</param>
@@ -35,8 +36,8 @@ internal sealed class Departure(IClusterView view, Func<Task> handOver, TimeProv
     public void Closed(ClientSession session) => _connections.TryRemove(session, out _);
 
     /// <summary>
-    /// What makes a member look for another coordinator; null before the departure, and for other requests. It is said also while this node does coordinate the group: the others may hand groups back to it, and a member
-    /// that joined here then would be left behind.
+    /// What makes a member look for another coordinator; null before the departure, and for other requests. It is said also while this node does coordinate the
+    /// group: the others may hand groups back to it, and a member that joined here then would be left behind.
     /// </summary>
     public IKafkaAnswer? FindRefusal(object request) => !_hasBegun ? null : request switch
     {
@@ -55,7 +56,9 @@ internal sealed class Departure(IClusterView view, Func<Task> handOver, TimeProv
         }
     }
 
-    /// <summary>Completes when clients have other nodes to go to. At once without Kafka's clients, and without other nodes. The node serves as usual meanwhile.</summary>
+    /// <summary>
+    /// Completes when clients have other nodes to go to. At once without Kafka's clients, and without other nodes. The node serves as usual meanwhile.
+    /// </summary>
     public async Task RunAsync()
     {
         _hasBegun = true;

@@ -66,7 +66,8 @@ internal interface IKafkaHandler
     IEnumerable<ApiKey> Keys { get; }
 
     /// <summary>
-    /// Carries it out. Memory of the request is good until this returns its task, not until that has completed. An exception is a defect, and ends the connection.
+    /// Carries it out. Memory of the request is good until this returns its task, not until that has completed. An exception is a defect, and ends the
+    /// connection.
     /// </summary>
     ValueTask<KafkaReply> HandleAsync(KafkaCall call);
 }

@@ -39,14 +39,16 @@ internal sealed record KafkaContext(IClusterView View, TopicLookup Topics, DataP
     public TopicMetadata? FindById(Guid id) => View.State.Topics.Values.FirstOrDefault(topic => topic.Uuid.Value == id);
 
     /// <summary>
-    /// The end of what readers see, and the partition as it is known after its leader has said so; null while no leader can tell. That partition has every segment of which a client may have heard from another node.
+    /// The end of what readers see, and the partition as it is known after its leader has said so; null while no leader can tell. That partition has every
+    /// segment of which a client may have heard from another node.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<(PartitionMetadata Chain, Offset End)?> FindEndAsync(PartitionId partition, CancellationToken cancellationToken) =>
         await Data.Ends.FindAsync(partition, cancellationToken) is { } end && View.State.FindPartition(partition) is { } chain ? (chain, Offset.Max(end, chain.Last.Base)) : null;
 
     /// <summary>
-    /// The partition as known here, for a client that names <paramref name="epoch"/>. When that is newer than all of <paramref name="chain"/>, this node may have missed a rollover, and finds out first. Null while no leader can tell.
+    /// The partition as known here, for a client that names <paramref name="epoch"/>. When that is newer than all of <paramref name="chain"/>, this node may
+    /// have missed a rollover, and finds out first. Null while no leader can tell.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<PartitionMetadata?> CatchUpAsync(PartitionId partition, PartitionMetadata chain, int epoch, CancellationToken cancellationToken) =>

@@ -11,7 +11,8 @@ namespace Walrus.Broker.Links;
 internal sealed record Advertisement(PeerAddress Peer, string ClientHost, int ClientPort)
 {
     /// <summary>
-    /// What the options say, with the ports that were really bound. Where a node listens at every address (0.0.0.0, ::), and no flag says what others should use, it is the machine's name.
+    /// What the options say, with the ports that were really bound. Where a node listens at every address (0.0.0.0, ::), and no flag says what others should
+    /// use, it is the machine's name.
     /// </summary>
     public static Advertisement Of(NodeOptions options, int peerPort, int clientPort, string machine)
     {

@@ -10,7 +10,8 @@ internal interface INodeLinks
     PeerGuest Guest(PeerAddress advertised);
 
     /// <summary>
-    /// Answers <paramref name="service"/> to nodes that ask from outside, before this node belongs to a cluster. To be disposed before <see cref="Start"/>; a connection in between waits.
+    /// Answers <paramref name="service"/> to nodes that ask from outside, before this node belongs to a cluster. To be disposed before <see cref="Start"/>; a
+    /// connection in between waits.
     /// </summary>
     IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service);
 

@@ -7,8 +7,9 @@ using Walrus.Peers;
 namespace Walrus.Broker.Links;
 
 /// <summary>
-/// The certificates that ports of the node use, those for nodes and those for clients, as their files hold them: read again when these have changed, which is looked at every <see cref="Limits.CertificateLookInterval"/>, and on request. Files that
-/// cannot be used, perhaps because only some of them are written yet, change nothing.
+/// The certificates that ports of the node use, those for nodes and those for clients, as their files hold them: read again when these have changed, which is
+/// looked at every <see cref="Limits.CertificateLookInterval"/>, and on request. Files that cannot be used, perhaps because only some of them are written yet,
+/// change nothing.
 /// </summary>
 internal sealed partial class NodeCertificates : IDisposable
 {

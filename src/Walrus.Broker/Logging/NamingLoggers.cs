@@ -8,7 +8,8 @@ using Walrus.Consensus.Runtime;
 namespace Walrus.Broker.Logging;
 
 /// <summary>
-/// Loggers whose lines call topics and nodes by name from <see cref="Follow"/> on. The parts of a node log ids; what these are called is the metadata's to say, and is said here once for all of them. The other loggers stay whose they are.
+/// Loggers whose lines call topics and nodes by name from <see cref="Follow"/> on. The parts of a node log ids; what these are called is the metadata's to say,
+/// and is said here once for all of them. The other loggers stay whose they are.
 /// </summary>
 internal sealed class NamingLoggers(ILoggerFactory inner) : ILoggerFactory
 {

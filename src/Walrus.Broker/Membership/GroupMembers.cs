@@ -21,7 +21,8 @@ internal static class GroupMembers
     public static bool IsRemoved(ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, NodeId member) => nodes.GetValueOrDefault(RaftMember.NodeOf(member)) is { Status: NodeStatus.Removed };
 
     /// <summary>
-    /// The node to which the leader hands over: of the other voters that answer, the one that has most of the log, for it must have all of it first; a removed one only where all are. None when none answers.
+    /// The node to which the leader hands over: of the other voters that answer, the one that has most of the log, for it must have all of it first; a removed
+    /// one only where all are. None when none answers.
     /// </summary>
     public static NodeId HeirOf(RaftStatus leader, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, Func<NodeId, bool> isLive) => leader.Followers
         .Where(follower => leader.Members.IsVoter(follower.Id) && isLive(RaftMember.NodeOf(follower.Id)))

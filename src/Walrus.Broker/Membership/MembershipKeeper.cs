@@ -12,7 +12,10 @@ internal sealed partial class MembershipKeeper(RaftHost raft, IClusterView view,
 {
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
-    /// <summary>Wakes <see cref="RunAsync"/> when a change is due. To be called again and again: one that did not come about is tried again, and no event reports the members' progress.</summary>
+    /// <summary>
+    /// Wakes <see cref="RunAsync"/> when a change is due. To be called again and again: one that did not come about is tried again, and no event reports the
+    /// members' progress.
+    /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
         if (Next(raft.Status, state.Nodes, view.IsLive) != default)
@@ -46,7 +49,8 @@ internal sealed partial class MembershipKeeper(RaftHost raft, IClusterView view,
             return default;
         }
 
-        // A removed node that is still needed votes, and leads only while no other can: when it starts again elsewhere, the metadata does not tell those that are to follow it where it is.
+        // A removed node that is still needed votes, and leads only while no other can: when it starts again elsewhere, the metadata does not tell those that
+        // are to follow it where it is.
         NodeId heir = GroupMembers.HeirOf(status, nodes, isLive);
         if (GroupMembers.IsRemoved(nodes, status.Id) && !heir.IsNone && !GroupMembers.IsRemoved(nodes, heir))
         {

@@ -6,9 +6,10 @@ using Walrus.Consensus.Runtime;
 namespace Walrus.Broker.Membership;
 
 /// <summary>
-/// Which nodes should be members of the Raft group, from the nodes that the metadata has: all that take part, each with its present store, at most <see cref="Limits.ClusterVotersMax"/> of them
-/// with a vote. What a node was with a store that it has lost goes first, and never counts for what it is now (decision 0011). A removed node keeps its vote until the others
-/// can do without it; one that answers goes on hearing of everything until it has ended. Pure; one change at a time, as Raft takes them.
+/// Which nodes should be members of the Raft group, from the nodes that the metadata has: all that take part, each with its present store, at most
+/// <see cref="Limits.ClusterVotersMax"/> of them with a vote. What a node was with a store that it has lost goes first, and never counts for what it is now
+/// (decision 0011). A removed node keeps its vote until the others can do without it; one that answers goes on hearing of everything until it has ended. Pure;
+/// one change at a time, as Raft takes them.
 /// </summary>
 internal static class MembershipPolicy
 {
@@ -16,7 +17,9 @@ internal static class MembershipPolicy
     /// <param name="nodes">The nodes as the metadata has them.</param>
     /// <param name="members">The present members.</param>
     /// <param name="isLive">Whether a node answers: a vote is given only to one that does.</param>
-    /// <param name="hasCaughtUp">Whether a learner has nearly everything: one that has not must not keep those behind it from their vote. Null: all have.</param>
+    /// <param name="hasCaughtUp">
+    /// Whether a learner has nearly everything: one that has not must not keep those behind it from their vote. Null: all have.
+    /// </param>
     public static MembershipChange? Next(
         ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, MemberSet members, Func<NodeId, bool> isLive, Func<NodeId, bool>? hasCaughtUp = null)
     {
@@ -52,8 +55,8 @@ internal static class MembershipPolicy
             return null;
         }
 
-        // Also of one that does not answer: its link may have dropped for a moment only, and without its vote the group might never decide anything again. One that is really gone is of no use to
-        // others that are no majority, in the group or out of it.
+        // Also of one that does not answer: its link may have dropped for a moment only, and without its vote the group might never decide anything again. One
+        // that is really gone is of no use to others that are no majority, in the group or out of it.
         bool isVoter = members.IsVoter(member);
         int others = members.Voters.Count(voter => voter != member);
         int live = members.Voters.Count(voter => voter != member && isLive(RaftMember.NodeOf(voter)));

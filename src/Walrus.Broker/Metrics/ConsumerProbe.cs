@@ -7,8 +7,9 @@ using Walrus.Kafka.Groups;
 namespace Walrus.Broker.Metrics;
 
 /// <summary>
-/// How far topics have come, and how far consumer groups are behind them. Each node tells of the partitions that it leads and of the groups that it owns, so that sums over the nodes are those of the cluster. Ends are
-/// with other nodes: <see cref="RefreshAsync"/> asks for them before a scrape; a collector that does not call it gets what was known, and sets it going.
+/// How far topics have come, and how far consumer groups are behind them. Each node tells of the partitions that it leads and of the groups that it owns, so
+/// that sums over the nodes are those of the cluster. Ends are with other nodes: <see cref="RefreshAsync"/> asks for them before a scrape; a collector that
+/// does not call it gets what was known, and sets it going.
 /// </summary>
 internal sealed class ConsumerProbe
 {

@@ -4,7 +4,8 @@ using System.Diagnostics.Metrics;
 namespace Walrus.Broker.Metrics;
 
 /// <summary>
-/// The counters of our meters, also those that have counted nothing yet, of which OpenTelemetry does not tell. A counter that appears with its first event hides that event: increase() needs a value before it.
+/// The counters of our meters, also those that have counted nothing yet, of which OpenTelemetry does not tell. A counter that appears with its first event
+/// hides that event: increase() needs a value before it.
 /// </summary>
 internal sealed class CounterNames : IDisposable
 {

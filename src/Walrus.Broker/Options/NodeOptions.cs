@@ -29,10 +29,15 @@ internal sealed record NodeOptions
     /// <summary>True when <see cref="Console"/> was set explicitly: then it is served to other machines also while access is open.</summary>
     public bool IsConsoleSet { get; init; }
 
-    /// <summary>The host name or address that other nodes are told for clients; null means <see cref="Client"/>'s own, or that for nodes when that is no single address.</summary>
+    /// <summary>
+    /// The host name or address that other nodes are told for clients; null means <see cref="Client"/>'s own, or that for nodes when that is no single address.
+    /// </summary>
     public string? ClientAdvertisedHost { get; init; }
 
-    /// <summary>The address that clients are told, where it is another one than they listen at here: behind a forwarded port. Null means the host and port of <see cref="Client"/>.</summary>
+    /// <summary>
+    /// The address that clients are told, where it is another one than they listen at here: behind a forwarded port. Null means the host and port of
+    /// <see cref="Client"/>.
+    /// </summary>
     public PeerAddress? ClientAdvertised { get; init; }
 
     /// <summary>One more port for clients, at the same address as <see cref="Client"/>; null means none.</summary>
@@ -59,7 +64,9 @@ internal sealed record NodeOptions
     /// <summary>Where other nodes connect.</summary>
     public ListenAddress Raft { get; init; } = new("127.0.0.1", 6000);
 
-    /// <summary>The host name or address that other nodes are told; null means <see cref="Raft"/>'s own, or this machine's name when that is no single address.</summary>
+    /// <summary>
+    /// The host name or address that other nodes are told; null means <see cref="Raft"/>'s own, or this machine's name when that is no single address.
+    /// </summary>
     public string? RaftAdvertisedHost { get; init; }
 
     /// <summary>How people call this node; null means <c>node-</c> and its number.</summary>
@@ -83,7 +90,9 @@ internal sealed record NodeOptions
     /// <summary>Nodes may come without TLS, too, and are dialled without it when they do not understand it.</summary>
     public bool PeerTlsTakesPlain { get; init; }
 
-    /// <summary>The password of the user <c>admin</c>, where the node founds a cluster: then only clients that log in are served. Null begins with access for all.</summary>
+    /// <summary>
+    /// The password of the user <c>admin</c>, where the node founds a cluster: then only clients that log in are served. Null begins with access for all.
+    /// </summary>
     public string? AdminPassword { get; init; }
 
     /// <summary>The issuer of tokens that clients may log in with; null accepts none.</summary>
@@ -129,8 +138,8 @@ internal sealed record NodeOptions
     public PackCompression PackCompression { get; init; } = PackCompression.None;
 
     /// <summary>
-    /// A segment with at least this many entries is rolled over at the monitor's next look: the default of a cluster that this node founds, and, where <see cref="IsSegmentEntriesSet"/>, what holds
-    /// for the segments that it leads in place of the cluster's default.
+    /// A segment with at least this many entries is rolled over at the monitor's next look: the default of a cluster that this node founds, and, where
+    /// <see cref="IsSegmentEntriesSet"/>, what holds for the segments that it leads in place of the cluster's default.
     /// </summary>
     public long SegmentEntriesMax { get; init; } = Limits.SegmentEntriesDefault;
 

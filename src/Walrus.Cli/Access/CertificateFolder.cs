@@ -5,7 +5,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Walrus.Cli.Access;
 
-/// <summary>An authority and what it has signed: <c>ca.crt</c> and <c>ca.key</c>, a folder <c>node-ID</c> for each node with <c>ca.crt</c>, <c>node.crt</c> and <c>node.key</c>, and <c>client-NAME.crt</c> with its key.</summary>
+/// <summary>
+/// An authority and what it has signed: <c>ca.crt</c> and <c>ca.key</c>, a folder <c>node-ID</c> for each node with <c>ca.crt</c>, <c>node.crt</c> and
+/// <c>node.key</c>, and <c>client-NAME.crt</c> with its key.
+/// </summary>
 internal sealed class CertificateFolder(string directory, TimeProvider time)
 {
     private const int SerialBytes = 16;

@@ -5,8 +5,8 @@ using System.Text.Json;
 namespace Walrus.Cli.Backup;
 
 /// <summary>
-/// A folder with backups: <c>backups</c> has a file for each, and <c>topics</c> the entries, in files that backups share. All of it is for its owner only, because it holds the keys of users. A file appears under its name only
-/// when it is whole and on the disk.
+/// A folder with backups: <c>backups</c> has a file for each, and <c>topics</c> the entries, in files that backups share. All of it is for its owner only,
+/// because it holds the keys of users. A file appears under its name only when it is whole and on the disk.
 /// </summary>
 internal sealed class BackupFolder : IDisposable
 {
@@ -101,7 +101,10 @@ internal sealed class BackupFolder : IDisposable
         DirectoryFlush.Run(Manifests);
     }
 
-    /// <summary>Keeps <paramref name="count"/> backups and the files that they need: <paramref name="made"/>, whatever the clock said when the others were made, and the newest of those.</summary>
+    /// <summary>
+    /// Keeps <paramref name="count"/> backups and the files that they need: <paramref name="made"/>, whatever the clock said when the others were made, and the
+    /// newest of those.
+    /// </summary>
     public void Prune(BackupManifest made, int count)
     {
         var unreadable = false;

@@ -3,7 +3,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Backup;
 
-/// <summary>What one backup is: everything but the entries, which lie in files beside it that several backups share. Backups are read for ever: a field may be added, and none changes its meaning.</summary>
+/// <summary>
+/// What one backup is: everything but the entries, which lie in files beside it that several backups share. Backups are read for ever: a field may be added,
+/// and none changes its meaning.
+/// </summary>
 /// <param name="Version">1.</param>
 /// <param name="Time">The moment: every entry and every position that was acknowledged before is in it.</param>
 /// <param name="Cluster">What SAVE said, without topics that went meanwhile.</param>

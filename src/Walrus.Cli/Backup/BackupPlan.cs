@@ -17,7 +17,9 @@ internal readonly record struct MissingRun(WantedSegment Segment, long First);
 /// <param name="Missing">What is to be copied, the newest first: what retention takes meanwhile is then at the beginning, and leaves no gap.</param>
 internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<MissingRun> Missing)
 {
-    /// <summary>A file smaller than this is copied anew together with what follows it: so a partition that grows slowly does not become a heap of small files.</summary>
+    /// <summary>
+    /// A file smaller than this is copied anew together with what follows it: so a partition that grows slowly does not become a heap of small files.
+    /// </summary>
     public const long SmallBytes = 4 * 1024 * 1024;
 
     /// <summary>The plan for segments in their order, when <paramref name="there"/> are the files of the partition so far.</summary>

@@ -4,8 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Backup;
 
 /// <summary>
-/// Makes a backup of a running cluster. Positions are written down first, then where partitions begin and end, and then entries are copied up to there: so no position is beyond its data. What an interrupted backup has copied
-/// counts for the next one.
+/// Makes a backup of a running cluster. Positions are written down first, then where partitions begin and end, and then entries are copied up to there: so no
+/// position is beyond its data. What an interrupted backup has copied counts for the next one.
 /// </summary>
 internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, ICopyProgress progress)
 {
@@ -141,8 +141,8 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
     }
 
     /// <summary>
-    /// Copies the next file. A place without an entry needs a reason in the metadata: retention has passed it, or a failover has cut the segment there (<c>acks</c> <c>leader</c> and <c>none</c>).
-    /// Without one the node that answered is behind, and is asked again.
+    /// Copies the next file. A place without an entry needs a reason in the metadata: retention has passed it, or a failover has cut the segment there
+    /// (<c>acks</c> <c>leader</c> and <c>none</c>). Without one the node that answered is behind, and is asked again.
     /// </summary>
     private async Task<Step> StepAsync(WalrusClient client, Place place, CancellationToken cancellationToken)
     {

@@ -10,7 +10,9 @@ namespace Walrus.Cli.Backup;
 /// <param name="Resumes">Goes on with topics that an interrupted restore has begun.</param>
 internal sealed record RestoreRequest(BackupManifest Backup, IReadOnlyList<string>? Topics, string? Name, bool Resumes);
 
-/// <summary>Puts a backup into a running cluster, with the offsets that entries had. What was changed on the way is told to <paramref name="note"/> in words.</summary>
+/// <summary>
+/// Puts a backup into a running cluster, with the offsets that entries had. What was changed on the way is told to <paramref name="note"/> in words.
+/// </summary>
 internal sealed class RestoreRunner(PatientClient patient, WalrusProducer producer, BackupFolder folder, ICopyProgress progress, Action<string> note)
 {
     /// <summary>Entries that are on their way at once.</summary>
@@ -83,7 +85,8 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
     }
 
     /// <summary>
-    /// The topic gets its own settings only after its entries: retention would delete some that <c>cleanup.policy=compact</c> has kept, and Kafka's settings may refuse older entries or give them new times.
+    /// The topic gets its own settings only after its entries: retention would delete some that <c>cleanup.policy=compact</c> has kept, and Kafka's settings
+    /// may refuse older entries or give them new times.
     /// </summary>
     private async Task RestoreAsync(BackupTopic topic, string name, Present present, CancellationToken cancellationToken)
     {

@@ -19,7 +19,10 @@ internal static class SegmentFile
         }
     }
 
-    /// <summary>The batches of a file, one after the other, each whole and intact; memory is good until the next one. When all have been given, the whole file was right.</summary>
+    /// <summary>
+    /// The batches of a file, one after the other, each whole and intact; memory is good until the next one. When all have been given, the whole file was
+    /// right.
+    /// </summary>
     /// <exception cref="BackupException">The file is missing, is not the one that the backup names, or is damaged.</exception>
     public static IEnumerable<ReadOnlyMemory<byte>> Read(string path, PortableSegment expected, BackupRun run)
     {

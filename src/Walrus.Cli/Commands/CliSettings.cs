@@ -13,8 +13,8 @@ internal sealed record CliSettings(ServerList Address, OutputFormat Format, Time
     public ClientSecurity Security { get; init; } = ClientSecurity.None;
 
     /// <summary>
-    /// How long an answer is waited for when a request is tried again for <paramref name="retryFor"/>: a connection that has gone silent costs two timeouts, and a third of the time is left for the next one.
-    /// Less than a second means that the user wants no retry, and an answer takes its time all the same.
+    /// How long an answer is waited for when a request is tried again for <paramref name="retryFor"/>: a connection that has gone silent costs two timeouts,
+    /// and a third of the time is left for the next one. Less than a second means that the user wants no retry, and an answer takes its time all the same.
     /// </summary>
     public TimeSpan TimeoutWhenRetried(TimeSpan retryFor) => retryFor < TimeSpan.FromSeconds(1) || Timeout < retryFor / 3 ? Timeout : retryFor / 3;
 }

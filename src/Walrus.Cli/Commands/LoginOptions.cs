@@ -5,7 +5,10 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary>The options that name the user, and how the connection is protected. Each has a variable of the environment; a password is never an argument, because others see those.</summary>
+/// <summary>
+/// The options that name the user, and how the connection is protected. Each has a variable of the environment; a password is never an argument, because others
+/// see those.
+/// </summary>
 internal sealed class LoginOptions
 {
     private readonly Option<string?> _user = Text("--user", "NAME", "Log in as this user (WALRUS_USER)");

@@ -58,8 +58,8 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
     }
 
     /// <summary>
-    /// What was imported has to be there as it was; what comes behind it may have been mended, and may have grown. The last acknowledged line is compared with the topic in any case, which also shows whether another
-    /// address leads to the same cluster.
+    /// What was imported has to be there as it was; what comes behind it may have been mended, and may have grown. The last acknowledged line is compared with
+    /// the topic in any case, which also shows whether another address leads to the same cluster.
     /// </summary>
     private static string? Contradiction(ImportState state, SourceContent source, string address, string topic)
     {

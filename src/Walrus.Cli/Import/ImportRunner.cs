@@ -240,7 +240,9 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         }
     }
 
-    /// <summary>Also without --resume: a failed import must be resumable. Where the first line belongs has to be known also when that may have landed unheard.</summary>
+    /// <summary>
+    /// Also without --resume: a failed import must be resumable. Where the first line belongs has to be known also when that may have landed unheard.
+    /// </summary>
     private void TrySaveAfterFailure(ImportDisplay display, bool mayHaveLanded)
     {
         if (_state is null || _isSaved || (_state.Lines == 0 && !mayHaveLanded))

@@ -5,8 +5,9 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// Puts the lines of a window so that what lands is a run of them from its start, whichever node dies: as numbered batches, of which a leader takes none before the one that is missing. Of PUTs that are
-/// on their way to a leader that dies, some are lost while those behind them land at the next one; they are for brokers that know nothing else, and for lines that are just too long for a batch.
+/// Puts the lines of a window so that what lands is a run of them from its start, whichever node dies: as numbered batches, of which a leader takes none before
+/// the one that is missing. Of PUTs that are on their way to a leader that dies, some are lost while those behind them land at the next one; they are for
+/// brokers that know nothing else, and for lines that are just too long for a batch.
 /// </summary>
 /// <param name="session">The broker, and the connection that PUTs take.</param>
 /// <param name="request">What is imported.</param>
@@ -16,7 +17,10 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
     private WalrusProducer? _producer;
     private bool _takesPutsOnly;
 
-    /// <summary>True when lines that were not acknowledged in time may still land. The topic does not show them before, and to the cluster they would be new lines if another producer sent them.</summary>
+    /// <summary>
+    /// True when lines that were not acknowledged in time may still land. The topic does not show them before, and to the cluster they would be new lines if
+    /// another producer sent them.
+    /// </summary>
     public bool MayStillLand { get; private set; }
 
     /// <summary>Puts all lines, or those before a failure.</summary>

@@ -1,6 +1,8 @@
 namespace Walrus.Cli.Import;
 
-/// <summary>What the first line of a source shows of how it was saved. An import stores bytes as they are, so it says what its user may not expect in the entries. Pure.</summary>
+/// <summary>
+/// What the first line of a source shows of how it was saved. An import stores bytes as they are, so it says what its user may not expect in the entries. Pure.
+/// </summary>
 /// <param name="IsUtf16">It is UTF-16, as Windows PowerShell writes it.</param>
 /// <param name="HasMark">It begins with the byte order mark of UTF-8.</param>
 /// <param name="EndsWithReturn">The line ends with a carriage return.</param>

@@ -15,7 +15,9 @@ internal sealed record SourceIdentity(long Size, DateTimeOffset Modified, int He
 /// <param name="Head">The bytes at its start, <see cref="Limits.ImportSourceHeadBytes"/> at most.</param>
 internal sealed record SourceContent(long Size, DateTimeOffset Modified, ReadOnlyMemory<byte> Head)
 {
-    /// <summary>By what it is known again once it was imported up to <paramref name="bytes"/>. A file that is written meanwhile may be longer by then than it was.</summary>
+    /// <summary>
+    /// By what it is known again once it was imported up to <paramref name="bytes"/>. A file that is written meanwhile may be longer by then than it was.
+    /// </summary>
     public SourceIdentity UpTo(long bytes)
     {
         var head = Head[..(int)Math.Min(Head.Length, bytes)];

@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cli.Inspect;
 
 /// <summary>
-/// Tells from a broker's own record, a durable value of its store (docs/decisions/0009), whether it is a cluster of one. It goes on from a repaired store only when that has the old one's id, and may: no other node
-/// else remembers what it confirmed. In a larger cluster a repaired store must not vouch for anything.
+/// Tells from a broker's own record, a durable value of its store (docs/decisions/0009), whether it is a cluster of one. It goes on from a repaired store only
+/// when that has the old one's id, and may: no other node else remembers what it confirmed. In a larger cluster a repaired store must not vouch for anything.
 /// </summary>
 internal static class LoneBroker
 {

@@ -5,7 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Cli.Inspect;
 
 /// <summary>
-/// Writes the entries of a topic from the folder of a store that no broker has open: all that can be believed, past whatever is damaged. Says which entries are missing.
+/// Writes the entries of a topic from the folder of a store that no broker has open: all that can be believed, past whatever is damaged. Says which entries are
+/// missing.
 /// </summary>
 /// <param name="session">Where to write, and where to report.</param>
 /// <param name="topic">What <see cref="StoredPart.Find"/> takes.</param>

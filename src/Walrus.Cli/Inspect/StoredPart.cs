@@ -14,13 +14,16 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
 {
     private const string Segments = "__seg.";
 
-    /// <summary>Where the next segment that is there begins: what this one has from there on was never committed, for its copy was away when it was sealed. Null for the last one.</summary>
+    /// <summary>
+    /// Where the next segment that is there begins: what this one has from there on was never committed, for its copy was away when it was sealed. Null for the
+    /// last one.
+    /// </summary>
     public Offset? Next { get; private init; }
 
     /// <summary>
-    /// What a store has under a name, in order of partitions and offsets: a topic, or all segments of a broker's topic (<c>__seg.TOPIC</c>) or of one of its partitions (<c>__seg.TOPIC.PARTITION</c>). A broker
-    /// keeps each segment in a topic of its own, <c>__seg.TOPIC.PARTITION.SEGMENT</c>, with more behind it for a copy that took the place of another one (and comes
-    /// first here), or that a repair has put aside.
+    /// What a store has under a name, in order of partitions and offsets: a topic, or all segments of a broker's topic (<c>__seg.TOPIC</c>) or of one of its
+    /// partitions (<c>__seg.TOPIC.PARTITION</c>). A broker keeps each segment in a topic of its own, <c>__seg.TOPIC.PARTITION.SEGMENT</c>, with more behind it
+    /// for a copy that took the place of another one (and comes first here), or that a repair has put aside.
     /// </summary>
     public static IReadOnlyList<StoredPart> Find(StoreInspection store, string name)
     {

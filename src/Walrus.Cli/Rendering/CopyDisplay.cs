@@ -3,7 +3,9 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>Shows on standard error how far a backup or a restore is: a line that redraws itself on a terminal, a line every few seconds elsewhere. Thread-safe.</summary>
+/// <summary>
+/// Shows on standard error how far a backup or a restore is: a line that redraws itself on a terminal, a line every few seconds elsewhere. Thread-safe.
+/// </summary>
 /// <param name="console">Where to.</param>
 /// <param name="time">The clock.</param>
 /// <param name="verb">What is done: <c>copied</c>.</param>

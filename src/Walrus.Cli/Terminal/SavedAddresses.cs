@@ -3,7 +3,10 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Terminal;
 
-/// <summary>Names for addresses, in a file of the user's: one a line, the name, a blank, and the address as <c>--addr</c> takes it. The one named <see cref="Default"/> holds where none is given.</summary>
+/// <summary>
+/// Names for addresses, in a file of the user's: one a line, the name, a blank, and the address as <c>--addr</c> takes it. The one named <see cref="Default"/>
+/// holds where none is given.
+/// </summary>
 /// <param name="path">The file; null keeps nothing.</param>
 /// <param name="fromEnvironment">What <c>WALRUS_ADDR</c> says: an address or a name, which goes before <see cref="Default"/>. Null when it is not set.</param>
 internal sealed class SavedAddresses(string? path, string? fromEnvironment)

@@ -1,6 +1,9 @@
 namespace Walrus.Client;
 
-/// <summary>More waits in a <see cref="WalrusProducer"/> than it holds (<see cref="Limits.ClientProducerBytesWaitingMax"/>): await earlier puts first. The entry was not taken.</summary>
+/// <summary>
+/// More waits in a <see cref="WalrusProducer"/> than it holds (<see cref="Limits.ClientProducerBytesWaitingMax"/>): await earlier puts first. The entry was not
+/// taken.
+/// </summary>
 public sealed class ProducerFullException : WalrusException
 {
     /// <summary>Says how much waits.</summary>

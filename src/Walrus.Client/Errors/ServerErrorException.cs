@@ -3,7 +3,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// The broker answered <c>ERR</c>: it understood and refused. Nothing was done; when the broker itself does not know that, this is only the cause of an <see cref="OutcomeUnknownException"/>.
+/// The broker answered <c>ERR</c>: it understood and refused. Nothing was done; when the broker itself does not know that, this is only the cause of an
+/// <see cref="OutcomeUnknownException"/>.
 /// </summary>
 public class ServerErrorException : WalrusException
 {
@@ -19,8 +20,8 @@ public class ServerErrorException : WalrusException
         message.StartsWith(UnknownTopicException.Start, StringComparison.Ordinal) ? new UnknownTopicException(message[UnknownTopicException.Start.Length..]) : new ServerErrorException(message);
 
     /// <summary>
-    /// True when the broker says that it cannot do it at the moment: there is no leader, or it serves too many connections. Otherwise the same request is refused again, until an operator registers the topic, makes
-    /// room, and so on.
+    /// True when the broker says that it cannot do it at the moment: there is no leader, or it serves too many connections. Otherwise the same request is
+    /// refused again, until an operator registers the topic, makes room, and so on.
     /// </summary>
     public override bool IsTransient => ProducerTexts.IsUnavailable(Message) || Message == ErrorTexts.TooManyConnections;
 }

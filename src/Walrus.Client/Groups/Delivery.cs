@@ -46,7 +46,8 @@ public sealed class Delivery
     public bool IsToBeAcknowledged => Entry.Receipt != DeliveredEntry.NoReceipt;
 
     /// <summary>
-    /// The entry is processed: once this completes with true it is never handed out again. False when it was handed out to another consumer meanwhile, which has to acknowledge it now.
+    /// The entry is processed: once this completes with true it is never handed out again. False when it was handed out to another consumer meanwhile, which
+    /// has to acknowledge it now.
     /// </summary>
     /// <exception cref="InvalidOperationException">It was taken for good.</exception>
     /// <exception cref="WalrusException">See the client's remarks; trying again does no harm.</exception>

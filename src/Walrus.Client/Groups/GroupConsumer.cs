@@ -4,8 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// Consumes for a group, batch after batch. Requests that wait have a connection of their own, because answers come in the order of requests: what is said about entries
-/// would have to wait, too.
+/// Consumes for a group, batch after batch. Requests that wait have a connection of their own, because answers come in the order of requests: what is said
+/// about entries would have to wait, too.
 /// </summary>
 internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions settings, RequestKind kind, GroupOptions options)
 {
@@ -20,7 +20,8 @@ internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions set
         WalrusClient receiving = new(settings);
         await using (receiving.ConfigureAwait(false))
         {
-            // Entries of TAKE are not handed out again, so a consumer that stops still waits for them. But a request that waits at the broker may have nothing on its way.
+            // Entries of TAKE are not handed out again, so a consumer that stops still waits for them. But a request that waits at the broker may have nothing
+            // on its way.
             using CancellationTokenSource patience = new(Timeout.InfiniteTimeSpan, settings.TimeProvider);
             TimeSpan last = request.Wait > TimeSpan.Zero ? Limits.GroupLookMin : Limits.ClientLastEntryWait;
             using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
@@ -76,7 +77,9 @@ internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions set
         }
     }
 
-    /// <summary>True when nothing was done for a reason that may pass, or what was done undoes itself: entries that were received and are not here come back.</summary>
+    /// <summary>
+    /// True when nothing was done for a reason that may pass, or what was done undoes itself: entries that were received and are not here come back.
+    /// </summary>
     private static bool MayPass(WalrusException failure, RequestKind kind) =>
         failure.IsTransient || (kind == RequestKind.Receive && failure is OutcomeUnknownException);
 

@@ -7,7 +7,10 @@ internal static class WholeEntries
 {
     private const int OverheadBytesExpected = 512; // Key, headers, and what a batch has beside its entries.
 
-    /// <summary>The same entries, in the same order; null for those that were removed since, by retention or with their topic. A broker that gives text only has nothing to add to them.</summary>
+    /// <summary>
+    /// The same entries, in the same order; null for those that were removed since, by retention or with their topic. A broker that gives text only has nothing
+    /// to add to them.
+    /// </summary>
     /// <exception cref="WalrusException">See the client's remarks; asking again does no harm.</exception>
     public static async Task<EntryData?[]> ReadAsync(WalrusClient client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
     {

@@ -4,7 +4,8 @@ using System.Text;
 namespace Walrus.Client;
 
 /// <summary>
-/// Entries that a hosted consumer has given up lie in a topic of their own, as they were, with headers behind their own ones that say what failed. <see cref="ReturnAsync"/> sends them back.
+/// Entries that a hosted consumer has given up lie in a topic of their own, as they were, with headers behind their own ones that say what failed.
+/// <see cref="ReturnAsync"/> sends them back.
 /// </summary>
 public static class DeadLetter
 {
@@ -37,7 +38,8 @@ public static class DeadLetter
     private const int MessageCharsMax = 1_000;
 
     /// <summary>
-    /// Sends all dead letters of a topic back to where they came from, in their order, and returns how many that were. One that is interrupted goes on where it was; the last entry may then go back twice.
+    /// Sends all dead letters of a topic back to where they came from, in their order, and returns how many that were. One that is interrupted goes on where it
+    /// was; the last entry may then go back twice.
     /// </summary>
     /// <param name="client">Used for both topics.</param>
     /// <param name="deadLetterTopic">Such as <c>orders.billing.dead</c>.</param>

@@ -3,13 +3,18 @@ namespace Walrus.Client;
 /// <summary>How a hosted consumer deals with its entries.</summary>
 public sealed class WalrusConsumerOptions
 {
-    /// <summary>Entries that are dealt with at once, 1 unless set. With 1, and one instance of the application, entries of a partition come in their order, but for those that come again.</summary>
+    /// <summary>
+    /// Entries that are dealt with at once, 1 unless set. With 1, and one instance of the application, entries of a partition come in their order, but for
+    /// those that come again.
+    /// </summary>
     public int Concurrency { get; set; } = 1;
 
     /// <summary>How long an entry stays this consumer's when the program dies. While its handler works this is renewed, however long that takes.</summary>
     public TimeSpan Visibility { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How often an entry is tried before it goes to the dead letters; counted by the group's owner in the cluster, which begins anew when it changes.</summary>
+    /// <summary>
+    /// How often an entry is tried before it goes to the dead letters; counted by the group's owner in the cluster, which begins anew when it changes.
+    /// </summary>
     public int TriesMax { get; set; } = 5;
 
     /// <summary>The pause before an entry comes again whose handler has thrown.</summary>

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Walrus.Client;
 
 /// <summary>
-/// Says whether the application can reach a broker whose cluster has a leader: <c>services.AddHealthChecks().AddCheck&lt;WalrusHealthCheck&gt;("walrus")</c>, beside
-/// <see cref="WalrusServiceCollectionExtensions.AddWalrusClient"/>.
+/// Says whether the application can reach a broker whose cluster has a leader: <c>services.AddHealthChecks().AddCheck&lt;WalrusHealthCheck&gt;("walrus")</c>,
+/// beside <see cref="WalrusServiceCollectionExtensions.AddWalrusClient"/>.
 /// </summary>
 /// <param name="client">The application's client.</param>
 public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck

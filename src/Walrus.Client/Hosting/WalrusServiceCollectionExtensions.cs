@@ -34,8 +34,9 @@ public static class WalrusServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Consumes a topic for a group while the application runs, at least once. Each entry goes to a <typeparamref name="THandler"/> in a scope of its own and is acknowledged when that returns. What fails comes again after
-    /// a pause, and after five tries goes to the topic <c>TOPIC.GROUP.dead</c> with headers that say what failed (<see cref="DeadLetter"/>). Outages of the cluster are waited out.
+    /// Consumes a topic for a group while the application runs, at least once. Each entry goes to a <typeparamref name="THandler"/> in a scope of its own and
+    /// is acknowledged when that returns. What fails comes again after a pause, and after five tries goes to the topic <c>TOPIC.GROUP.dead</c> with headers
+    /// that say what failed (<see cref="DeadLetter"/>). Outages of the cluster are waited out.
     /// </summary>
     /// <typeparam name="THandler">Deals with the entries; registered as a scoped service unless it is one already.</typeparam>
     /// <param name="services">The application's services, with those of <see cref="AddWalrusClient"/>.</param>

@@ -4,7 +4,9 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>What an entry consists of: a value, and if wanted a key, headers and a time. The memory is the caller's: leave it unchanged until the put completes.</summary>
+/// <summary>
+/// What an entry consists of: a value, and if wanted a key, headers and a time. The memory is the caller's: leave it unchanged until the put completes.
+/// </summary>
 public sealed class EntryData
 {
     /// <summary>An entry without a value, which Kafka calls a tombstone, unless one is set.</summary>
@@ -27,7 +29,9 @@ public sealed class EntryData
     /// <summary>Names and values, in order; names may repeat, values may be null. At most <see cref="Limits.EntryHeadersMax"/>.</summary>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> Headers { get; init; } = [];
 
-    /// <summary>When the entry came about, to the millisecond. Null for one that is put takes the client's clock; for one that was read, the broker did not tell.</summary>
+    /// <summary>
+    /// When the entry came about, to the millisecond. Null for one that is put takes the client's clock; for one that was read, the broker did not tell.
+    /// </summary>
     public DateTimeOffset? Time { get; init; }
 
     /// <summary>The value as UTF-8; null when there is none.</summary>

@@ -1,7 +1,9 @@
 namespace Walrus.Client;
 
 /// <summary>What became of a batch of PUTs.</summary>
-/// <param name="Acknowledged">How many entries, from the first, were acknowledged without a gap. All of them when <paramref name="FirstError"/> is null.</param>
+/// <param name="Acknowledged">
+/// How many entries, from the first, were acknowledged without a gap. All of them when <paramref name="FirstError"/> is null.
+/// </param>
 /// <param name="AcknowledgedAfterError">
 /// Entries behind the first refused one that had been sent already and were stored all the same. Nothing further is sent after an error.
 /// </param>

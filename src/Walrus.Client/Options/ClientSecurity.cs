@@ -16,7 +16,10 @@ public sealed record ClientSecurity
     /// <summary>The user's password. It is proved by SCRAM, and never sent.</summary>
     public string? Password { get; init; }
 
-    /// <summary>Where tokens (JWT) come from, for clusters that take those of a login service: asked for each new connection, and when a token has ended. In place of user and password; needs TLS, or a broker on this machine.</summary>
+    /// <summary>
+    /// Where tokens (JWT) come from, for clusters that take those of a login service: asked for each new connection, and when a token has ended. In place of
+    /// user and password; needs TLS, or a broker on this machine.
+    /// </summary>
     public Func<CancellationToken, ValueTask<string>>? Token { get; init; }
 
     /// <summary>True for connections with TLS.</summary>

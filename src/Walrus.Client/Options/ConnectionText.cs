@@ -3,7 +3,10 @@ using System.Security.Cryptography;
 
 namespace Walrus.Client;
 
-/// <summary>A whole connection in one text: <c>walrus://user:secret@node1:8080,node2:8080?tls=true&amp;ca=ca.crt&amp;cert=me.crt&amp;key=me.key</c>. All but the servers may be left out.</summary>
+/// <summary>
+/// A whole connection in one text: <c>walrus://user:secret@node1:8080,node2:8080?tls=true&amp;ca=ca.crt&amp;cert=me.crt&amp;key=me.key</c>. All but the servers
+/// may be left out.
+/// </summary>
 internal static class ConnectionText
 {
     private const string Scheme = "walrus://";

@@ -10,8 +10,8 @@ public sealed record ReadOptions
     public bool Follow { get; init; }
 
     /// <summary>
-    /// When following: how long to try again, without any success, while the broker cannot be reached or cannot answer. Zero gives up at once. Two minutes unless set: more than it takes to find out, with the default timeouts,
-    /// that a connection has fallen silent.
+    /// When following: how long to try again, without any success, while the broker cannot be reached or cannot answer. Zero gives up at once. Two minutes
+    /// unless set: more than it takes to find out, with the default timeouts, that a connection has fallen silent.
     /// </summary>
     public TimeSpan RetryFor { get; init; } = TimeSpan.FromMinutes(2);
 

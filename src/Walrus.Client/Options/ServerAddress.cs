@@ -94,7 +94,10 @@ public readonly record struct ServerAddress
         return true;
     }
 
-    /// <summary>Parses <c>host:port</c> once or several times, with commas between them, and with or without <c>walrus://</c> before them; on failure <paramref name="error"/> says what is wrong, as a sentence for users.</summary>
+    /// <summary>
+    /// Parses <c>host:port</c> once or several times, with commas between them, and with or without <c>walrus://</c> before them; on failure
+    /// <paramref name="error"/> says what is wrong, as a sentence for users.
+    /// </summary>
     public static bool TryParseList(string? text, out IReadOnlyList<ServerAddress> addresses, out string? error)
     {
         const string Scheme = "walrus://";

@@ -24,8 +24,8 @@ public sealed class WalrusClientOptions
     }
 
     /// <summary>
-    /// Nodes of the cluster, up to <see cref="Limits.ClientServersMax"/>: any of them does everything. The client is connected to one, and goes to the next by itself when that one cannot be reached, dies or refuses the
-    /// connection.
+    /// Nodes of the cluster, up to <see cref="Limits.ClientServersMax"/>: any of them does everything. The client is connected to one, and goes to the next by
+    /// itself when that one cannot be reached, dies or refuses the connection.
     /// </summary>
     public IReadOnlyList<ServerAddress> Servers
     {
@@ -38,8 +38,8 @@ public sealed class WalrusClientOptions
     }
 
     /// <summary>
-    /// The servers as <c>host:port</c>, with commas between them, IPv6 in brackets: <c>node1:8080,node2:8080</c>. With <c>walrus://</c> before them it may say the rest, too:
-    /// <c>walrus://user:secret@node1:8080,node2:8080?tls=true&amp;ca=ca.crt</c> sets <see cref="Security"/>. Reading it gives the servers only.
+    /// The servers as <c>host:port</c>, with commas between them, IPv6 in brackets: <c>node1:8080,node2:8080</c>. With <c>walrus://</c> before them it may say
+    /// the rest, too: <c>walrus://user:secret@node1:8080,node2:8080?tls=true&amp;ca=ca.crt</c> sets <see cref="Security"/>. Reading it gives the servers only.
     /// </summary>
     /// <exception cref="FormatException">It is no such list; the message says what is wrong with it.</exception>
     public string Address

@@ -5,10 +5,15 @@ namespace Walrus.Client;
 /// <summary>How a <see cref="WalrusProducer"/> reaches its cluster. Read once, when the producer is made; later changes do nothing.</summary>
 public sealed class WalrusProducerOptions
 {
-    /// <summary>Nodes of the cluster, 1 to <see cref="Limits.ClientServersMax"/>: any node takes any entry, and when one does not answer the next is asked. 127.0.0.1:8080 unless set.</summary>
+    /// <summary>
+    /// Nodes of the cluster, 1 to <see cref="Limits.ClientServersMax"/>: any node takes any entry, and when one does not answer the next is asked.
+    /// 127.0.0.1:8080 unless set.
+    /// </summary>
     public IReadOnlyList<ServerAddress> Servers { get; set; } = [default];
 
-    /// <summary>How long an entry is tried before its put fails: up to <see cref="Limits.ProducerDeliveryMax"/>, because the cluster has to remember it as long.</summary>
+    /// <summary>
+    /// How long an entry is tried before its put fails: up to <see cref="Limits.ProducerDeliveryMax"/>, because the cluster has to remember it as long.
+    /// </summary>
     public TimeSpan DeliveryTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
     /// <summary>How long one node's answer is waited for before another one is asked, which is safe: the cluster recognises what it has.</summary>
@@ -23,15 +28,17 @@ public sealed class WalrusProducerOptions
     /// <summary>The longest pause between attempts.</summary>
     public TimeSpan RetryDelayMax { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Entries that wait while five batches of their partition are on their way leave together, up to so many bytes; a single entry may be larger.</summary>
+    /// <summary>
+    /// Entries that wait while five batches of their partition are on their way leave together, up to so many bytes; a single entry may be larger.
+    /// </summary>
     public int BatchBytes { get; set; } = 256 * 1024;
 
     /// <summary>As <see cref="WalrusClientOptions.MaxFrameBytes"/>.</summary>
     public int MaxFrameBytes { get; set; } = Limits.FrameBytesMax;
 
     /// <summary>
-    /// True ends a partition with the first put that fails: those behind it fail with the same exception, and all that come later, so that what is stored has no gap. Another producer goes on.
-    /// False (unless set) goes on with the next.
+    /// True ends a partition with the first put that fails: those behind it fail with the same exception, and all that come later, so that what is stored has
+    /// no gap. Another producer goes on. False (unless set) goes on with the next.
     /// </summary>
     public bool StopAtFailure { get; set; }
 

@@ -72,7 +72,10 @@ internal sealed class BatchRequest : PendingRequest
         }
     }
 
-    /// <summary>The first one counts. But a refusal says that nothing is stored from there on, and that is not so once it is not known what became of an entry behind it.</summary>
+    /// <summary>
+    /// The first one counts. But a refusal says that nothing is stored from there on, and that is not so once it is not known what became of an entry behind
+    /// it.
+    /// </summary>
     private void Note(WalrusException fault)
     {
         if (_firstError is null || (_firstError is ServerErrorException && fault is OutcomeUnknownException or RequestTimeoutException { IsOutcomeUnknown: true }))

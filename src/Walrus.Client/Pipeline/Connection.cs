@@ -65,8 +65,8 @@ internal sealed class Connection : IDisposable
     }
 
     /// <summary>
-    /// Runs until the connection ends, and says why: the broker closed it, the network broke, the peer is no broker (<see cref="ProtocolViolationException"/>), or it has no room for this connection
-    /// and did nothing of what came on it (<see cref="ServerErrorException"/>).
+    /// Runs until the connection ends, and says why: the broker closed it, the network broke, the peer is no broker (<see cref="ProtocolViolationException"/>),
+    /// or it has no room for this connection and did nothing of what came on it (<see cref="ServerErrorException"/>).
     /// </summary>
     public async Task<Exception> RunAsync()
     {

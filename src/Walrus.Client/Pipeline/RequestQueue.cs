@@ -234,7 +234,8 @@ internal sealed class RequestQueue
     }
 
     /// <summary>
-    /// The connection is gone. Requests of which <paramref name="mayRepeat"/> is true go back to the front of the waiting line in their order; the others fail, because their bytes may have been sent.
+    /// The connection is gone. Requests of which <paramref name="mayRepeat"/> is true go back to the front of the waiting line in their order; the others fail,
+    /// because their bytes may have been sent.
     /// </summary>
     public void Break(Predicate<PendingRequest> mayRepeat, Func<PendingRequest, Exception> failureOf)
     {

@@ -3,7 +3,8 @@ using System.Net.Sockets;
 namespace Walrus.Client;
 
 /// <summary>
-/// Has the system find out about connections that are dead without a goodbye: a NAT or a load balancer has forgotten them, or the peer has lost its power. Probes also keep an idle connection from being forgotten.
+/// Has the system find out about connections that are dead without a goodbye: a NAT or a load balancer has forgotten them, or the peer has lost its power.
+/// Probes also keep an idle connection from being forgotten.
 /// </summary>
 internal static class SocketProbes
 {

@@ -3,8 +3,9 @@ using Walrus.Protocol;
 namespace Walrus.Client.Producing;
 
 /// <summary>
-/// One partition of a producer: numbers its batches, keeps up to <see cref="Limits.ProducerBatchesInFlightMax"/> of them on their way, and sends all that are not stored again, in order,
-/// when one of them fails. Once it is not known any more what became of a batch, it takes a new producer id (KIP-360): what follows must not depend on it.
+/// One partition of a producer: numbers its batches, keeps up to <see cref="Limits.ProducerBatchesInFlightMax"/> of them on their way, and sends all that are
+/// not stored again, in order, when one of them fails. Once it is not known any more what became of a batch, it takes a new producer id (KIP-360): what follows
+/// must not depend on it.
 /// </summary>
 internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int partition, Action lookAgain)
 {
@@ -107,7 +108,9 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         return new ProducerBatch(items);
     }
 
-    /// <summary>Sends what has not been sent, and waits until the first batch has come to an end, or more has come. On a failure all that was on its way has ended.</summary>
+    /// <summary>
+    /// Sends what has not been sent, and waits until the first batch has come to an end, or more has come. On a failure all that was on its way has ended.
+    /// </summary>
     private async Task<AttemptEnd> SendAsync()
     {
         WalrusClient server = parts.Servers.Present(out int place);
@@ -269,7 +272,10 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         Renew(head.MayBeStored);
     }
 
-    /// <summary>Ends those behind whose time is over as well: an attempt for each would let the last of many wait for minutes more. What may be stored has left the window by now.</summary>
+    /// <summary>
+    /// Ends those behind whose time is over as well: an attempt for each would let the last of many wait for minutes more. What may be stored has left the
+    /// window by now.
+    /// </summary>
     private void GiveUpOthers(RequestTimeoutException cause)
     {
         while (_window.Count > 0 && parts.IsOver(_window[0].Deadline))
@@ -288,7 +294,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     }
 
     /// <summary>
-    /// Goes on as another producer. What may be stored under the old id must not be sent again; that is nothing when the first batch surely is not, because its number is missing to all behind it.
+    /// Goes on as another producer. What may be stored under the old id must not be sent again; that is nothing when the first batch surely is not, because its
+    /// number is missing to all behind it.
     /// </summary>
     private void Renew(bool mayBeStored)
     {

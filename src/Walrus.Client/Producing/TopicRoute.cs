@@ -1,6 +1,8 @@
 namespace Walrus.Client.Producing;
 
-/// <summary>The partitions of one topic, and which entry goes where. Entries that come before the number of partitions is known wait for it, in order. Thread-safe.</summary>
+/// <summary>
+/// The partitions of one topic, and which entry goes where. Entries that come before the number of partitions is known wait for it, in order. Thread-safe.
+/// </summary>
 internal sealed class TopicRoute
 {
     private readonly Lock _gate = new();

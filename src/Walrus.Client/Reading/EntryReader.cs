@@ -4,8 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// One reading of a partition by position: READs ahead in blocks, or FETCHes ahead where the broker does not know these, hands entries out in order, walks from segment to segment by what STATE says,
-/// and moves no cursor.
+/// One reading of a partition by position: READs ahead in blocks, or FETCHes ahead where the broker does not know these, hands entries out in order, walks from
+/// segment to segment by what STATE says, and moves no cursor.
 /// </summary>
 internal sealed class EntryReader
 {
@@ -164,7 +164,10 @@ internal sealed class EntryReader
         }
     }
 
-    /// <summary>The entry at the present position, if there is one, or the broker's word that it does not know the segment. A follower waits for an answer, and asks for the same entry again.</summary>
+    /// <summary>
+    /// The entry at the present position, if there is one, or the broker's word that it does not know the segment. A follower waits for an answer, and asks for
+    /// the same entry again.
+    /// </summary>
     private async ValueTask<(FoundEntry? Found, ServerErrorException? Unknown)> TakeAsync(long segmentEnd, CancellationToken cancellationToken)
     {
         while (true)

@@ -5,7 +5,8 @@ using System.Text;
 namespace Walrus.Client.Telemetry;
 
 /// <summary>
-/// Spans and metrics of the client, named by OpenTelemetry's conventions for messaging. Source and meter are both called <see cref="Name"/>. Costs one check while there is no listener.
+/// Spans and metrics of the client, named by OpenTelemetry's conventions for messaging. Source and meter are both called <see cref="Name"/>. Costs one check
+/// while there is no listener.
 /// </summary>
 internal static class ClientTelemetry
 {

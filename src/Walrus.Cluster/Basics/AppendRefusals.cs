@@ -6,7 +6,10 @@ internal static class AppendRefusals
     /// <summary>True when nothing was appended, and this leader or the next may take it later.</summary>
     public static bool IsRefusal(this AppendFate fate) => fate is AppendFate.NotLeader or AppendFate.RollingOver or AppendFate.Busy or AppendFate.Unprepared;
 
-    /// <summary>False when the append has ended already, refused as <paramref name="fate"/>. Otherwise <paramref name="taken"/> is to be awaited in its place. Allocates nothing.</summary>
+    /// <summary>
+    /// False when the append has ended already, refused as <paramref name="fate"/>. Otherwise <paramref name="taken"/> is to be awaited in its place. Allocates
+    /// nothing.
+    /// </summary>
     public static bool IsTaken(this ValueTask<AppendOutcome> append, out ValueTask<AppendOutcome> taken, out AppendFate fate)
     {
         taken = append;

@@ -13,8 +13,8 @@ public interface IClusterView
     bool IsLive(NodeId node);
 
     /// <summary>
-    /// Whether a node answers in the life that <see cref="State"/> has of it. One that has started again and has not said so yet answers, too, but what it were given to lead would be its former life's:
-    /// it had to be taken away from it again.
+    /// Whether a node answers in the life that <see cref="State"/> has of it. One that has started again and has not said so yet answers, too, but what it were
+    /// given to lead would be its former life's: it had to be taken away from it again.
     /// </summary>
     bool CanLead(NodeId node) => IsLive(node);
 

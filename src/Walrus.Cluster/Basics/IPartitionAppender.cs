@@ -14,12 +14,14 @@ public interface IPartitionAppender
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value);
 
     /// <summary>
-    /// Appends a producer's batch, all of it or nothing, unless it is in the log already: then the answer is that of the first time, once that is acknowledged. The place in the order is
-    /// decided before this returns, and the memory of <paramref name="entries"/>, which must be sound, is not touched afterwards.
+    /// Appends a producer's batch, all of it or nothing, unless it is in the log already: then the answer is that of the first time, once that is acknowledged.
+    /// The place in the order is decided before this returns, and the memory of <paramref name="entries"/>, which must be sound, is not touched afterwards.
     /// </summary>
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in SequencedEntries entries);
 
-    /// <summary>Appends a batch as it is. One of a producer is appended unless it is in the log already, as above. Its bytes are not touched after this returns.</summary>
+    /// <summary>
+    /// Appends a batch as it is. One of a producer is appended unless it is in the log already, as above. Its bytes are not touched after this returns.
+    /// </summary>
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append);
 }
 
@@ -29,8 +31,8 @@ public interface IPartitionAppender
 public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
 {
     /// <summary>
-    /// True for senders that bear no refusal of a producer which the partition does not know: Kafka's clients. It may begin with any number, because the broker may have forgotten it, and a retry of what was stored
-    /// before that is then stored again.
+    /// True for senders that bear no refusal of a producer which the partition does not know: Kafka's clients. It may begin with any number, because the broker
+    /// may have forgotten it, and a retry of what was stored before that is then stored again.
     /// </summary>
     public bool TakesUnknownProducers { get; init; }
 }
@@ -48,8 +50,8 @@ public enum AppendFate
     RollingOver = 2,
 
     /// <summary>
-    /// It may be in the log, now or later, or never: the segment was sealed by a coordinator while it waited, too few followers answered, or the leader's store failed under
-    /// it, which <see cref="AppendOutcome.Failure"/> tells. Retry only if a duplicate is acceptable.
+    /// It may be in the log, now or later, or never: the segment was sealed by a coordinator while it waited, too few followers answered, or the leader's store
+    /// failed under it, which <see cref="AppendOutcome.Failure"/> tells. Retry only if a duplicate is acceptable.
     /// </summary>
     Unknown = 3,
 
@@ -71,7 +73,9 @@ public enum AppendFate
     /// <summary>Nothing was appended: the partition remembers as many producers as it can. Only leaders of the build of level 0 answer so.</summary>
     TooManyProducers = 9,
 
-    /// <summary>Nothing was appended now: the partition does not know the producer, whose first batch this is not. It may have been appended before, and forgotten.</summary>
+    /// <summary>
+    /// Nothing was appended now: the partition does not know the producer, whose first batch this is not. It may have been appended before, and forgotten.
+    /// </summary>
     UnknownProducer = 10,
 }
 

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reference-counted memory that holds the values of a read; it is reused after the last reference is released. A missed release costs a garbage collection, never a use
-/// after free. Thread-safe.
+/// Reference-counted memory that holds the values of a read; it is reused after the last reference is released. A missed release costs a garbage collection,
+/// never a use after free. Thread-safe.
 /// </summary>
 public sealed class PooledValues
 {

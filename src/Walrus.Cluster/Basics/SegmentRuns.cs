@@ -3,7 +3,8 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Work on many segments at once, at most one piece for each, bounded; one that did not succeed is not begun again for a while. Everything but <see cref="Ended"/> belongs to one loop.
+/// Work on many segments at once, at most one piece for each, bounded; one that did not succeed is not begun again for a while. Everything but
+/// <see cref="Ended"/> belongs to one loop.
 /// </summary>
 /// <param name="runsMax">How much at once.</param>
 /// <param name="rest">How long a segment rests after work on it did not succeed.</param>
@@ -79,7 +80,10 @@ internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time)
         return any;
     }
 
-    /// <summary>Begins, unless there is no room, or the segment has work already or rests. The work says whether it succeeded, and ends soon when its token is cancelled.</summary>
+    /// <summary>
+    /// Begins, unless there is no room, or the segment has work already or rests. The work says whether it succeeded, and ends soon when its token is
+    /// cancelled.
+    /// </summary>
     public bool TryBegin(SegmentId segment, Func<CancellationToken, Task<bool>> work)
     {
         if (!HasRoom || _running.ContainsKey(segment) || _resting.ContainsKey(segment))

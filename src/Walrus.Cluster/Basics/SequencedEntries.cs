@@ -2,7 +2,9 @@ namespace Walrus.Cluster;
 
 /// <summary>A batch of a producer whose retries are recognised: its entries' values one after another.</summary>
 /// <param name="Stamp">The producer, and the first entry's sequence number; the others follow.</param>
-/// <param name="Lengths">Bytes of each value; 1 to <see cref="Limits.ProducerBatchEntriesMax"/> of them, none negative, together as long as <paramref name="Values"/>.</param>
+/// <param name="Lengths">
+/// Bytes of each value; 1 to <see cref="Limits.ProducerBatchEntriesMax"/> of them, none negative, together as long as <paramref name="Values"/>.
+/// </param>
 /// <param name="Values">The values. Belong to the caller again when the call has returned its task.</param>
 public readonly record struct SequencedEntries(ProducerStamp Stamp, ReadOnlyMemory<int> Lengths, ReadOnlyMemory<byte> Values)
 {

@@ -13,7 +13,9 @@ internal sealed class TriggeredLoop(TimeSpan interval, TimeProvider time)
     /// <summary>Something has changed: any thread, never waits.</summary>
     public void Trigger() => _triggers.Writer.TryWrite(true);
 
-    /// <summary>Calls <paramref name="look"/> again and again, one at a time, with at least <paramref name="pause"/> between, until the token is cancelled.</summary>
+    /// <summary>
+    /// Calls <paramref name="look"/> again and again, one at a time, with at least <paramref name="pause"/> between, until the token is cancelled.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task RunAsync(Func<CancellationToken, ValueTask> look, TimeSpan pause, CancellationToken cancellationToken)
     {

@@ -6,7 +6,9 @@ public interface IPartitionState
     /// <summary>True when it began with the partition's first record, or has taken a whole snapshot since. Before, something may be missing.</summary>
     bool IsWhole { get; }
 
-    /// <summary>Takes the next record, which lies in <paramref name="segment"/>. False when this build does not understand it: then nothing may be served by this state.</summary>
+    /// <summary>
+    /// Takes the next record, which lies in <paramref name="segment"/>. False when this build does not understand it: then nothing may be served by this state.
+    /// </summary>
     bool TryApply(SegmentNumber segment, ReadOnlyMemory<byte> record);
 
     /// <summary>Forgets what belongs to topics that are gone.</summary>
@@ -23,12 +25,14 @@ public interface IPartitionState
 public interface IPartitionOwner<out TState> : IDisposable
     where TState : class, IPartitionState
 {
-    /// <summary>True when what it remembers may not be so, because it is unknown what became of a record: the log has to be read again, even for the same segment.</summary>
+    /// <summary>
+    /// True when what it remembers may not be so, because it is unknown what became of a record: the log has to be read again, even for the same segment.
+    /// </summary>
     bool IsBroken { get; }
 
     /// <summary>
-    /// What it remembers, for the owner of the next segment, if that is this node and every record up to <paramref name="end"/> is its own and acknowledged. It serves nothing from then on. Null when the log has to
-    /// be read.
+    /// What it remembers, for the owner of the next segment, if that is this node and every record up to <paramref name="end"/> is its own and acknowledged. It
+    /// serves nothing from then on. Null when the log has to be read.
     /// </summary>
     TState? TryHandOn(Offset end);
 

@@ -1,6 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>What a node does with one partition of an internal topic. Guarded by the lock of its <see cref="PartitionOwners{TState, TOwner}"/>, save for reads of <see cref="Owner"/>.</summary>
+/// <summary>
+/// What a node does with one partition of an internal topic. Guarded by the lock of its <see cref="PartitionOwners{TState, TOwner}"/>, save for reads of
+/// <see cref="Owner"/>.
+/// </summary>
 internal sealed class OwnedPartition<TOwner>(PartitionId partition)
     where TOwner : class
 {
@@ -26,7 +29,9 @@ internal sealed class OwnedPartition<TOwner>(PartitionId partition)
     /// <summary>True while a proposal to trim is on its way.</summary>
     public bool IsTrimming { get; set; }
 
-    /// <summary>From here on it is in <paramref name="state"/>, with the load or the owner that belongs to that; without a segment when it does nothing.</summary>
+    /// <summary>
+    /// From here on it is in <paramref name="state"/>, with the load or the owner that belongs to that; without a segment when it does nothing.
+    /// </summary>
     public void Become(OwnershipState state, OwnedSegment? segment, CancellationTokenSource? loading = null, TOwner? owner = null)
     {
         State = state;

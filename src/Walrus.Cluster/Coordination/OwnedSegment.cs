@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The segment of an internal topic that an owner writes, for as long as this node leads it. No other node writes it, so what was acknowledged in it is what its
-/// owners know. Kept over a load that is repeated, because that must find all of it again.
+/// The segment of an internal topic that an owner writes, for as long as this node leads it. No other node writes it, so what was acknowledged in it is what
+/// its owners know. Kept over a load that is repeated, because that must find all of it again.
 /// </summary>
 public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment, IClusterView view, IPartitionAppender appender)
 {
@@ -34,8 +34,8 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     }
 
     /// <summary>
-    /// Notes the end of an append; false when it is not acknowledged in this segment. The view is at least as new as the lease by which the entry went to another one,
-    /// so an owner that was not told yet learns here that it is one no longer.
+    /// Notes the end of an append; false when it is not acknowledged in this segment. The view is at least as new as the lease by which the entry went to
+    /// another one, so an owner that was not told yet learns here that it is one no longer.
     /// </summary>
     public bool TryAcknowledge(in AppendOutcome outcome)
     {

@@ -4,8 +4,9 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The partitions of one internal topic whose open segment this life of the node leads: for each it loads what the log says, writes that as a snapshot at the head of its segment, serves, and gives up the segments
-/// before. No other node may write the segment, so what was acknowledged in it is what its owner knows. Thread-safe.
+/// The partitions of one internal topic whose open segment this life of the node leads: for each it loads what the log says, writes that as a snapshot at the
+/// head of its segment, serves, and gives up the segments before. No other node may write the segment, so what was acknowledged in it is what its owner knows.
+/// Thread-safe.
 /// </summary>
 /// <typeparam name="TState">What the records of a partition come to.</typeparam>
 /// <typeparam name="TOwner">What serves by it.</typeparam>
@@ -40,7 +41,9 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
         return partition.Value < partitions.Length ? partitions[partition.Value].Owner : null;
     }
 
-    /// <summary>Takes over and gives up partitions as <paramref name="state"/> says. After each change of metadata and every 100 ms; cheap when nothing changed.</summary>
+    /// <summary>
+    /// Takes over and gives up partitions as <paramref name="state"/> says. After each change of metadata and every 100 ms; cheap when nothing changed.
+    /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
         ArgumentNullException.ThrowIfNull(state);

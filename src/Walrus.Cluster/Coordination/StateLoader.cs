@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds out the state of a partition of an internal topic from what was acknowledged before, and writes that as the beginning of a new segment. What cannot be read is a reason to wait: an owner never begins with
-/// less than all.
+/// Finds out the state of a partition of an internal topic from what was acknowledged before, and writes that as the beginning of a new segment. What cannot be
+/// read is a reason to wait: an owner never begins with less than all.
 /// </summary>
 /// <param name="reader">Reads the partition.</param>
 /// <param name="view">Which topics there are.</param>
@@ -13,8 +13,8 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     where TState : class, IPartitionState
 {
     /// <summary>
-    /// Reads the newest whole snapshot before <paramref name="segment"/>, and everything after it. Where nothing is before it there is nothing to know: it is the first, or an owner has its snapshot in this very
-    /// segment, or an operator has given up what was lost (TRIM).
+    /// Reads the newest whole snapshot before <paramref name="segment"/>, and everything after it. Where nothing is before it there is nothing to know: it is
+    /// the first, or an owner has its snapshot in this very segment, or an operator has given up what was lost (TRIM).
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="IOException">Something cannot be read, at least not now.</exception>

@@ -3,7 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds out what the records of an internal partition come to, for those that only want to know: from any node, beside the partition's owner. What was acknowledged before it is asked is in the answer.
+/// Finds out what the records of an internal partition come to, for those that only want to know: from any node, beside the partition's owner. What was
+/// acknowledged before it is asked is in the answer.
 /// </summary>
 /// <param name="reader">Reads the partition.</param>
 /// <param name="view">Which segments there are.</param>

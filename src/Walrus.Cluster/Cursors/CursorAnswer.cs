@@ -11,7 +11,9 @@ public enum CursorFate
     /// <summary>There is no committed entry at the cursor; it did not move.</summary>
     Empty = 1,
 
-    /// <summary>Nothing was moved: no owner accepted the call within <see cref="Limits.RouteWaitMax"/>, or the entries could not be read. Safe to retry.</summary>
+    /// <summary>
+    /// Nothing was moved: no owner accepted the call within <see cref="Limits.RouteWaitMax"/>, or the entries could not be read. Safe to retry.
+    /// </summary>
     Unavailable = 2,
 
     /// <summary>The cursor may have moved past an entry that no caller received: the answer or the acknowledgement of the move was lost.</summary>
@@ -24,7 +26,9 @@ public enum CursorFate
     TopicGone = 5,
 }
 
-/// <summary>The end of a call to a cursor. From an owner, <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried.</summary>
+/// <summary>
+/// The end of a call to a cursor. From an owner, <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried.
+/// </summary>
 /// <param name="Fate">How it ended.</param>
 /// <param name="Position">The next offset that the cursor hands out, when that was set or asked for; null when there is no such cursor.</param>
 /// <param name="Entry">The entry that the cursor moved past, when one was asked for. No other caller gets it.</param>

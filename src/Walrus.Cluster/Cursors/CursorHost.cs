@@ -3,15 +3,19 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The cursors that this node owns: those in partitions of the cursor topic whose open segment this incarnation leads (docs/cluster.md, "Cursors and groups"). A cursor
-/// moves, and its entry is answered, once the move is acknowledged in that segment. Only its leader may write the segment, so no two nodes hand out one entry.
+/// The cursors that this node owns: those in partitions of the cursor topic whose open segment this incarnation leads (docs/cluster.md, "Cursors and groups").
+/// A cursor moves, and its entry is answered, once the move is acknowledged in that segment. Only its leader may write the segment, so no two nodes hand out
+/// one entry.
 /// </summary>
 internal sealed class CursorHost : IAsyncDisposable
 {
     private readonly OwnerContext _parts;
     private readonly PartitionOwners<CursorTable, CursorOwnership> _owners;
 
-    /// <summary>A host that owns nothing before it is told to reconcile. With <paramref name="ends"/> an owner that was replaced and does not know it hands out nothing from memory.</summary>
+    /// <summary>
+    /// A host that owns nothing before it is told to reconcile. With <paramref name="ends"/> an owner that was replaced and does not know it hands out nothing
+    /// from memory.
+    /// </summary>
     public CursorHost(
         IClusterView view, IPartitionAppender appender, IPartitionReader reader, IMetadataProposer proposer, TimeProvider time, ILoggerFactory loggers, CommittedEnds? ends = null)
     {

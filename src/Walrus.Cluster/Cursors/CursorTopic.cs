@@ -25,8 +25,8 @@ public static class CursorTopic
     };
 
     /// <summary>
-    /// The partition of the cursor topic that a cursor is in: CRC-32C of topic id (8 bytes, little-endian), partition number (4 bytes, little-endian) and name (UTF-8), modulo
-    /// <paramref name="partitions"/>. Fixed for ever, because moves lie where it says.
+    /// The partition of the cursor topic that a cursor is in: CRC-32C of topic id (8 bytes, little-endian), partition number (4 bytes, little-endian) and name
+    /// (UTF-8), modulo <paramref name="partitions"/>. Fixed for ever, because moves lie where it says.
     /// </summary>
     public static PartitionNumber PartitionOf(PartitionId partition, CursorName name, int partitions)
     {

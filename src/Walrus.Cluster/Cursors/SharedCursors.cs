@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The cursors of the cluster, from any node: calls go to the owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/> while no owner accepts them and
-/// nothing was moved. What may have been carried out is never sent again.
+/// The cursors of the cluster, from any node: calls go to the owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/> while no owner
+/// accepts them and nothing was moved. What may have been carried out is never sent again.
 /// </summary>
 /// <remarks>Calls to one cursor are carried out in the order in which this node was asked, as long as none of them fails.</remarks>
 internal sealed class SharedCursors : IAsyncDisposable
@@ -35,17 +35,17 @@ internal sealed class SharedCursors : IAsyncDisposable
     }
 
     /// <summary>
-    /// The next committed entry at the cursor, which has moved past it for good: no other caller gets it. A cursor that is not there begins at the partition's start, and one
-    /// whose entries were trimmed goes on there. The place in the order is decided before this returns.
+    /// The next committed entry at the cursor, which has moved past it for good: no other caller gets it. A cursor that is not there begins at the partition's
+    /// start, and one whose entries were trimmed goes on there. The place in the order is decided before this returns.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. An entry may have been consumed without reaching any caller.</exception>
     public ValueTask<CursorAnswer> NextAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
         CallAsync(new CursorQuestion(CursorVerb.Next, new CursorKey(partition, name)), cancellationToken);
 
     /// <summary>
-    /// The next entry of whichever partition has one, looked for from <paramref name="first"/> on. One that cannot be read does not hold up the others. When they have
-    /// nothing it is tried again for up to <see cref="Limits.RouteWaitMax"/>, and then the call ends as unavailable: empty is answered only when every partition is. Calls
-    /// for several partitions keep no order.
+    /// The next entry of whichever partition has one, looked for from <paramref name="first"/> on. One that cannot be read does not hold up the others. When
+    /// they have nothing it is tried again for up to <see cref="Limits.RouteWaitMax"/>, and then the call ends as unavailable: empty is answered only when
+    /// every partition is. Calls for several partitions keep no order.
     /// </summary>
     public ValueTask<CursorAnswer> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name)
     {
@@ -53,7 +53,10 @@ internal sealed class SharedCursors : IAsyncDisposable
         return topic.Partitions.Length == 1 ? NextAsync(topic.PartitionId(0), name, CancellationToken.None) : NextOfSeveralAsync(topic, first, name);
     }
 
-    /// <summary>Puts a cursor at <paramref name="position"/>, forwards or back: the next offset that it hands out. Refused beyond the committed end; below the start it goes there.</summary>
+    /// <summary>
+    /// Puts a cursor at <paramref name="position"/>, forwards or back: the next offset that it hands out. Refused beyond the committed end; below the start it
+    /// goes there.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. The cursor may have been put there.</exception>
     public ValueTask<CursorAnswer> CommitAsync(PartitionId partition, CursorName name, Offset position, CancellationToken cancellationToken) =>
         position.Value > Limits.MetadataNumberMax

@@ -41,7 +41,9 @@ internal sealed class FailoverController : IDisposable
         _runs = new SegmentRuns(Limits.SealsAtOnceMax, Limits.FailoverInterval, time) { Ended = Trigger, Failed = _log.Failed };
     }
 
-    /// <summary>Lets it know at once which nodes cannot be reached. Before the network starts; without it only <see cref="IClusterView.IsLive"/> counts.</summary>
+    /// <summary>
+    /// Lets it know at once which nodes cannot be reached. Before the network starts; without it only <see cref="IClusterView.IsLive"/> counts.
+    /// </summary>
     public void RegisterWith(PeerServices services) => services.Observe(_silence);
 
     /// <summary>The metadata, its leader, or the set of nodes that answer has changed. Any thread, never waits.</summary>

@@ -6,7 +6,10 @@ namespace Walrus.Cluster;
 /// <summary>What failover logs and counts.</summary>
 internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
 {
-    /// <summary>Segments that wait until an operator makes room, which may take days: once that is said, there is nothing to add to it while it is so. And whether the present attempt has met it, too.</summary>
+    /// <summary>
+    /// Segments that wait until an operator makes room, which may take days: once that is said, there is nothing to add to it while it is so. And whether the
+    /// present attempt has met it, too.
+    /// </summary>
     private readonly ConcurrentDictionary<SegmentId, bool> _lackRoom = new();
 
     /// <summary>Segments that go on elsewhere since the last <see cref="Rest"/>, with their former leader and the reason.</summary>

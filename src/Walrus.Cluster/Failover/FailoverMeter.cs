@@ -2,7 +2,9 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Cluster;
 
-/// <summary>What failover counts, as instruments of a meter named <see cref="Name"/>; its tag <c>walrus.node.id</c> tells the nodes of one process apart.</summary>
+/// <summary>
+/// What failover counts, as instruments of a meter named <see cref="Name"/>; its tag <c>walrus.node.id</c> tells the nodes of one process apart.
+/// </summary>
 internal sealed class FailoverMeter : IDisposable
 {
     /// <summary>Also the name of the meters of repair and retention: <c>RepairLog</c>.</summary>

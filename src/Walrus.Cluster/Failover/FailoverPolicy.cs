@@ -4,13 +4,15 @@ namespace Walrus.Cluster;
 public static class FailoverPolicy
 {
     /// <summary>
-    /// Open segments whose leader is no longer what it was or does not answer, and segments that are being sealed: by which node does not matter, because the caller is the one
-    /// controller there is. Only those of which a seal quorum of replicas answers: beginning with fewer would fence the leader off to no purpose. In the order of partitions.
+    /// Open segments whose leader is no longer what it was or does not answer, and segments that are being sealed: by which node does not matter, because the
+    /// caller is the one controller there is. Only those of which a seal quorum of replicas answers: beginning with fewer would fence the leader off to no
+    /// purpose. In the order of partitions.
     /// </summary>
     /// <remarks>
-    /// A node that still holds an open segment is removed only by force, which is the operator's word that its copies are lost. When that leaves fewer replicas than acknowledge an entry, the segment takes
-    /// nothing any more, whichever node leads it, and its leader cannot roll it over: it is sealed, too. When it leaves fewer than a seal quorum, all that are left must answer: no copy that may be longer is passed
-    /// over, because the others were given up by the operator, never for their silence.
+    /// A node that still holds an open segment is removed only by force, which is the operator's word that its copies are lost. When that leaves fewer replicas
+    /// than acknowledge an entry, the segment takes nothing any more, whichever node leads it, and its leader cannot roll it over: it is sealed, too. When it
+    /// leaves fewer than a seal quorum, all that are left must answer: no copy that may be longer is passed over, because the others were given up by the
+    /// operator, never for their silence.
     /// </remarks>
     /// <param name="state">The metadata.</param>
     /// <param name="silence">For how long a node has not answered, zero for one that does.</param>

@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// For how long each node has not answered. A node whose connection ended and cannot be made again counts at once as silent for ever, and so does one whose link was given up because nothing
-/// came: that took longer than <see cref="Limits.LeaderSilenceMax"/> already.
+/// For how long each node has not answered. A node whose connection ended and cannot be made again counts at once as silent for ever, and so does one whose
+/// link was given up because nothing came: that took longer than <see cref="Limits.LeaderSilenceMax"/> already.
 /// </summary>
 internal sealed class NodeSilence(IClusterView view, TimeProvider time) : IPeerObserver
 {

@@ -1,7 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Where the segments go that follow those which are being sealed. Many are placed from one count of the nodes' load, each knowing of those before. Thread-safe.
+/// Where the segments go that follow those which are being sealed. Many are placed from one count of the nodes' load, each knowing of those before.
+/// Thread-safe.
 /// </summary>
 internal sealed class SealPlacement(IClusterView view, TimeProvider time)
 {

@@ -3,7 +3,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Seals one segment after another's failure: begins the seal, does what its <see cref="SealCoordinator"/> wants, proposes the end. For one controller, any number at once.</summary>
+/// <summary>
+/// Seals one segment after another's failure: begins the seal, does what its <see cref="SealCoordinator"/> wants, proposes the end. For one controller, any
+/// number at once.
+/// </summary>
 internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, SealPlacement placement, FailoverLog log, TimeProvider time)
 {
     private readonly SegmentContents _contents = new(view, peers, time);
@@ -165,7 +168,8 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
     }
 
     /// <summary>
-    /// True when a segment that never held anything goes on with the next life of its leader, instead of being sealed. Those of internal topics are always sealed: their numbers tell one owner from the next.
+    /// True when a segment that never held anything goes on with the next life of its leader, instead of being sealed. Those of internal topics are always
+    /// sealed: their numbers tell one owner from the next.
     /// </summary>
     private async ValueTask<bool> ContinueAsync(SegmentToSeal wanted, SegmentMetadata segment, FoundEnd end, long start, CancellationToken cancellationToken)
     {

@@ -46,7 +46,9 @@ public sealed class LeaseSet
     }
 }
 
-/// <summary>A node's right to append to a segment, as the metadata that it has applied gives it. The first check only: the fence is what replicas refuse.</summary>
+/// <summary>
+/// A node's right to append to a segment, as the metadata that it has applied gives it. The first check only: the fence is what replicas refuse.
+/// </summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">Its open segment.</param>
 /// <param name="Epoch">The epoch that every append carries.</param>

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Brings what this node does in line with the metadata: as it changes, and every <see cref="Limits.LeaseInterval"/>. Calls come one at a time, in the order in which the parts
-/// were given.
+/// Brings what this node does in line with the metadata: as it changes, and every <see cref="Limits.LeaseInterval"/>. Calls come one at a time, in the order in
+/// which the parts were given.
 /// </summary>
 /// <param name="view">The metadata.</param>
 /// <param name="parts">Each takes a state; states come in order, but not every one comes.</param>
@@ -12,7 +12,10 @@ namespace Walrus.Cluster;
 /// <param name="log">Says why it ended.</param>
 public sealed partial class Reconciler(IClusterView view, IReadOnlyList<Action<ClusterMetadata>> parts, TimeProvider time, ILogger<Reconciler> log)
 {
-    /// <summary>Reconciles until <paramref name="cancellationToken"/> is cancelled, which is how it ends. A part that throws is a defect and ends it, too: the node must not go on by old metadata.</summary>
+    /// <summary>
+    /// Reconciles until <paramref name="cancellationToken"/> is cancelled, which is how it ends. A part that throws is a defect and ends it, too: the node must
+    /// not go on by old metadata.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using PeriodicTimer timer = new(Limits.LeaseInterval, time);

@@ -4,8 +4,8 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The metadata of one node, as far as its log is applied. Commands come one at a time, never concurrently; <see cref="State"/> may be read at any time from any thread,
-/// without a lock.
+/// The metadata of one node, as far as its log is applied. Commands come one at a time, never concurrently; <see cref="State"/> may be read at any time from
+/// any thread, without a lock.
 /// </summary>
 /// <param name="listener">Hears of every state in order, on the thread that applies; must not throw and must be quick.</param>
 public sealed class MetadataMachine(IMetadataListener? listener = null)
@@ -19,7 +19,9 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
     /// Applies the command at <paramref name="index"/> of the log, whatever its bytes are: what is no command is refused, the same on every node.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The index does not rise: the log gave a command twice.</exception>
-    /// <exception cref="MetadataLevelException">The command brings a level that this build does not know: no answer would be right from here on. The state stays as it was.</exception>
+    /// <exception cref="MetadataLevelException">
+    /// The command brings a level that this build does not know: no answer would be right from here on. The state stays as it was.
+    /// </exception>
     public MetadataResult Apply(long index, ReadOnlySpan<byte> command)
     {
         ClusterMetadata before = _state;
@@ -42,7 +44,9 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
 
     /// <summary>Replaces the state by that of a snapshot, taken when the log had been applied up to <paramref name="index"/>.</summary>
     /// <exception cref="MetadataLevelException">The snapshot is of a level that this build does not know. The state stays as it was.</exception>
-    /// <exception cref="MetadataSnapshotException">The bytes are no snapshot that this version knows, or say what cannot be. The state stays as it was.</exception>
+    /// <exception cref="MetadataSnapshotException">
+    /// The bytes are no snapshot that this version knows, or say what cannot be. The state stays as it was.
+    /// </exception>
     public void Restore(long index, ReadOnlySpan<byte> snapshot)
     {
         if (SnapshotCodec.LevelOf(snapshot) is var level && level > FormatLevel.Newest)
@@ -72,9 +76,13 @@ public interface IMetadataListener
     void Restored(ClusterMetadata state);
 }
 
-/// <summary>The cluster was raised to a level that this build does not know, so it cannot tell any more what the cluster agrees on: the node stops taking part.</summary>
+/// <summary>
+/// The cluster was raised to a level that this build does not know, so it cannot tell any more what the cluster agrees on: the node stops taking part.
+/// </summary>
 public sealed class MetadataLevelException(FormatLevel level) : Exception(
     $"The cluster is at format level {level}, but this build supports at most level {FormatLevel.Newest}. Start the node with the build that the other nodes run.");
 
-/// <summary>A snapshot of the metadata cannot be restored. This must not be read as "the topics are gone": the node stops taking part until it gets another.</summary>
+/// <summary>
+/// A snapshot of the metadata cannot be restored. This must not be read as "the topics are gone": the node stops taking part until it gets another.
+/// </summary>
 public sealed class MetadataSnapshotException(string message) : Exception(message);

@@ -8,12 +8,16 @@ namespace Walrus.Cluster;
 /// <param name="AreDraining">True when only draining nodes answer, and they are the candidates: nothing is gained by moving what they have.</param>
 public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidates, ImmutableArray<NodeId> Away, bool AreDraining)
 {
-    /// <summary>The candidates that may lead: the ones whose disks have room. All of them when none has, because some leader has to tell clients that the disks are full.</summary>
+    /// <summary>
+    /// The candidates that may lead: the ones whose disks have room. All of them when none has, because some leader has to tell clients that the disks are
+    /// full.
+    /// </summary>
     public IEnumerable<PlacementCandidate> Leaders => Candidates.All(static candidate => candidate.IsFull) ? Candidates : Candidates.Where(static candidate => !candidate.IsFull);
 
     /// <summary>
-    /// Whether enough nodes answer for a new segment: as many as an ack quorum of the copies that it would have if all did that take part. On fewer, what is acknowledged could go with one disk, although its
-    /// topic wants several copies. The others are mostly away for a moment; a rollover can wait, and where they are not, the metadata has no quorum either.
+    /// Whether enough nodes answer for a new segment: as many as an ack quorum of the copies that it would have if all did that take part. On fewer, what is
+    /// acknowledged could go with one disk, although its topic wants several copies. The others are mostly away for a moment; a rollover can wait, and where
+    /// they are not, the metadata has no quorum either.
     /// </summary>
     internal bool AreEnough(int replicationFactor)
     {
@@ -21,7 +25,9 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
         return Candidates.Length >= (copies / 2) + 1;
     }
 
-    /// <summary>Whether as many disks have room as it takes to acknowledge an entry of a new segment: without them it cannot be written, whichever node leads.</summary>
+    /// <summary>
+    /// Whether as many disks have room as it takes to acknowledge an entry of a new segment: without them it cannot be written, whichever node leads.
+    /// </summary>
     internal bool HaveRoom(TopicSettings settings)
     {
         int copies = Math.Min(Math.Min(settings.ReplicationFactor, Limits.ReplicationFactorMax), Candidates.Length);

@@ -35,9 +35,10 @@ public static class SegmentPlacement
     }
 
     /// <summary>
-    /// The place of the segment that follows <paramref name="current"/>: the next node after its leader in the order of ids, round and round, passing over nodes that lead more than one
-    /// beyond <see cref="Limits.LeadershipSlackSegments"/> more than the least loaded, which is what <see cref="RolloverPolicy"/> leaves as it is. So leadership of a topic goes round all
-    /// nodes though idle topics lie unevenly, and a new node soon leads as much as the others. Null while too few nodes are eligible (<see cref="PlacementFacts.AreEnough"/>).
+    /// The place of the segment that follows <paramref name="current"/>: the next node after its leader in the order of ids, round and round, passing over
+    /// nodes that lead more than one beyond <see cref="Limits.LeadershipSlackSegments"/> more than the least loaded, which is what <see cref="RolloverPolicy"/>
+    /// leaves as it is. So leadership of a topic goes round all nodes though idle topics lie unevenly, and a new node soon leads as much as the others. Null
+    /// while too few nodes are eligible (<see cref="PlacementFacts.AreEnough"/>).
     /// </summary>
     /// <param name="facts">The nodes that may get segments.</param>
     /// <param name="current">The segment that ends.</param>
@@ -58,15 +59,17 @@ public static class SegmentPlacement
             return new SegmentAssignment(current.Leader, Around(others, current.Leader.Node, replicationFactor));
         }
 
-        // With what the present leader leads by this segment, as the policy counts: else a node that leads less than the others by just what the policy bears would keep the topic for ever.
+        // With what the present leader leads by this segment, as the policy counts: else a node that leads less than the others by just what the policy bears
+        // would keep the topic for ever.
         int bound = facts.Leaders.Min(candidate => candidate.Leaderships) + Limits.LeadershipSlackSegments + 1;
         PlacementCandidate leader = Rotation(others.Leaders, current.Leader.Node).First(candidate => candidate.Leaderships <= bound);
         return new SegmentAssignment(leader.Life, Around(others, leader.Life.Node, replicationFactor));
     }
 
     /// <summary>
-    /// The place of the segment that follows <paramref name="current"/>, whose leader was lost: the node that leads least, the next one in the order of ids among equals. A lost node leaves
-    /// many segments at once, which are to lie evenly; going round is for rollovers. Null while too few nodes are eligible (<see cref="PlacementFacts.AreEnough"/>).
+    /// The place of the segment that follows <paramref name="current"/>, whose leader was lost: the node that leads least, the next one in the order of ids
+    /// among equals. A lost node leaves many segments at once, which are to lie evenly; going round is for rollovers. Null while too few nodes are eligible
+    /// (<see cref="PlacementFacts.AreEnough"/>).
     /// </summary>
     public static SegmentAssignment? AfterFailover(PlacementFacts facts, SegmentMetadata current, int replicationFactor)
     {
@@ -81,9 +84,9 @@ public static class SegmentPlacement
     }
 
     /// <summary>
-    /// The replicas for a sealed segment: the eligible nodes that hold it, and as many more as are missing, least loaded first. Where even that is too few, those that are
-    /// away stay named, because they may come back; draining and removed ones do not. When no eligible node holds it, nothing changes, because there is no source to copy
-    /// from.
+    /// The replicas for a sealed segment: the eligible nodes that hold it, and as many more as are missing, least loaded first. Where even that is too few,
+    /// those that are away stay named, because they may come back; draining and removed ones do not. When no eligible node holds it, nothing changes, because
+    /// there is no source to copy from.
     /// </summary>
     public static ReplicaSet ForRepair(PlacementFacts facts, ReplicaSet present, int replicationFactor)
     {

@@ -7,13 +7,13 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Recovers the producer state that a leader needs before it accepts idempotent writes (docs/decisions/0010-producer-state.md). At a segment's first such batch, its leader
-/// finds the state at the segment's base, has an ack quorum of the replicas store it durably, and marks that in the metadata. So the leader of a later segment knows which
-/// segment to ask for, and that a replica has the state.
+/// Recovers the producer state that a leader needs before it accepts idempotent writes (docs/decisions/0010-producer-state.md). At a segment's first such
+/// batch, its leader finds the state at the segment's base, has an ack quorum of the replicas store it durably, and marks that in the metadata. So the leader
+/// of a later segment knows which segment to ask for, and that a replica has the state.
 /// </summary>
 /// <remarks>
-/// To be put together in this order: <see cref="RegisterWith"/> the services, the start of the <see cref="SegmentHost"/>, <see cref="Load"/>. Dispose it before the
-/// segment host.
+/// To be put together in this order: <see cref="RegisterWith"/> the services, the start of the <see cref="SegmentHost"/>, <see cref="Load"/>. Dispose it before
+/// the segment host.
 /// </remarks>
 internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 {
@@ -200,7 +200,9 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         return outcome;
     }
 
-    /// <summary>What was known of producers at the end of <paramref name="last"/>, from this node if it can, else from all; null when that is not known yet.</summary>
+    /// <summary>
+    /// What was known of producers at the end of <paramref name="last"/>, from this node if it can, else from all; null when that is not known yet.
+    /// </summary>
     private async Task<ProducerTable?> FindOutAsync(ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan patience, CancellationToken stop)
     {
         ProducerAsk ask = new(new SegmentId(segment.Partition, last.Number), last.SealedEnd!.Value) { Level = state.Level };

@@ -2,7 +2,10 @@ using Walrus.Cluster.Producers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Asks a replica to keep what is known of producers at the base of a segment: this header, then the table (docs/formats/producers.md). The answer is one byte: 1 when it is kept.</summary>
+/// <summary>
+/// Asks a replica to keep what is known of producers at the base of a segment: this header, then the table (docs/formats/producers.md). The answer is one byte:
+/// 1 when it is kept.
+/// </summary>
 /// <param name="Segment">The open segment.</param>
 internal readonly record struct ProducerKeep(SegmentId Segment)
 {

@@ -1,6 +1,9 @@
 namespace Walrus.Cluster.Producers;
 
-/// <summary>The format of level 0, which has room for <see cref="Limits.ProducersKeptSilentMax"/> producers: those that wrote last. <see cref="ProducerTableCodec"/> chooses.</summary>
+/// <summary>
+/// The format of level 0, which has room for <see cref="Limits.ProducersKeptSilentMax"/> producers: those that wrote last. <see cref="ProducerTableCodec"/>
+/// chooses.
+/// </summary>
 internal static class FirstProducerTableCodec
 {
     private const byte Version = 1;
@@ -49,7 +52,9 @@ internal static class FirstProducerTableCodec
         return bytes;
     }
 
-    /// <summary>The table; null when these are not the bytes of one. Its times of day may be those of a wrong clock, so all count as heard at <paramref name="at"/>.</summary>
+    /// <summary>
+    /// The table; null when these are not the bytes of one. Its times of day may be those of a wrong clock, so all count as heard at <paramref name="at"/>.
+    /// </summary>
     public static ProducerTable? Decode(ReadOnlySpan<byte> bytes, TimeSpan at)
     {
         SpanReader reader = new(bytes);

@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// A leader's side of its producers: decides and appends as one step, so that the order in the log is the order of the decisions, and remembers the ends of what is under way, for those
-/// that ask a second time. Thread-safe.
+/// A leader's side of its producers: decides and appends as one step, so that the order in the log is the order of the decisions, and remembers the ends of
+/// what is under way, for those that ask a second time. Thread-safe.
 /// </summary>
 internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, ProducerMeter meter, TimeProvider time)
 {
@@ -18,8 +18,9 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
     private int _displaced;
 
     /// <summary>
-    /// Decides. For a batch that is to be appended <paramref name="append"/> is called, which must not wait; when it throws, the batch was not appended. For one that is under way
-    /// <paramref name="end"/> is its end (null when it has to wait for others that are), and for one that was appended now what <see cref="Finish"/> completes.
+    /// Decides. For a batch that is to be appended <paramref name="append"/> is called, which must not wait; when it throws, the batch was not appended. For
+    /// one that is under way <paramref name="end"/> is its end (null when it has to wait for others that are), and for one that was appended now what
+    /// <see cref="Finish"/> completes.
     /// </summary>
     /// <exception cref="StorageException">From <paramref name="append"/>.</exception>
     public SequenceDecision Decide<TState>(in ProducerStamp stamp, int count, bool takesUnknown, TState state, Action<TState> append, out TaskCompletionSource<AppendOutcome>? own, out Task<AppendOutcome>? end)
@@ -29,7 +30,8 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
         {
             if (_underWay.TryGetValue((stamp, count), out end))
             {
-                // Also of one that is in the log and not committed yet, and of one that is on its way there although the batch before it failed: the table would take that for new.
+                // Also of one that is in the log and not committed yet, and of one that is on its way there although the batch before it failed: the table
+                // would take that for new.
                 return new SequenceDecision(SequenceVerdict.UnderWay);
             }
 

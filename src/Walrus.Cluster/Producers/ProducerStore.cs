@@ -5,8 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// What this node keeps of the producers of partitions, durably: for each the newest state that it was told, as of the base of a segment. One topic of the engine for each such
-/// partition, whose last whole state counts (docs/formats/producers.md). Thread-safe.
+/// What this node keeps of the producers of partitions, durably: for each the newest state that it was told, as of the base of a segment. One topic of the
+/// engine for each such partition, whose last whole state counts (docs/formats/producers.md). Thread-safe.
 /// </summary>
 internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 {
@@ -36,7 +36,10 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
     public (SegmentNumber Segment, ProducerTable Table)? Find(PartitionId partition) =>
         _kept.TryGetValue(partition, out Kept kept) && ProducerTableCodec.Decode(kept.State.Span, kept.At) is { } table ? (kept.Segment, table) : null;
 
-    /// <summary>Keeps the state as of the base of <paramref name="segment"/>; durable before it completes, whatever the schedule. False when that of a later segment is kept.</summary>
+    /// <summary>
+    /// Keeps the state as of the base of <paramref name="segment"/>; durable before it completes, whatever the schedule. False when that of a later segment is
+    /// kept.
+    /// </summary>
     /// <exception cref="StorageException">It is not known whether it is kept.</exception>
     public async Task<bool> KeepAsync(PartitionId partition, SegmentNumber segment, ReadOnlyMemory<byte> state, CancellationToken cancellationToken)
     {

@@ -1,9 +1,10 @@
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// What a partition remembers of its producers, and what it decides by that, pure (KIP-98; KIP-360 for producers that are not known): a producer's batch is appended when it comes next,
-/// and recognised when it is one of the last that it appended. A function of the batches in the log, in whatever order and however often they are told. Bounded in producers and in
-/// what is remembered of each. Times are those of a clock that never steps (<see cref="ProducerClock.Elapsed"/>). Not thread-safe.
+/// What a partition remembers of its producers, and what it decides by that, pure (KIP-98; KIP-360 for producers that are not known): a producer's batch is
+/// appended when it comes next, and recognised when it is one of the last that it appended. A function of the batches in the log, in whatever order and however
+/// often they are told. Bounded in producers and in what is remembered of each. Times are those of a clock that never steps
+/// (<see cref="ProducerClock.Elapsed"/>). Not thread-safe.
 /// </summary>
 internal sealed class ProducerTable
 {
@@ -18,7 +19,9 @@ internal sealed class ProducerTable
     {
     }
 
-    /// <summary>Has <paramref name="producers"/>, which belong to it from now on: at most <see cref="Limits.ProducersPerPartitionMax"/>, none of them twice.</summary>
+    /// <summary>
+    /// Has <paramref name="producers"/>, which belong to it from now on: at most <see cref="Limits.ProducersPerPartitionMax"/>, none of them twice.
+    /// </summary>
     public ProducerTable(IReadOnlyCollection<KeyValuePair<ProducerId, ProducerRecord>> producers)
     {
         _producers.EnsureCapacity(producers.Count);
@@ -40,8 +43,9 @@ internal sealed class ProducerTable
     public IEnumerable<KeyValuePair<ProducerId, ProducerRecord>> All => _producers;
 
     /// <summary>
-    /// Decides on a batch of <paramref name="count"/> entries. One that is to be appended is on its way from now on: <see cref="Stored"/> or <see cref="Failed"/> follows. A producer
-    /// that is not known, or not in that epoch, has to begin with number 0: it cannot be told any more what became of what it sent before. With <paramref name="takesUnknown"/> one that is not known goes on with any number.
+    /// Decides on a batch of <paramref name="count"/> entries. One that is to be appended is on its way from now on: <see cref="Stored"/> or
+    /// <see cref="Failed"/> follows. A producer that is not known, or not in that epoch, has to begin with number 0: it cannot be told any more what became of
+    /// what it sent before. With <paramref name="takesUnknown"/> one that is not known goes on with any number.
     /// </summary>
     public SequenceDecision Decide(in ProducerStamp stamp, int count, TimeSpan now, bool takesUnknown = false)
     {
@@ -171,7 +175,10 @@ internal sealed class ProducerTable
         }
     }
 
-    /// <summary>After a producer has come: forgets those that have been silent long enough, a few at a time, and the one that has been silent longest when there are too many.</summary>
+    /// <summary>
+    /// After a producer has come: forgets those that have been silent long enough, a few at a time, and the one that has been silent longest when there are too
+    /// many.
+    /// </summary>
     private void MakeRoom(TimeSpan now, ProducerRecord newest)
     {
         for (int gone = 0; gone < MeltingMax && _producers.Count > Limits.ProducersKeptSilentMax; gone++)

@@ -2,12 +2,16 @@ using System.Buffers;
 
 namespace Walrus.Cluster.Producers;
 
-/// <summary>A <see cref="ProducerTable"/> as bytes, for other nodes and for the disk (docs/formats/producers.md). What is on its way is not in it. Reading is total.</summary>
+/// <summary>
+/// A <see cref="ProducerTable"/> as bytes, for other nodes and for the disk (docs/formats/producers.md). What is on its way is not in it. Reading is total.
+/// </summary>
 internal static class ProducerTableCodec
 {
     private const byte Version = 2;
 
-    /// <summary>The bytes, in the format of <paramref name="level"/>: at most <see cref="Limits.ProducerStateBytesMax"/>. Equal tables give equal bytes.</summary>
+    /// <summary>
+    /// The bytes, in the format of <paramref name="level"/>: at most <see cref="Limits.ProducerStateBytesMax"/>. Equal tables give equal bytes.
+    /// </summary>
     public static byte[] Encode(ProducerTable table, FormatLevel level, ProducerClock now)
     {
         if (level == FormatLevel.First)

@@ -1,6 +1,8 @@
 namespace Walrus.Cluster.Producers;
 
-/// <summary>Entries of one producer that follow one another, in its numbers as in the partition's offsets: one batch, or several that lie side by side.</summary>
+/// <summary>
+/// Entries of one producer that follow one another, in its numbers as in the partition's offsets: one batch, or several that lie side by side.
+/// </summary>
 /// <param name="First">The producer's number of the first entry.</param>
 /// <param name="Count">Entries, 1 to <see cref="Limits.ProducerRunEntriesMax"/>.</param>
 /// <param name="Offset">Where the first entry is.</param>

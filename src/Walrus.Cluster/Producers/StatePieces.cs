@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// The state of a partition's producers as records of a log: one when it fits, as level 0 has it, else several that follow one another (docs/formats/producers.md). Reads what <see cref="Cut"/> gives, record by record;
-/// a state whose end is missing does not count.
+/// The state of a partition's producers as records of a log: one when it fits, as level 0 has it, else several that follow one another
+/// (docs/formats/producers.md). Reads what <see cref="Cut"/> gives, record by record; a state whose end is missing does not count.
 /// </summary>
 internal sealed class StatePieces
 {

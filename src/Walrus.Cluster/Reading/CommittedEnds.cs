@@ -11,17 +11,18 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     private readonly ConditionalWeakTable<SegmentMetadata, SegmentMetadata> _silent = [];
 
     /// <summary>
-    /// Whether a partition's open segment was led by one leader alone when this was asked: then everything that was acknowledged in it until then is known to that leader.
-    /// False also when that cannot be established.
+    /// Whether a partition's open segment was led by one leader alone when this was asked: then everything that was acknowledged in it until then is known to
+    /// that leader. False also when that cannot be established.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<bool> IsLedAsync(PartitionId partition, CancellationToken cancellationToken) =>
         view.State.FindPartition(partition)?.Last is { } last && _word.IsLed(last) ? _word.HoldsAsync(partition, last, cancellationToken) : new ValueTask<bool>(false);
 
     /// <summary>
-    /// The offset after the last committed entry, as the open segment's leader reports and confirms it; zero for a partition that does not exist. Null when it is not known
-    /// within <see cref="Limits.EndWaitMax"/>: followers may know less than was acknowledged, and a caller that took that for the end would lose or repeat entries. After
-    /// that, null without waiting until the leader answers again or the segment has changed, because other partitions queue behind this call.
+    /// The offset after the last committed entry, as the open segment's leader reports and confirms it; zero for a partition that does not exist. Null when it
+    /// is not known within <see cref="Limits.EndWaitMax"/>: followers may know less than was acknowledged, and a caller that took that for the end would lose
+    /// or repeat entries. After that, null without waiting until the leader answers again or the segment has changed, because other partitions queue behind
+    /// this call.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken)

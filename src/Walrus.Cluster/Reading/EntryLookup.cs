@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds single committed entries by their place. Reading one takes its whole batch apart, so what came with it is kept for lookups of the next ones: a batch that is read
-/// entry by entry is taken apart once, not once for each. Thread-safe.
+/// Finds single committed entries by their place. Reading one takes its whole batch apart, so what came with it is kept for lookups of the next ones: a batch
+/// that is read entry by entry is taken apart once, not once for each. Thread-safe.
 /// </summary>
 public sealed class EntryLookup(IPartitionReader reader)
 {
@@ -13,7 +13,8 @@ public sealed class EntryLookup(IPartitionReader reader)
     private readonly RecentEntries _recent = new();
 
     /// <summary>
-    /// The entry at <paramref name="at"/> of <paramref name="segment"/>, or the next one if that offset has none. The segment is as the metadata has it now; never one beyond its sealed end.
+    /// The entry at <paramref name="at"/> of <paramref name="segment"/>, or the next one if that offset has none. The segment is as the metadata has it now;
+    /// never one beyond its sealed end.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<EntryRead> FindAsync(PartitionId partition, SegmentMetadata segment, Offset at, CancellationToken cancellationToken)

@@ -7,7 +7,8 @@ public interface IPartitionReader
 {
     /// <summary>
     /// Committed entries from <paramref name="from"/> on, in order and all that there are, at least one if there is any, of one segment; about
-    /// <paramref name="bytesMax"/> bytes. Offsets that have no entry are left out, the first one too. Reads across the end of a sealed segment by going on in the next one.
+    /// <paramref name="bytesMax"/> bytes. Offsets that have no entry are left out, the first one too. Reads across the end of a sealed segment by going on in
+    /// the next one.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken);
@@ -21,8 +22,8 @@ public interface IPartitionReader
     ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Completes when there may be something to read at <paramref name="from"/>, an end of the partition included; after <see cref="Limits.SegmentWaitMax"/> in any case, so that
-    /// the caller reads and waits again. Does not poll while nodes answer.
+    /// Completes when there may be something to read at <paramref name="from"/>, an end of the partition included; after <see cref="Limits.SegmentWaitMax"/> in
+    /// any case, so that the caller reads and waits again. Does not poll while nodes answer.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken);
@@ -60,7 +61,10 @@ public readonly record struct PartitionRead(ReadFate Fate, IReadOnlyList<Entry> 
     /// <summary>What the entries' values lie in, held by the caller; null when they are the caller's own.</summary>
     public PooledValues? Lent { get; init; }
 
-    /// <summary>The last segment that the partition had when it was read: entries that <see cref="PartitionMetadata.CutBelow"/> leaves out since were lost, and others take their offsets.</summary>
+    /// <summary>
+    /// The last segment that the partition had when it was read: entries that <see cref="PartitionMetadata.CutBelow"/> leaves out since were lost, and others
+    /// take their offsets.
+    /// </summary>
     public SegmentNumber Newest { get; init; }
 
     /// <summary>False when an entry lies before <paramref name="from"/>, or before the one that precedes it: the reader has not kept its contract.</summary>

@@ -10,8 +10,8 @@ internal sealed class LeaderTail(IClusterView view, ISegmentPeers peers, TimePro
         segment.Status == SegmentStatus.Open && view.State.FindNode(segment.Leader.Node)?.Life == segment.Leader;
 
     /// <summary>
-    /// True when what the leader said before this call was true. Where an acknowledgement does not wait for a quorum, nothing is promised about what readers do not see yet, and the leader's word is
-    /// enough; but not that of one that has started again, which does not know what they have seen.
+    /// True when what the leader said before this call was true. Where an acknowledgement does not wait for a quorum, nothing is promised about what readers do
+    /// not see yet, and the leader's word is enough; but not that of one that has started again, which does not know what they have seen.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<bool> HoldsAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken) =>

@@ -3,8 +3,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads committed entries of any partition from any node. A copy here comes first; of a sealed segment then the other replicas, each in its turn; of the others its leader,
-/// which alone knows that there is no more, and then the other replicas. A copy that cannot be read, or is shorter than its segment, is passed over.
+/// Reads committed entries of any partition from any node. A copy here comes first; of a sealed segment then the other replicas, each in its turn; of the
+/// others its leader, which alone knows that there is no more, and then the other replicas. A copy that cannot be read, or is shorter than its segment, is
+/// passed over.
 /// </summary>
 internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time) : IPartitionReader
 {
@@ -25,20 +26,23 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         PersistAsync(segment.Partition, new Place(from, bytesMax) { Within = segment.Number }, cancellationToken);
 
     /// <summary>
-    /// Committed batches, whole ones with their offsets, from the one that holds <paramref name="from"/> on; about <paramref name="bytesMax"/> bytes, one batch at least. With <paramref name="areStored"/> compressed ones stay
-    /// so. The caller lets go of <see cref="PartitionRead.Lent"/> when it has used them.
+    /// Committed batches, whole ones with their offsets, from the one that holds <paramref name="from"/> on; about <paramref name="bytesMax"/> bytes, one batch
+    /// at least. With <paramref name="areStored"/> compressed ones stay so. The caller lets go of <see cref="PartitionRead.Lent"/> when it has used them.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<PartitionRead> ReadBatchesAsync(PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) =>
         PersistAsync(partition, new Place(from, bytesMax) { AreBatches = true, AreStored = areStored }, cancellationToken);
 
-    /// <summary>As <see cref="ReadBatchesAsync"/>, but never beyond <paramref name="segment"/>: at its sealed end the fate is <see cref="ReadFate.AtEnd"/>.</summary>
+    /// <summary>
+    /// As <see cref="ReadBatchesAsync"/>, but never beyond <paramref name="segment"/>: at its sealed end the fate is <see cref="ReadFate.AtEnd"/>.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<PartitionRead> ReadSegmentBatchesAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
         PersistAsync(segment.Partition, new Place(from, bytesMax) { Within = segment.Number, AreBatches = true }, cancellationToken);
 
     /// <summary>
-    /// The first committed entry, in the order of offsets, that is as new as <paramref name="time"/> by the time that its producer gave it; null when there is none.
+    /// The first committed entry, in the order of offsets, that is as new as <paramref name="time"/> by the time that its producer gave it; null when there is
+    /// none.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<(Offset Offset, EntryTimestamp Time)?> FindTimeAsync(PartitionId partition, EntryTimestamp time, CancellationToken cancellationToken)
@@ -101,8 +105,8 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     private static PartitionRead Ended(ReadFate fate, Offset start, string? reason = null) => new(fate, [], start, reason);
 
     /// <summary>
-    /// Reads, and waits while the end of an unsealed segment is unknown (its leader died and the seal is in progress): answering "nothing" would deny entries that were
-    /// acknowledged.
+    /// Reads, and waits while the end of an unsealed segment is unknown (its leader died and the seal is in progress): answering "nothing" would deny entries
+    /// that were acknowledged.
     /// </summary>
     private async ValueTask<PartitionRead> PersistAsync(PartitionId partition, Place place, CancellationToken cancellationToken)
     {
@@ -199,7 +203,10 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         }
     }
 
-    /// <summary>What is committed of a piece, in the form that is wanted: of batches the whole ones, or the committed part of the first. Null when there is nothing, or the piece is damaged.</summary>
+    /// <summary>
+    /// What is committed of a piece, in the form that is wanted: of batches the whole ones, or the committed part of the first. Null when there is nothing, or
+    /// the piece is damaged.
+    /// </summary>
     private PartitionRead? Unpack(NodeId node, in ReadRequest request, SegmentPiece piece, in Place place)
     {
         if (node != view.Own.Node && !RecordBatches.TryMeasure(piece.Batches.Span, out _, out string fault))

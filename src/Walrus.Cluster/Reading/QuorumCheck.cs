@@ -1,10 +1,10 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Confirms a leader's claim that a segment has no more entries. A leader that was cut off or paused may have been replaced without knowing it, and lacks what its successor
-/// acknowledged. So an ack quorum of replicas, the leader among them, must confirm that they have not promised the segment to a coordinator: then no seal quorum had promised
-/// when they were asked, no other leader had acknowledged anything by then, and the claim was true. This is Raft's read index (Ongaro, "Consensus: Bridging Theory and
-/// Practice", 6.4) for segments. Thread-safe.
+/// Confirms a leader's claim that a segment has no more entries. A leader that was cut off or paused may have been replaced without knowing it, and lacks what
+/// its successor acknowledged. So an ack quorum of replicas, the leader among them, must confirm that they have not promised the segment to a coordinator: then
+/// no seal quorum had promised when they were asked, no other leader had acknowledged anything by then, and the claim was true. This is Raft's read index
+/// (Ongaro, "Consensus: Bridging Theory and Practice", 6.4) for segments. Thread-safe.
 /// </summary>
 internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive)
 {
@@ -24,8 +24,8 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
     }
 
     /// <summary>
-    /// True when what the leader reported before this call was true; false when it was not, or that cannot be established. Concurrent callers share a round of requests, but
-    /// never one that began before their call.
+    /// True when what the leader reported before this call was true; false when it was not, or that cannot be established. Concurrent callers share a round of
+    /// requests, but never one that began before their call.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<bool> HoldsAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)

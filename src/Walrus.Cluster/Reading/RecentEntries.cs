@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Committed entries that were read lately, in stretches of which nothing is missing, for readers that take them one by one. What a segment holds at an offset never changes, so nothing here gets old; whether the
-/// segment still has that offset, the asker finds out first. Thread-safe.
+/// Committed entries that were read lately, in stretches of which nothing is missing, for readers that take them one by one. What a segment holds at an offset
+/// never changes, so nothing here gets old; whether the segment still has that offset, the asker finds out first. Thread-safe.
 /// </summary>
 internal sealed class RecentEntries
 {

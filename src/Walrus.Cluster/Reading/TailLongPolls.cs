@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Long polls that ask leaders whether more is committed. Callers that wait for the same share one, and their number is bounded, because they use request slots of the link
-/// that reads need, too. Thread-safe.
+/// Long polls that ask leaders whether more is committed. Callers that wait for the same share one, and their number is bounded, because they use request slots
+/// of the link that reads need, too. Thread-safe.
 /// </summary>
 internal sealed class TailLongPolls(ISegmentPeers peers)
 {
@@ -22,7 +22,8 @@ internal sealed class TailLongPolls(ISegmentPeers peers)
     }
 
     /// <summary>
-    /// True when the leader has more; false when it has not answered so in time, or too many questions are open. Never fails; ends in bounded time, with or without a waiter.
+    /// True when the leader has more; false when it has not answered so in time, or too many questions are open. Never fails; ends in bounded time, with or
+    /// without a waiter.
     /// </summary>
     public Task<bool> AskAsync(NodeId leader, WaitRequest request)
     {

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Gives up entries by age and bytes, as the topics' settings say, also those of open segments. Every node has one; it acts while its node leads Raft. Internal topics are
-/// left alone: their owners know what is still needed.
+/// Gives up entries by age and bytes, as the topics' settings say, also those of open segments. Every node has one; it acts while its node leads Raft. Internal
+/// topics are left alone: their owners know what is still needed.
 /// </summary>
 /// <param name="view">What the node knows of the cluster.</param>
 /// <param name="proposer">Where it proposes.</param>

@@ -6,8 +6,8 @@ namespace Walrus.Cluster;
 internal sealed partial class GapFiller
 {
     /// <summary>
-    /// Makes a new copy beside the damaged one, and puts it into its place when it is whole. While no other node serves it, the damaged one stays as it is, and what can be
-    /// read of it is served: it may be all there is. True when there is nothing to replace any more.
+    /// Makes a new copy beside the damaged one, and puts it into its place when it is whole. While no other node serves it, the damaged one stays as it is, and
+    /// what can be read of it is served: it may be all there is. True when there is nothing to replace any more.
     /// </summary>
     private async Task<bool> HealAsync(SegmentId segment, CancellationToken cancellationToken)
     {

@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Completes this node's copies of sealed segments from other replicas: what it missed while it was away, copies that it lost, and in place of damaged ones. At a bounded rate
-/// (<see cref="Limits.RepairBytesPerSecond"/>), a few at once.
+/// Completes this node's copies of sealed segments from other replicas: what it missed while it was away, copies that it lost, and in place of damaged ones. At
+/// a bounded rate (<see cref="Limits.RepairBytesPerSecond"/>), a few at once.
 /// </summary>
 internal sealed partial class GapFiller(IClusterView view, ISegmentReplicas replicas, ISealedCopies copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {

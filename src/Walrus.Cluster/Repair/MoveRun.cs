@@ -13,7 +13,8 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
             return true; // Gone or changed since the decision: the next look says what is to be done.
         }
 
-        // Also those that stay: one that still lacks entries must not be what is left when the others go. A node that is away and expected back cannot be asked.
+        // Also those that stay: one that still lacks entries must not be what is left when the others go. A node that is away and expected back cannot be
+        // asked.
         foreach (NodeId node in move.Wanted.Nodes.Where(node => !move.Expected.Contains(node) || view.IsLive(node)))
         {
             if (await CopyAsync(move, node, cancellationToken) is { } reason)
@@ -42,8 +43,8 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
     }
 
     /// <summary>
-    /// Null when copies may be given up; else why not. An ack quorum of those that are left has to say at this moment that it is whole: one that is away may come back with a gap, and one that was whole when
-    /// the copying began may have lost its disk since.
+    /// Null when copies may be given up; else why not. An ack quorum of those that are left has to say at this moment that it is whole: one that is away may
+    /// come back with a gap, and one that was whole when the copying began may have lost its disk since.
     /// </summary>
     private async ValueTask<string?> LacksAsync(ReplicaMove move, CancellationToken cancellationToken)
     {

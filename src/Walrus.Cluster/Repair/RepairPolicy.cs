@@ -3,7 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Which sealed segments need other replicas: those on draining or removed nodes, and those with fewer copies than their topic wants where there are nodes for more. Pure.
+/// Which sealed segments need other replicas: those on draining or removed nodes, and those with fewer copies than their topic wants where there are nodes for
+/// more. Pure.
 /// </summary>
 public static class RepairPolicy
 {
@@ -49,8 +50,8 @@ public static class RepairPolicy
     }
 
     /// <summary>
-    /// The replicas that should replace <paramref name="present"/>: those that stay, and as many more as are missing. When no staying replica answers but a leaving one does,
-    /// new replicas join it first, because one node must have the data; it leaves at the next pass.
+    /// The replicas that should replace <paramref name="present"/>: those that stay, and as many more as are missing. When no staying replica answers but a
+    /// leaving one does, new replicas join it first, because one node must have the data; it leaves at the next pass.
     /// </summary>
     private static ReplicaSet Wanted(Nodes nodes, ReplicaSet present, int factor)
     {
@@ -88,7 +89,9 @@ public static class RepairPolicy
         /// <summary>True for a node that takes part and answers.</summary>
         public bool IsCandidate(NodeId node) => _candidates.Contains(node);
 
-        /// <summary>True for a node that takes part, does not answer, and is expected back; and for one that has come back without its store, and fetches what it held.</summary>
+        /// <summary>
+        /// True for a node that takes part, does not answer, and is expected back; and for one that has come back without its store, and fetches what it held.
+        /// </summary>
         public bool IsAway(NodeId node) => !IsCandidate(node) && silence(node) is var silent && silent < awayMax && state.FindNode(node)?.Status switch
         {
             NodeStatus.Alive => silent > TimeSpan.Zero,

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Gives sealed segments the replicas that they lack, and takes them from draining and removed nodes. Every node has one; it acts while its node leads Raft. A node
-/// copies first, and only then the metadata names it, so that no set ever names a node without data.
+/// Gives sealed segments the replicas that they lack, and takes them from draining and removed nodes. Every node has one; it acts while its node leads Raft. A
+/// node copies first, and only then the metadata names it, so that no set ever names a node without data.
 /// </summary>
 /// <param name="view">What the node knows of the cluster.</param>
 /// <param name="proposer">Where it proposes.</param>

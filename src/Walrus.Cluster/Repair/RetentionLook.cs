@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Asks replicas where a partition is to begin. By age, an entry goes when most of its replicas have had it for that long, each by its own store's clock: one that is wrong decides nothing. By bytes, at least the bound is kept.
-/// What is not known speaks for keeping.
+/// Asks replicas where a partition is to begin. By age, an entry goes when most of its replicas have had it for that long, each by its own store's clock: one
+/// that is wrong decides nothing. By bytes, at least the bound is kept. What is not known speaks for keeping.
 /// </summary>
 internal sealed class RetentionLook(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {

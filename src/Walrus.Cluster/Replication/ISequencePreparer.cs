@@ -10,8 +10,8 @@ internal interface ISequencePreparer
     void Prepare(SegmentLeader leader);
 
     /// <summary>
-    /// Whether, at some moment after this call, no seal of the leader's segment had begun, so that no other leader can have acknowledged anything; null when that is not
-    /// known in time. A linearizable read of the metadata, not of the local state.
+    /// Whether, at some moment after this call, no seal of the leader's segment had begun, so that no other leader can have acknowledged anything; null when
+    /// that is not known in time. A linearizable read of the metadata, not of the local state.
     /// </summary>
     ValueTask<bool?> IsStillOpenAsync(SegmentLeader leader);
 }

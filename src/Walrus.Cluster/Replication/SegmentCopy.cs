@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// This node's copy of one segment: its log, what is known of its seal, and whether this node leads or follows it. Sends what it owes to its leader. Thread-safe where it
-/// does not say otherwise.
+/// This node's copy of one segment: its log, what is known of its seal, and whether this node leads or follows it. Sends what it owes to its leader.
+/// Thread-safe where it does not say otherwise.
 /// </summary>
 internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLoaded, HostContext parts) : ISendable
 {
@@ -59,7 +59,9 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
     /// <summary>How often a damaged log of it was replaced; names the engine's topic.</summary>
     public int Replaced { get; set; }
 
-    /// <summary>What was found wrong with it; null for a copy that is sound, as far as is known. It is not read then, unless <see cref="IsLastResort"/>.</summary>
+    /// <summary>
+    /// What was found wrong with it; null for a copy that is sound, as far as is known. It is not read then, unless <see cref="IsLastResort"/>.
+    /// </summary>
     public StorageException? Damage => Volatile.Read(ref _damage);
 
     /// <summary>True for a damaged copy when no other node has a whole one: its readable part is served.</summary>
@@ -126,8 +128,8 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
     }
 
     /// <summary>
-    /// When its first and its last entry arrived from the producer or leader, by this node's clock; null when some came before the node started, or none yet, or the clock
-    /// was set back.
+    /// When its first and its last entry arrived from the producer or leader, by this node's clock; null when some came before the node started, or none yet,
+    /// or the clock was set back.
     /// </summary>
     public SegmentTimes? Times => Volatile.Read(ref _firstAt) is var first and > 0 && Volatile.Read(ref _lastAt) is var last && last >= first
         ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last))

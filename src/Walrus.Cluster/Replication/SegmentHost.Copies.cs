@@ -33,7 +33,10 @@ public sealed partial class SegmentHost
         }
     }
 
-    /// <summary>A segment that has a copy here and that <paramref name="state"/> has never had; null when there is none. Where the state is all that there is, it has forgotten that.</summary>
+    /// <summary>
+    /// A segment that has a copy here and that <paramref name="state"/> has never had; null when there is none. Where the state is all that there is, it has
+    /// forgotten that.
+    /// </summary>
     public SegmentId? FindUnknown(ClusterMetadata state) => AllCopies.FirstOrDefault(copy => state.FindPartition(copy.Id.Partition) is { } partition
         ? copy.Id.Number.Value > partition.Last.Number.Value
         : copy.Id.Partition.Topic >= state.NextTopic)?.Id;
@@ -109,8 +112,8 @@ public sealed partial class SegmentHost
             return FindLed(segment) is { IsLettingIn: true } leader && leader.Lease.Epoch == epoch;
         }
 
-        // A node that starts sees older metadata first than it had known: what it promised may be forgotten already, and the segment looks open. And what an earlier life of it acknowledged as the
-        // leader, this one does not know.
+        // A node that starts sees older metadata first than it had known: what it promised may be forgotten already, and the segment looks open. And what an
+        // earlier life of it acknowledged as the leader, this one does not know.
         ClusterMetadata known = Volatile.Read(ref _known);
         if (!IsOfThisLife(known) || known.FindPartition(segment.Partition)?.Find(segment.Number) is not { } metadata || metadata.Leader.Node == _own.Node)
         {
@@ -197,8 +200,8 @@ public sealed partial class SegmentHost
             _log.Promised(copy.Id, epoch, log.End);
         }
 
-        // The only copy vouches for itself: the fsync schedule allowed the loss, and no other replica could know more. No schedule allows a lost disk: then the coordinator
-        // logs that it relies on doubtful copies.
+        // The only copy vouches for itself: the fsync schedule allowed the loss, and no other replica could know more. No schedule allows a lost disk: then the
+        // coordinator logs that it relies on doubtful copies.
         SealFate fate = !copy.IsDoubted ? SealFate.Sealed
             : _options.ReplacesStore || FindSegment(copy.Id)?.Replicas.Count != 1 ? SealFate.MaybeTruncated
             : Volatile.Read(ref _known).Level == FormatLevel.First ? SealFate.Sealed : SealFate.SealedAsLeft;

@@ -5,8 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <content>
-/// Copies that are being made for segments that do not name this node yet. The requester was promised that a copy is kept for a while, perhaps by this node's previous
-/// incarnation: so copies found at the start are kept as long, because the metadata may name this node for them at any moment.
+/// Copies that are being made for segments that do not name this node yet. The requester was promised that a copy is kept for a while, perhaps by this node's
+/// previous incarnation: so copies found at the start are kept as long, because the metadata may name this node for them at any moment.
 /// </content>
 public sealed partial class SegmentHost
 {

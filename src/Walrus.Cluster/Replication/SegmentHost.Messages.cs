@@ -7,7 +7,8 @@ namespace Walrus.Cluster;
 public sealed partial class SegmentHost
 {
     /// <summary>
-    /// Takes a leader's message or a follower's answer. What cannot be read is dropped and logged. Waits while the store has no room in memory: the link then holds back.
+    /// Takes a leader's message or a follower's answer. What cannot be read is dropped and logged. Waits while the store has no room in memory: the link then
+    /// holds back.
     /// </summary>
     public async ValueTask HandleAsync(PeerMessage message, CancellationToken cancellationToken)
     {

@@ -11,8 +11,8 @@ public sealed partial class SegmentHost
     internal ISequencePreparer? Preparer { get; set; }
 
     /// <summary>
-    /// Adds the producers of a sealed segment that ends at <paramref name="end"/> to <paramref name="table"/>; false when there is no whole copy here, and then what there is was added. A copy
-    /// that was here when the node started is read once for that.
+    /// Adds the producers of a sealed segment that ends at <paramref name="end"/> to <paramref name="table"/>; false when there is no whole copy here, and then
+    /// what there is was added. A copy that was here when the node started is read once for that.
     /// </summary>
     /// <exception cref="StorageException">The copy cannot be read.</exception>
     internal async Task<bool> AddProducersAsync(SegmentId segment, Offset end, ProducerTable table, CancellationToken cancellationToken)
@@ -40,7 +40,10 @@ public sealed partial class SegmentHost
     /// <summary>Copies whose producers are in memory.</summary>
     internal int CopiesWithProducers => AllCopies.Count(static copy => copy.Producers is not null);
 
-    /// <summary>What was known at the base of <paramref name="segment"/> is kept: copies of earlier ones will not be asked any more. Between two that are here, there may be some that are not.</summary>
+    /// <summary>
+    /// What was known at the base of <paramref name="segment"/> is kept: copies of earlier ones will not be asked any more. Between two that are here, there
+    /// may be some that are not.
+    /// </summary>
     internal void ForgetProducersBelow(SegmentId segment)
     {
         int first = Volatile.Read(ref _known).FindPartition(segment.Partition)?.First.Number.Value ?? segment.Number.Value;

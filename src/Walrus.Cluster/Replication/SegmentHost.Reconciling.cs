@@ -13,10 +13,10 @@ public sealed partial class SegmentHost
     private LeaseSet _leases = LeaseSet.Empty;
 
     /// <summary>
-    /// Takes over what <paramref name="state"/> says: ends leases that are over before it begins others, makes logs of segments that are this node's to lead or follow (in the
-    /// background; appends wait for them), learns sealed lengths, which clamp reads at once, and deletes copies, but only of what the state itself says is gone. One
-    /// caller at a time; costs a comparison when nothing has changed, and a look at what has otherwise. Does nothing before <see cref="StartAsync"/>, and with a state that
-    /// is not founded, or older than the last.
+    /// Takes over what <paramref name="state"/> says: ends leases that are over before it begins others, makes logs of segments that are this node's to lead or
+    /// follow (in the background; appends wait for them), learns sealed lengths, which clamp reads at once, and deletes copies, but only of what the state
+    /// itself says is gone. One caller at a time; costs a comparison when nothing has changed, and a look at what has otherwise. Does nothing before
+    /// <see cref="StartAsync"/>, and with a state that is not founded, or older than the last.
     /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
@@ -71,8 +71,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// True once the state has this start of the node, and so everything that was agreed on before it. A node that starts may see older states first than it had seen before
-    /// it ended: by those it must not follow any leader, because what it promised to coordinators is forgotten once the seal is known.
+    /// True once the state has this start of the node, and so everything that was agreed on before it. A node that starts may see older states first than it
+    /// had seen before it ended: by those it must not follow any leader, because what it promised to coordinators is forgotten once the seal is known.
     /// </summary>
     private bool IsOfThisLife(ClusterMetadata state) => state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
 
@@ -128,8 +128,9 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Of a segment that is given up in part, the copy here follows once it is sealed and whole. And not while it may be asked for the producers that wrote to it. That of an
-    /// open one follows when it is large, so that a full disk has room again: a follower that lacks the trimmed part is sent what comes after it.
+    /// Of a segment that is given up in part, the copy here follows once it is sealed and whole. And not while it may be asked for the producers that wrote to
+    /// it. That of an open one follows when it is large, so that a full disk has room again: a follower that lacks the trimmed part is sent what comes after
+    /// it.
     /// </summary>
     private static void TrimFront(Running running, PartitionId id, PartitionMetadata partition)
     {
@@ -263,7 +264,9 @@ public sealed partial class SegmentHost
         }
     }
 
-    /// <summary>Looks at every copy. Only what the state itself says is gone: a topic whose id was given out and is not there, a segment below the partition's first.</summary>
+    /// <summary>
+    /// Looks at every copy. Only what the state itself says is gone: a topic whose id was given out and is not there, a segment below the partition's first.
+    /// </summary>
     private void DeleteWhatIsGone(Running running, ClusterMetadata state)
     {
         foreach (SegmentCopy copy in running.Copies.All)

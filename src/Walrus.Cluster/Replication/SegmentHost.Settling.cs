@@ -11,8 +11,8 @@ public sealed partial class SegmentHost
     private bool _isSettling;
 
     /// <summary>
-    /// Completes when this node knows of which segments it must not say how much it held: before that, nothing is led or followed here, and it should not say that it takes part. At the first
-    /// state at once, unless <see cref="SegmentHostOptions.ReplacesStore"/>.
+    /// Completes when this node knows of which segments it must not say how much it held: before that, nothing is led or followed here, and it should not say
+    /// that it takes part. At the first state at once, unless <see cref="SegmentHostOptions.ReplacesStore"/>.
     /// </summary>
     public Task Settled => _settled.Task;
 

@@ -8,13 +8,14 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// This node's copies of segments: leads those that it has leases for, follows the others (docs/cluster.md, "Replication" and "Failover"). Each copy is a topic of the
-/// engine. Thread-safe, but for <see cref="Reconcile"/>, which one caller calls.
+/// This node's copies of segments: leads those that it has leases for, follows the others (docs/cluster.md, "Replication" and "Failover"). Each copy is a topic
+/// of the engine. Thread-safe, but for <see cref="Reconcile"/>, which one caller calls.
 /// </summary>
 /// <remarks>
 /// <para>To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="StartAsync"/>, start the network, <see cref="Reconcile"/>
 /// with every state that is applied. Dispose it before the network and the engine. Engine and network belong to the caller.</para> <para>Durable means as durable as the
-/// engine's schedule makes an append before it completes. When the engine fails, appends say so and leaders wait for this node's answers in vain; the engine's host has to
+/// engine's schedule makes an append before it completes. When the engine fails, appends say so and leaders wait for this node's answers in vain; the engine's
+/// host has to
 /// act on it.</para>
 /// </remarks>
 public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, ILedSegments, IPeerMessageHandler, IPeerObserver, IAsyncDisposable
@@ -53,7 +54,9 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     /// <summary>Where the partitions end, for readers, whose open segments this node leads. A snapshot.</summary>
     public IEnumerable<(PartitionId Partition, Offset End)> LedEnds => _led.Select(static led => (led.Key, led.Value.Committed));
 
-    /// <summary>Adds what this takes from other nodes to the services of a network that has not started. What comes before <see cref="StartAsync"/> is dropped.</summary>
+    /// <summary>
+    /// Adds what this takes from other nodes to the services of a network that has not started. What comes before <see cref="StartAsync"/> is dropped.
+    /// </summary>
     public void RegisterWith(PeerServices services)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -107,17 +110,17 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
             : new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.NotLeader));
 
     /// <summary>
-    /// Clean rollover: lets no append into the segment any more (<see cref="AppendFate.RollingOver"/>), waits until all that is in it is committed, and returns its exact end, to be
-    /// proposed with <see cref="CompleteSeal"/>. Null when this node does not lead it in that epoch, or not any more. <see cref="Reopen"/> takes it back, also when this was
-    /// cancelled.
+    /// Clean rollover: lets no append into the segment any more (<see cref="AppendFate.RollingOver"/>), waits until all that is in it is committed, and returns
+    /// its exact end, to be proposed with <see cref="CompleteSeal"/>. Null when this node does not lead it in that epoch, or not any more. <see cref="Reopen"/>
+    /// takes it back, also when this was cancelled.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. The fence stays closed.</exception>
     public async ValueTask<Offset?> DrainAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) =>
         FindLed(segment) is { } leader && leader.Lease.Epoch == epoch ? await leader.DrainAsync(cancellationToken) : null;
 
     /// <summary>
-    /// The proposal was refused, and the segment is still this node's: appends go on. Does nothing when it is not. Never to be called while the proposal may still be accepted: what
-    /// is appended from here on lies beyond the end that it names, and would be cut.
+    /// The proposal was refused, and the segment is still this node's: appends go on. Does nothing when it is not. Never to be called while the proposal may
+    /// still be accepted: what is appended from here on lies beyond the end that it names, and would be cut.
     /// </summary>
     public void Reopen(SegmentId segment) => FindLed(segment)?.Reopen();
 

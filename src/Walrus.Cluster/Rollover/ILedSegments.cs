@@ -7,8 +7,8 @@ public interface ILedSegments
     IReadOnlyCollection<OpenSegmentFacts> Open { get; }
 
     /// <summary>
-    /// Takes no more appends into a segment and waits until everything in it is acknowledged: then its end is final, and is returned. Null when this node does not write the segment in that
-    /// epoch (any more).
+    /// Takes no more appends into a segment and waits until everything in it is acknowledged: then its end is final, and is returned. Null when this node does
+    /// not write the segment in that epoch (any more).
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled; the segment goes on refusing appends until <see cref="Reopen"/>.</exception>
     ValueTask<Offset?> DrainAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken);

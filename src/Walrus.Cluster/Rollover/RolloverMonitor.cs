@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Rolls over what this node writes: at each look what <see cref="RolloverPolicy"/> names, and at a graceful stop everything. It drains a segment first, then proposes the exact end:
-/// appends meanwhile wait for the next segment.
+/// Rolls over what this node writes: at each look what <see cref="RolloverPolicy"/> names, and at a graceful stop everything. It drains a segment first, then
+/// proposes the exact end: appends meanwhile wait for the next segment.
 /// </summary>
 internal sealed partial class RolloverMonitor(IClusterView view, IMetadataProposer proposer, ILedSegments led, TimeSpan interval, TimeProvider time, ILogger<RolloverMonitor> log)
 {
@@ -22,7 +22,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     public SegmentContents? Contents { get; init; }
 
     /// <summary>
-    /// A node may have come, or a disk may be full: looks at once. What it is needed for as a replica has fewer copies than it should, and would be out of reach if its only node died before the next look.
+    /// A node may have come, or a disk may be full: looks at once. What it is needed for as a replica has fewer copies than it should, and would be out of
+    /// reach if its only node died before the next look.
     /// </summary>
     public void Trigger() => _loop.Trigger();
 
@@ -57,7 +58,9 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
         return RollAsync(RolloverPolicy.Decide(view.State, view.Own, led.Open, view.CanLead, EntriesMaxHere, view.IsFull), view.CanLead, cancellationToken);
     }
 
-    /// <summary>Hands everything that this node writes, or only what it writes of one partition, to other nodes that answer. Returns at once when there are none.</summary>
+    /// <summary>
+    /// Hands everything that this node writes, or only what it writes of one partition, to other nodes that answer. Returns at once when there are none.
+    /// </summary>
     public Task HandOverAsync(CancellationToken cancellationToken, PartitionId? only = null)
     {
         ClusterMetadata state = view.State;
@@ -92,7 +95,9 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
         return next;
     }
 
-    /// <summary>Rolls all of them over. Those that have the same reason, and one that lies with nodes, are logged in one line: a node may lead thousands.</summary>
+    /// <summary>
+    /// Rolls all of them over. Those that have the same reason, and one that lies with nodes, are logged in one line: a node may lead thousands.
+    /// </summary>
     private async Task RollAsync(ImmutableArray<RolloverDecision> decisions, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
         ConcurrentQueue<(RolloverReason Reason, NodeId Heir)> moved = [];
@@ -139,8 +144,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     };
 
     /// <summary>
-    /// One rollover of a segment at a time: a stop may want to hand over what a look is rolling over. A rollover that gives up opens the segment again, and what is taken from then on would lie beyond the end that the other
-    /// has seen.
+    /// One rollover of a segment at a time: a stop may want to hand over what a look is rolling over. A rollover that gives up opens the segment again, and
+    /// what is taken from then on would lie beyond the end that the other has seen.
     /// </summary>
     private async ValueTask<NodeId?> RollAsync(RolloverDecision decision, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
@@ -177,7 +182,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     }
 
     /// <summary>
-    /// Proposes until the end is certain. The segment opens again only when no proposal can be applied any more: an entry that was taken beyond a proposed end would be cut off by it.
+    /// Proposes until the end is certain. The segment opens again only when no proposal can be applied any more: an entry that was taken beyond a proposed end
+    /// would be cut off by it.
     /// </summary>
     /// <returns>The leader of the next segment; null when this one was not sealed.</returns>
     private async ValueTask<NodeId?> SealAsync(RolloverDecision decision, Offset end, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
@@ -228,8 +234,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     }
 
     /// <summary>
-    /// True when there is nothing left to roll over: the topic was deleted, or an earlier proposal was applied unheard and its segment given up since, or another node has begun to seal it, which takes this
-    /// node's lease. No other answer will ever come: an epoch does not come back.
+    /// True when there is nothing left to roll over: the topic was deleted, or an earlier proposal was applied unheard and its segment given up since, or
+    /// another node has begun to seal it, which takes this node's lease. No other answer will ever come: an epoch does not come back.
     /// </summary>
     private static bool IsGone(MetadataRefusal refusal) =>
         refusal is MetadataRefusal.SegmentTrimmed or MetadataRefusal.UnknownTopic or MetadataRefusal.UnknownPartition or MetadataRefusal.WrongEpoch;

@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Which of a node's open segments to roll over now. Segments that are long enough go at once, all of them, and never empty; so do all segments that suffer from a full disk, if others have room. Those that go for another
-/// reason may be empty, and at most <see cref="Limits.TidyRolloversPerLookMax"/> of them go in one look.
+/// Which of a node's open segments to roll over now. Segments that are long enough go at once, all of them, and never empty; so do all segments that suffer
+/// from a full disk, if others have room. Those that go for another reason may be empty, and at most <see cref="Limits.TidyRolloversPerLookMax"/> of them go in
+/// one look.
 /// </summary>
 public static class RolloverPolicy
 {
@@ -13,7 +14,9 @@ public static class RolloverPolicy
     /// <param name="own">The node that asks, in its life of now.</param>
     /// <param name="open">What it writes; segments that are no longer its own in <paramref name="state"/> are passed over.</param>
     /// <param name="isLive">Whether a node answers, as far as the caller knows.</param>
-    /// <param name="entriesMaxHere">What the asking node goes by in place of the cluster's default; topics with a value of their own keep it. Null: nothing of that kind.</param>
+    /// <param name="entriesMaxHere">
+    /// What the asking node goes by in place of the cluster's default; topics with a value of their own keep it. Null: nothing of that kind.
+    /// </param>
     /// <param name="isFull">Whether a node's disk is full, as far as the caller knows. Null: no disk is.</param>
     public static ImmutableArray<RolloverDecision> Decide(
         ClusterMetadata state, NodeLife own, IEnumerable<OpenSegmentFacts> open, Func<NodeId, bool> isLive, long? entriesMaxHere = null, Func<NodeId, bool>? isFull = null)
@@ -45,7 +48,10 @@ public static class RolloverPolicy
         return decisions.ToImmutable();
     }
 
-    /// <summary>Whether others can write a partition that this node cannot while its disk is full: then <see cref="Decide"/> hands it on, and writers had better wait for it. Walks the nodes.</summary>
+    /// <summary>
+    /// Whether others can write a partition that this node cannot while its disk is full: then <see cref="Decide"/> hands it on, and writers had better wait
+    /// for it. Walks the nodes.
+    /// </summary>
     public static bool HasHeir(IClusterView view, PartitionId partition)
     {
         ArgumentNullException.ThrowIfNull(view);
@@ -94,7 +100,8 @@ public static class RolloverPolicy
             return placement.HaveRoom(settings) ? RolloverReason.LeaderFull : null;
         }
 
-        // One follower without room is borne, a second one may stop the segment for good, and may come soon: it goes while it can, if fewer followers of the next one will be full.
+        // One follower without room is borne, a second one may stop the segment for good, and may come soon: it goes while it can, if fewer followers of the
+        // next one will be full.
         ImmutableArray<PlacementCandidate> candidates = placement.Candidates;
         int full = candidates.Count(candidate => candidate.IsFull && segment.Replicas.Contains(candidate.Life.Node));
         int fullNext = Math.Max(0, Math.Min(settings.ReplicationFactor, candidates.Length) - candidates.Count(candidate => !candidate.IsFull));
@@ -148,6 +155,8 @@ public readonly record struct OpenSegmentFacts(PartitionId Partition, SegmentNum
     /// <summary>True when one of its replicas has lost what it held of it, and has another store.</summary>
     public bool HasReplicaLostItsStore { get; init; }
 
-    /// <summary>True when the leader has entries that too few replicas take, because they have no room or do not answer: a rollover would wait for them in vain.</summary>
+    /// <summary>
+    /// True when the leader has entries that too few replicas take, because they have no room or do not answer: a rollover would wait for them in vain.
+    /// </summary>
     public bool IsStuck { get; init; }
 }

@@ -2,7 +2,9 @@ namespace Walrus.Cluster;
 
 /// <summary>What stands before the entry in a request to append.</summary>
 /// <param name="Partition">The partition.</param>
-/// <param name="Segment">The segment that the sender takes for the open one. Only that one may be appended to: else an entry that was refused could be overtaken by the next.</param>
+/// <param name="Segment">
+/// The segment that the sender takes for the open one. Only that one may be appended to: else an entry that was refused could be overtaken by the next.
+/// </param>
 /// <param name="Run">The <see cref="AppendRun"/> with which the sender sends it. 0 for a producer's batch, whose numbers keep the order.</param>
 internal readonly record struct AppendRequestHeader(PartitionId Partition, SegmentNumber Segment, long Run = 0);
 

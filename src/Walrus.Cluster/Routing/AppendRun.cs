@@ -1,8 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Entries of this node for one partition that go to one leader without waiting for one another. Once one of them was not taken the run is broken: its leader takes no later one either, and the next run
-/// begins when all of this one have come to an end, or when it is given up (<see cref="TryPass"/>): then nothing is sent again that comes back later. So an entry that is sent again is overtaken by none that was handed in after it.
+/// Entries of this node for one partition that go to one leader without waiting for one another. Once one of them was not taken the run is broken: its leader
+/// takes no later one either, and the next run begins when all of this one have come to an end, or when it is given up (<see cref="TryPass"/>): then nothing is
+/// sent again that comes back later. So an entry that is sent again is overtaken by none that was handed in after it.
 /// </summary>
 internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentEpoch epoch, long number)
 {
@@ -47,8 +48,8 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
 
     /// <summary>
     /// Whether entries that could not join need not wait for this run any more. It is over; or they are for a later leader, have waited for
-    /// <see cref="Limits.RouteProbeMax"/>, and nothing of it is just coming back: then it is given up, because its segment's leader may be cut off from all nodes but this
-    /// one, and answer too late.
+    /// <see cref="Limits.RouteProbeMax"/>, and nothing of it is just coming back: then it is given up, because its segment's leader may be cut off from all
+    /// nodes but this one, and answer too late.
     /// </summary>
     public bool TryPass(SegmentEpoch open, TimeProvider time)
     {
@@ -64,7 +65,10 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         }
     }
 
-    /// <summary>An entry was not taken; <see cref="LeaveToWait"/> follows when it has its place among those that wait. False when it cannot be sent again, because later ones have gone to another leader since.</summary>
+    /// <summary>
+    /// An entry was not taken; <see cref="LeaveToWait"/> follows when it has its place among those that wait. False when it cannot be sent again, because later
+    /// ones have gone to another leader since.
+    /// </summary>
     public bool TryBreak()
     {
         lock (_lock)

@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 
 namespace Walrus.Cluster;
 
-/// <summary>What this node has on its way to other leaders: at most one <see cref="AppendRun"/> for each partition, apart from those that were given up.</summary>
+/// <summary>
+/// What this node has on its way to other leaders: at most one <see cref="AppendRun"/> for each partition, apart from those that were given up.
+/// </summary>
 internal sealed class AppendRuns(TimeProvider time)
 {
     private readonly ConcurrentDictionary<PartitionId, AppendRun> _runs = new();

@@ -2,7 +2,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Requests to append a ready batch, docs/formats/producers.md: the header of a request to append, when it is to be acknowledged, flags, then the batch. Between nodes from level 1 on.</summary>
+/// <summary>
+/// Requests to append a ready batch, docs/formats/producers.md: the header of a request to append, when it is to be acknowledged, flags, then the batch.
+/// Between nodes from level 1 on.
+/// </summary>
 internal static class BatchRequestCodec
 {
     private const int AcksAt = AppendRequestCodec.HeaderBytes;

@@ -3,8 +3,9 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The runs of other nodes of which this one has refused an entry: it takes no later entry of them, though it might by now, because that would overtake the refused one. A sender begins a new run when
-/// it has all answers, or sends nothing again that comes back later, so at most the last run of each sender and partition is of interest, and none for longer than an answer is waited for.
+/// The runs of other nodes of which this one has refused an entry: it takes no later entry of them, though it might by now, because that would overtake the
+/// refused one. A sender begins a new run when it has all answers, or sends nothing again that comes back later, so at most the last run of each sender and
+/// partition is of interest, and none for longer than an answer is waited for.
 /// </summary>
 internal sealed class BrokenRuns(TimeProvider time)
 {

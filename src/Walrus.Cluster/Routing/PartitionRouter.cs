@@ -5,13 +5,13 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Brings appends to the leader of the partition's open segment: this node, without a detour, or another one. While no leader accepts them they wait, in order, for up to
-/// <see cref="Limits.RouteWaitMax"/>. What may have been carried out is never sent again.
+/// Brings appends to the leader of the partition's open segment: this node, without a detour, or another one. While no leader accepts them they wait, in order,
+/// for up to <see cref="Limits.RouteWaitMax"/>. What may have been carried out is never sent again.
 /// </summary>
 /// <remarks>
 /// Appends to one partition
-/// reach the leader's log in the order of the calls, as long as none of them fails: a refused one holds up those after it, also those that are on their way to another
-/// node already (<see cref="AppendRun"/>).
+/// reach the leader's log in the order of the calls, as long as none of them fails: a refused one holds up those after it, also those that are on their way to
+/// another node already (<see cref="AppendRun"/>).
 /// </remarks>
 internal sealed class PartitionRouter : IAsyncDisposable
 {
@@ -55,8 +55,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Appends one entry and waits until it is acknowledged, by whichever node. Its place in the order of this node's calls for the partition is decided before this
-    /// returns, and <paramref name="value"/> is not touched afterwards. Allocates nothing when this node leads.
+    /// Appends one entry and waits until it is acknowledged, by whichever node. Its place in the order of this node's calls for the partition is decided before
+    /// this returns, and <paramref name="value"/> is not touched afterwards. Allocates nothing when this node leads.
     /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value)
     {
@@ -82,14 +82,15 @@ internal sealed class PartitionRouter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Appends a producer's batch, which must be sound, as <see cref="AppendAsync(PartitionId, in ReadOnlySequence{byte})"/> does an entry; one that is in the log already is acknowledged with its
-    /// place. Batches of this node's producers keep their order among themselves; entries without a producer do not wait for them.
+    /// Appends a producer's batch, which must be sound, as <see cref="AppendAsync(PartitionId, in ReadOnlySequence{byte})"/> does an entry; one that is in the
+    /// log already is acknowledged with its place. Batches of this node's producers keep their order among themselves; entries without a producer do not wait
+    /// for them.
     /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in SequencedEntries entries) => Submit(_sequencedGates, new PendingSequenced(this, partition, entries));
 
     /// <summary>
-    /// Appends a ready batch, by whichever node. Its place among this node's batches for the partition is decided before this returns, and its bytes are not touched afterwards: they are copied only when another node
-    /// leads.
+    /// Appends a ready batch, by whichever node. Its place among this node's batches for the partition is decided before this returns, and its bytes are not
+    /// touched afterwards: they are copied only when another node leads.
     /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in BatchAppend append)
     {
@@ -177,7 +178,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private static RetryReason Behind(ClusterMetadata state, AppendRun? run) =>
         new(state, "earlier entries have not reached a leader yet") { Before = run?.Over };
 
-    /// <summary>Whether one that was handed in before has come back and waits since this entry was found free to go. To be asked when no run is in the way any more.</summary>
+    /// <summary>
+    /// Whether one that was handed in before has come back and waits since this entry was found free to go. To be asked when no run is in the way any more.
+    /// </summary>
     private bool IsOvertaking(PendingCall append) => !append.HasOwnOrder && _gates.IsBehind(append.Partition, append);
 
     private async Task<RetryReason?> TryThereAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append, TimeSpan timeout)

@@ -21,7 +21,10 @@ internal sealed class PendingBatch : PendingCall
 
     public override MessageKind Kind => AppendService.BatchKind;
 
-    /// <summary>A producer's numbers say where it belongs; a client that sends others without waiting for the answers has chosen that they may change places when one fails.</summary>
+    /// <summary>
+    /// A producer's numbers say where it belongs; a client that sends others without waiting for the answers has chosen that they may change places when one
+    /// fails.
+    /// </summary>
     public override bool HasOwnOrder => true;
 
     public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) => appender.AppendAsync(Partition, Append);

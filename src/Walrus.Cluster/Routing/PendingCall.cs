@@ -63,7 +63,10 @@ internal abstract class PendingCall : RoutedCall
 
     public override void GiveUp(string reason) => Complete(new RoutedAppend(RouteFate.Unavailable, default, reason));
 
-    /// <summary>Ends it with a leader's answer, unless that refuses its number although the batch before it was still on its way (<paramref name="mayOvertake"/>): then it is tried again.</summary>
+    /// <summary>
+    /// Ends it with a leader's answer, unless that refuses its number although the batch before it was still on its way (<paramref name="mayOvertake"/>): then
+    /// it is tried again.
+    /// </summary>
     public RetryReason? TryComplete(ClusterMetadata state, bool mayOvertake, RoutedAppend end)
     {
         if (mayOvertake && end.Fate is RouteFate.OutOfOrder or RouteFate.UnknownProducer)

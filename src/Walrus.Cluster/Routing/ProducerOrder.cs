@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Which batches of a producer are on their way through this node. One that overtakes those before it, because a leader refused them and took the next moment's, is sent again behind them: to its sender that would look as if they
-/// were lost. Thread-safe.
+/// Which batches of a producer are on their way through this node. One that overtakes those before it, because a leader refused them and took the next
+/// moment's, is sent again behind them: to its sender that would look as if they were lost. Thread-safe.
 /// </summary>
 internal sealed class ProducerOrder
 {

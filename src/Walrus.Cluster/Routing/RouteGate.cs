@@ -1,6 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>Calls to one place that wait, by their tickets, because an attempt did nothing. Guarded by the lock of its <see cref="RouteGates{TKey}"/>, save for the obstacle.</summary>
+/// <summary>
+/// Calls to one place that wait, by their tickets, because an attempt did nothing. Guarded by the lock of its <see cref="RouteGates{TKey}"/>, save for the
+/// obstacle.
+/// </summary>
 internal sealed class RouteGate<TKey>(TKey key)
 {
     private readonly LinkedList<RoutedCall> _waiting = [];

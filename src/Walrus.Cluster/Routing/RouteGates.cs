@@ -5,7 +5,8 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Keeps the order of calls to one place while attempts do nothing. Without trouble a call is tried at once and nothing is kept. Once an attempt did
 /// nothing, the call and all later ones of its place wait in order; the first is tried again after a change of metadata, the return of a link or a
-/// pause, and when it got through the others follow without waiting for one another. A place has a gate from its first waiting call until its queue is found empty.
+/// pause, and when it got through the others follow without waiting for one another. A place has a gate from its first waiting call until its queue is found
+/// empty.
 /// </summary>
 /// <typeparam name="TKey">The place: within one, calls keep their order.</typeparam>
 internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls calls, PeerLane lane, TimeProvider time, RoutingLog log) : IAsyncDisposable
@@ -29,8 +30,8 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
     public bool IsClosed(TKey key) => IsBehind(key, call: null);
 
     /// <summary>
-    /// Whether a call that is about to go must let others go first: one that has not waited, while any other waits; else one that was asked for after the first that waits,
-    /// which came back only just now.
+    /// Whether a call that is about to go must let others go first: one that has not waited, while any other waits; else one that was asked for after the first
+    /// that waits, which came back only just now.
     /// </summary>
     public bool IsBehind(TKey key, RoutedCall? call)
     {

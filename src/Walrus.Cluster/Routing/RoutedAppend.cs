@@ -9,7 +9,10 @@ public enum RouteFate
     /// <summary>Nothing was appended: no leader accepted it within <see cref="Limits.RouteWaitMax"/>. Safe to retry.</summary>
     Unavailable = 1,
 
-    /// <summary>It may be in the log, now or later, or never: the answer was lost, the segment was sealed by others while it waited, or the leader's store failed under it.</summary>
+    /// <summary>
+    /// It may be in the log, now or later, or never: the answer was lost, the segment was sealed by others while it waited, or the leader's store failed under
+    /// it.
+    /// </summary>
     Unknown = 2,
 
     /// <summary>Nothing was appended: the leader's store did not take it.</summary>
@@ -27,7 +30,9 @@ public enum RouteFate
     /// <summary>Nothing was appended: the partition remembers as many producers as it can.</summary>
     TooManyProducers = 7,
 
-    /// <summary>Nothing was appended now: the partition does not know the producer, whose first batch this is not. It may have been appended before, and forgotten.</summary>
+    /// <summary>
+    /// Nothing was appended now: the partition does not know the producer, whose first batch this is not. It may have been appended before, and forgotten.
+    /// </summary>
     UnknownProducer = 8,
 }
 

@@ -14,7 +14,9 @@ internal abstract class RoutedCall
     /// <summary>When it was asked for, as the clock's timestamp.</summary>
     public long StartedAt { get; set; }
 
-    /// <summary>How much of the time since then it spent in a wait that it asked for, at a node that had accepted it. That does not count as time without a leader.</summary>
+    /// <summary>
+    /// How much of the time since then it spent in a wait that it asked for, at a node that had accepted it. That does not count as time without a leader.
+    /// </summary>
     public TimeSpan Waited { get; protected set; }
 
     /// <summary>How much longer it may look for a node that accepts it.</summary>

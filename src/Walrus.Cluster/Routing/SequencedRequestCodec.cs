@@ -1,6 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>Requests to append a producer's batch, docs/formats/producers.md: the header of a request to append, the stamp, the lengths of the values, then the values.</summary>
+/// <summary>
+/// Requests to append a producer's batch, docs/formats/producers.md: the header of a request to append, the stamp, the lengths of the values, then the values.
+/// </summary>
 internal static class SequencedRequestCodec
 {
     private const int LengthsAt = AppendRequestCodec.HeaderBytes + sizeof(long) + sizeof(short) + sizeof(int) + sizeof(int); // Behind the stamp and the count.
@@ -23,7 +25,9 @@ internal static class SequencedRequestCodec
         }
     }
 
-    /// <summary>False when these are not the bytes of a request; otherwise the entries are sound. Their values are a slice of <paramref name="request"/>.</summary>
+    /// <summary>
+    /// False when these are not the bytes of a request; otherwise the entries are sound. Their values are a slice of <paramref name="request"/>.
+    /// </summary>
     public static bool TryRead(ReadOnlyMemory<byte> request, out AppendRequestHeader header, out SequencedEntries entries)
     {
         SpanReader reader = new(request.Span);

@@ -9,8 +9,8 @@ public interface ISealedCopies
     IReadOnlyList<SegmentId> Sealed { get; }
 
     /// <summary>
-    /// Reads about <paramref name="bytesMax"/> bytes of a copy against their checksums, from <paramref name="from"/> on, or from its beginning. A copy that is shorter than the metadata says is
-    /// noted as a gap.
+    /// Reads about <paramref name="bytesMax"/> bytes of a copy against their checksums, from <paramref name="from"/> on, or from its beginning. A copy that is
+    /// shorter than the metadata says is noted as a gap.
     /// </summary>
     /// <exception cref="StorageException">It cannot be read; <see cref="StoreCorruptException"/>: it is damaged.</exception>
     SealedPiece Check(SegmentId segment, Offset? from, int bytesMax);
@@ -26,11 +26,16 @@ public interface ISealedCopies
     /// <exception cref="StorageException">The batches could not be stored.</exception>
     ValueTask<Offset> FillReplacementAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken);
 
-    /// <summary>The replacement is whole: it is read from now on, and only then the damaged copy is dropped. False when it is not whole, or not needed any more.</summary>
+    /// <summary>
+    /// The replacement is whole: it is read from now on, and only then the damaged copy is dropped. False when it is not whole, or not needed any more.
+    /// </summary>
     /// <exception cref="StorageException">The store failed.</exception>
     ValueTask<bool> ReplaceAsync(SegmentId segment, CancellationToken cancellationToken);
 
-    /// <summary>No other node has a whole copy now: what can be read of the damaged one is read again, and reads of the damaged part fail. True when it was not so before.</summary>
+    /// <summary>
+    /// No other node has a whole copy now: what can be read of the damaged one is read again, and reads of the damaged part fail. True when it was not so
+    /// before.
+    /// </summary>
     bool ServeDamaged(SegmentId segment);
 }
 

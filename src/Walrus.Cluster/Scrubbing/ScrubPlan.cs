@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What to scrub next, pure: all sealed copies in order, round after round, each round from another place on, so that a node that is often restarted gets to all of them without remembering
-/// where it was. Time is passed in.
+/// What to scrub next, pure: all sealed copies in order, round after round, each round from another place on, so that a node that is often restarted gets to
+/// all of them without remembering where it was. Time is passed in.
 /// </summary>
 /// <param name="every">Time from the beginning of one round to that of the next.</param>
 internal sealed class ScrubPlan(TimeSpan every)

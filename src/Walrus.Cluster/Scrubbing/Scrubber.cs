@@ -5,8 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads this node's sealed copies against their checksums, all of them again and again, no faster than it is allowed to. What is damaged is condemned (<see cref="ISealedCopies.MarkDamaged"/>);
-/// <see cref="GapFiller"/> replaces it.
+/// Reads this node's sealed copies against their checksums, all of them again and again, no faster than it is allowed to. What is damaged is condemned
+/// (<see cref="ISealedCopies.MarkDamaged"/>); <see cref="GapFiller"/> replaces it.
 /// </summary>
 public sealed partial class Scrubber : IDisposable
 {

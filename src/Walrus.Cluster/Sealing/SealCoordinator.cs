@@ -1,14 +1,15 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds out where one segment ends (docs/cluster.md, "Failover", steps 2 to 4). Pure: answers, losses and the time go in, <see cref="SealEffect"/>s come out. For one epoch;
-/// a new attempt begins with a new coordinator, which may have the same epoch.
+/// Finds out where one segment ends (docs/cluster.md, "Failover", steps 2 to 4). Pure: answers, losses and the time go in, <see cref="SealEffect"/>s come out.
+/// For one epoch; a new attempt begins with a new coordinator, which may have the same epoch.
 /// </summary>
 /// <remarks>
 /// <para>Why the end is never short: an acknowledged entry was durable on an ack quorum before any of its members promised, and any seal quorum has one of those
 /// members. So the longest of <see cref="ReplicaSet.SealQuorum"/> promised copies has it; more copies only make it longer. A replica that cannot vouch is none of them.</para>
 /// <para>Why the copies suffice: the whole segment is on <see cref="ReplicaSet.AckQuorum"/> replicas before the end is proposed. Where the number of replicas is even,
-/// the seal quorum is smaller, and it may be that no more answer: after <see cref="Limits.SealCopiesPatience"/> the seal quorum is enough. It survives the loss of any
+/// the seal quorum is smaller, and it may be that no more answer: after <see cref="Limits.SealCopiesPatience"/> the seal quorum is enough. It survives the loss
+/// of any
 /// minority, since fewer than half are fewer than <see cref="ReplicaSet.SealQuorum"/>.</para>
 /// <para>When too few can vouch (a power cut of all nodes under a schedule that flushes later), but every replica has promised and told what it holds, or belongs to a removed node, no replica is left that
 /// could know more: the longest of all counts (<see cref="IsDoubtful"/>). A copy that turned out unreadable is not among them: then an operator has to look.</para>

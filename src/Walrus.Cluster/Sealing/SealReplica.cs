@@ -13,7 +13,9 @@ internal sealed class SealReplica(NodeId node)
     /// <summary>It lost or cannot read its copy. Nothing that it says counts any more in this attempt, late answers from before the loss included.</summary>
     public bool MaybeTruncated { get; private set; }
 
-    /// <summary>What it holds now, having promised, though it cannot vouch that it is all it ever had. Counts only when no replica is left that could know more.</summary>
+    /// <summary>
+    /// What it holds now, having promised, though it cannot vouch that it is all it ever had. Counts only when no replica is left that could know more.
+    /// </summary>
     public Offset? Doubtful { get; private set; }
 
     /// <summary>Its <see cref="End"/> is what the fsync schedule has left of it, and may have been more.</summary>

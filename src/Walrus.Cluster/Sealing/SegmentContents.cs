@@ -1,12 +1,14 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds out what a segment's record is to say of its content, right before it is sealed. Costs a question to each replica that answers; what no replica reports in time
-/// stays unknown.
+/// Finds out what a segment's record is to say of its content, right before it is sealed. Costs a question to each replica that answers; what no replica
+/// reports in time stays unknown.
 /// </summary>
 internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    /// <summary><paramref name="command"/> with what the replicas of the segment know; as it is at the first level, whose nodes do not know the question.</summary>
+    /// <summary>
+    /// <paramref name="command"/> with what the replicas of the segment know; as it is at the first level, whose nodes do not know the question.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<CompleteSeal> DescribeAsync(CompleteSeal command, CancellationToken cancellationToken)
     {
@@ -25,8 +27,8 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
     }
 
     /// <summary>
-    /// Size and number of entries are those of a copy that ends where the segment does. Of the times the middle one counts, so that one clock that is wrong makes nothing old or young; of an even number the later one of
-    /// the two in the middle, because what is young is kept.
+    /// Size and number of entries are those of a copy that ends where the segment does. Of the times the middle one counts, so that one clock that is wrong
+    /// makes nothing old or young; of an even number the later one of the two in the middle, because what is young is kept.
     /// </summary>
     public static CompleteSeal Describe(CompleteSeal command, Offset start, IReadOnlyList<CopyContent> copies)
     {

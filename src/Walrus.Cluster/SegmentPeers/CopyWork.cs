@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Makes copies that other nodes ask for, before the metadata names this node as their holder. Each is protected from being deleted until <see cref="Limits.CopyKeptMax"/>
-/// after the last request for it. Thread-safe.
+/// Makes copies that other nodes ask for, before the metadata names this node as their holder. Each is protected from being deleted until
+/// <see cref="Limits.CopyKeptMax"/> after the last request for it. Thread-safe.
 /// </summary>
 internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, TimeProvider time) : IDisposable
 {

@@ -3,12 +3,15 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// How old the entries of a new copy are: as old as the originals, by the younger of two replicas. Retention goes by most of the copies, so ages taken from one replica would let a
-/// single wrong clock count twice, and delete entries early.
+/// How old the entries of a new copy are: as old as the originals, by the younger of two replicas. Retention goes by most of the copies, so ages taken from one
+/// replica would let a single wrong clock count twice, and delete entries early.
 /// </summary>
 internal static class OriginalAges
 {
-    /// <summary>Asks the replicas. Null when too few answer, or the segment is still being sealed: the entries are new in this copy then, and stay longer rather than shorter.</summary>
+    /// <summary>
+    /// Asks the replicas. Null when too few answer, or the segment is still being sealed: the entries are new in this copy then, and stay longer rather than
+    /// shorter.
+    /// </summary>
     public static async ValueTask<IReadOnlyList<StoredAge>?> AskAsync(IClusterView view, ISegmentPeers peers, SegmentId id, CancellationToken cancellationToken)
     {
         if (view.State.FindPartition(id.Partition)?.Find(id.Number) is not { IsSealed: true } segment)

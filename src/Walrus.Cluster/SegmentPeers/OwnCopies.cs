@@ -6,7 +6,8 @@ namespace Walrus.Cluster;
 internal sealed class OwnCopies(ISegmentReplicas replicas, ReadLog log, TimeProvider time)
 {
     /// <summary>
-    /// A part of the copy: what is committed, or up to what the asker vouches for. The last batch may reach beyond, so the asker clamps. The caller disposes the piece.
+    /// A part of the copy: what is committed, or up to what the asker vouches for. The last batch may reach beyond, so the asker clamps. The caller disposes
+    /// the piece.
     /// </summary>
     public SegmentPiece Read(in ReadRequest request)
     {

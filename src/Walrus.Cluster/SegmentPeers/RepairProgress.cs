@@ -1,6 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>How far a node is with the copies that it makes. What is done counts from when the present work began: from the last moment on at which there was nothing to do. Thread-safe.</summary>
+/// <summary>
+/// How far a node is with the copies that it makes. What is done counts from when the present work began: from the last moment on at which there was nothing to
+/// do. Thread-safe.
+/// </summary>
 internal sealed class RepairProgress
 {
     private readonly Lock _gate = new();

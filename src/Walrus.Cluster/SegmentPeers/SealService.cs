@@ -4,7 +4,9 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Serves the requests of coordinators and of repair for local copies (<see cref="ClusterChannels.Sealing"/>), from other nodes and from this one.</summary>
+/// <summary>
+/// Serves the requests of coordinators and of repair for local copies (<see cref="ClusterChannels.Sealing"/>), from other nodes and from this one.
+/// </summary>
 internal sealed partial class SealService(IClusterView view, ISegmentReplicas replicas, CopyWork copies, ILoggerFactory loggers) : IPeerRequestHandler
 {
     private readonly ILogger _log = loggers.CreateLogger<SealService>();
@@ -80,7 +82,10 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     public CopyContent? Describe(ContentRequest request) => replicas.Describe(request.Segment);
 
     /// <summary>Completes a sealed copy.</summary>
-    /// <exception cref="StorageException">See <see cref="ISegmentReplicas.CompleteAsync"/>. Logged, but for a full disk: that was said when it filled up, and this is tried again until there is room.</exception>
+    /// <exception cref="StorageException">
+    /// See <see cref="ISegmentReplicas.CompleteAsync"/>. Logged, but for a full disk: that was said when it filled up, and this is tried again until there is
+    /// room.
+    /// </exception>
     public async ValueTask<SealAnswer> CompleteAsync(CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
     {
         try

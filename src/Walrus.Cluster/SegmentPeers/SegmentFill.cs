@@ -8,7 +8,9 @@ internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, 
     /// <summary>Where bytes are counted.</summary>
     public RepairProgress Progress { get; init; } = new();
 
-    /// <summary>Fills from <paramref name="from"/>, which is the copy's end, up to <paramref name="sealedEnd"/>, or for as long as <paramref name="turn"/>.</summary>
+    /// <summary>
+    /// Fills from <paramref name="from"/>, which is the copy's end, up to <paramref name="sealedEnd"/>, or for as long as <paramref name="turn"/>.
+    /// </summary>
     /// <exception cref="StorageException">What came could not be stored.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled; what was taken stays.</exception>
     public ValueTask<CopyAnswer> RunAsync(

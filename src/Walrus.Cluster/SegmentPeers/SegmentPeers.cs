@@ -61,8 +61,8 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     public void Join(PeerNetwork network) => _calls.Join(network);
 
     /// <summary>
-    /// Cancels long polls, now and from here on. Call it before the network stops, which waits for requests in flight: these take up to <see cref="Limits.SegmentWaitMax"/>,
-    /// and their answers are no longer needed.
+    /// Cancels long polls, now and from here on. Call it before the network stops, which waits for requests in flight: these take up to
+    /// <see cref="Limits.SegmentWaitMax"/>, and their answers are no longer needed.
     /// </summary>
     public void StopWaiting() => _leaving.Cancel();
 

@@ -1,6 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>Asks a replica what it knows of the content of its copy. From level 1 on; nodes of the first level do not know it. Bytes: docs/formats/segment-requests.md.</summary>
+/// <summary>
+/// Asks a replica what it knows of the content of its copy. From level 1 on; nodes of the first level do not know it. Bytes: docs/formats/segment-requests.md.
+/// </summary>
 /// <param name="Segment">Which.</param>
 internal readonly record struct ContentRequest(SegmentId Segment)
 {

@@ -4,7 +4,8 @@ namespace Walrus.Cluster;
 /// <param name="Segment">Which.</param>
 /// <param name="From">The first offset that is wanted.</param>
 /// <param name="Until">
-/// What the asker vouches for, exclusive: a sealed end, or the length that a sealed replica named to its coordinator. Null asks for what is committed, as far as the asked node knows.
+/// What the asker vouches for, exclusive: a sealed end, or the length that a sealed replica named to its coordinator. Null asks for what is committed, as far
+/// as the asked node knows.
 /// </param>
 /// <param name="BytesMax">About how much; the asked node gives no more than <see cref="Limits.SegmentPieceBytesMax"/> and one batch.</param>
 internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offset? Until, int BytesMax)

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Asks a replica whether it still stands by a segment's leader: it has promised nothing to a coordinator; of the leader itself, whether it lets appends in. Bytes:
-/// docs/formats/segment-requests.md.
+/// Asks a replica whether it still stands by a segment's leader: it has promised nothing to a coordinator; of the leader itself, whether it lets appends in.
+/// Bytes: docs/formats/segment-requests.md.
 /// </summary>
 /// <param name="Segment">Which.</param>
 /// <param name="Epoch">In which it is written, as the asker knows.</param>

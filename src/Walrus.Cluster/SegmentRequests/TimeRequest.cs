@@ -1,9 +1,14 @@
 namespace Walrus.Cluster;
 
-/// <summary>Asks a node for the first entry of its copy that is as new as a time, by the time that producers wrote into it. Bytes: docs/formats/segment-requests.md. From level 1 on.</summary>
+/// <summary>
+/// Asks a node for the first entry of its copy that is as new as a time, by the time that producers wrote into it. Bytes: docs/formats/segment-requests.md.
+/// From level 1 on.
+/// </summary>
 /// <param name="Segment">Which.</param>
 /// <param name="Time">The time.</param>
-/// <param name="SealedEnd">After the last entry of a sealed segment: an answer is about a whole copy. Null for an open one, of which what is committed counts.</param>
+/// <param name="SealedEnd">
+/// After the last entry of a sealed segment: an answer is about a whole copy. Null for an open one, of which what is committed counts.
+/// </param>
 internal readonly record struct TimeRequest(SegmentId Segment, EntryTimestamp Time, Offset? SealedEnd)
 {
     public byte[] Encode() =>

@@ -6,8 +6,8 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Which nodes refuse entries because their disks are full. Each tells the others when that changes, when it has a new connection to one, and every
-/// <see cref="Limits.FullDiskNoticeInterval"/>, because a message may be lost. A node that was never full sends nothing. Others count a disk as full until it has had room
-/// for <see cref="Limits.FullDiskRest"/>: retention frees a little again and again, and each time a share of all segments would go there and back.
+/// <see cref="Limits.FullDiskNoticeInterval"/>, because a message may be lost. A node that was never full sends nothing. Others count a disk as full until it
+/// has had room for <see cref="Limits.FullDiskRest"/>: retention frees a little again and again, and each time a share of all segments would go there and back.
 /// </summary>
 /// <remarks>To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="Join"/>, start the network.</remarks>
 public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
@@ -36,7 +36,10 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
         _hasBeenFull = engine.IsDiskFull;
     }
 
-    /// <summary>A disk is full, or has room again, this node's or, as far as it knows, another's. Raised by a thread of the engine or of a link, which waits: take note and return.</summary>
+    /// <summary>
+    /// A disk is full, or has room again, this node's or, as far as it knows, another's. Raised by a thread of the engine or of a link, which waits: take note
+    /// and return.
+    /// </summary>
     public event EventHandler? Changed;
 
     /// <summary>Whether a node's disk is full, as far as this one knows. What it said in an earlier life does not count.</summary>

@@ -3,8 +3,9 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Keeps a node's links as the metadata has the nodes: a link to each that takes part, at its newest address, and none to removed ones. A removed node that still is a member of the metadata group is not
-/// gone yet: its vote may be needed to let it go, and it serves its clients to the end through the others. One caller at a time.
+/// Keeps a node's links as the metadata has the nodes: a link to each that takes part, at its newest address, and none to removed ones. A removed node that
+/// still is a member of the metadata group is not gone yet: its vote may be needed to let it go, and it serves its clients to the end through the others. One
+/// caller at a time.
 /// </summary>
 /// <param name="own">This node.</param>
 /// <param name="network">Its links.</param>

@@ -27,7 +27,10 @@ internal sealed class PendingProposals<T>
         }
     }
 
-    /// <summary>Leadership is lost: what waits now may still be committed by others, and is waited for until <paramref name="deadline"/> (in ticks), unless it has one already.</summary>
+    /// <summary>
+    /// Leadership is lost: what waits now may still be committed by others, and is waited for until <paramref name="deadline"/> (in ticks), unless it has one
+    /// already.
+    /// </summary>
     public void LeadershipLost(long deadline) =>
         _waiting = new(_waiting.UnorderedItems.Select(item => (item.Element with { Deadline = item.Element.Deadline ?? deadline }, item.Priority)));
 

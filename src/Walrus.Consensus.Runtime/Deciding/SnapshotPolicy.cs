@@ -19,7 +19,9 @@ public sealed record SnapshotPolicy
         return entries > 0 && (entries >= Entries || bytesSince >= Bytes);
     }
 
-    /// <summary>Through where the log may be dropped once there is a snapshot at <paramref name="snapshot"/>; <paramref name="logBase"/> when nothing is worth it.</summary>
+    /// <summary>
+    /// Through where the log may be dropped once there is a snapshot at <paramref name="snapshot"/>; <paramref name="logBase"/> when nothing is worth it.
+    /// </summary>
     public LogIndex CompactThrough(LogIndex snapshot, LogIndex logBase) => LogIndex.Max(logBase, new LogIndex(snapshot.Value - EntriesKept));
 
     /// <summary>Nothing when every value is in its range.</summary>

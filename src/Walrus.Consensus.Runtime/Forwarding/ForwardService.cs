@@ -3,8 +3,8 @@ using Walrus.Peers;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// What a node does with proposals and reads of others: gives them to its own host, and answers what that says. It never sends them on: a node that does not lead says so,
-/// and names the leader that it knows.
+/// What a node does with proposals and reads of others: gives them to its own host, and answers what that says. It never sends them on: a node that does not
+/// lead says so, and names the leader that it knows.
 /// </summary>
 internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
 {

@@ -9,6 +9,8 @@ public interface IAnswerCodec
     /// </summary>
     byte[] Encode(object? answer);
 
-    /// <summary>The answer of which another node of the cluster says that these are its bytes. False when they are not; must not throw whatever they hold.</summary>
+    /// <summary>
+    /// The answer of which another node of the cluster says that these are its bytes. False when they are not; must not throw whatever they hold.
+    /// </summary>
     bool TryDecode(ReadOnlySpan<byte> bytes, out object? answer);
 }

@@ -13,7 +13,9 @@ internal enum RedirectStep
     Pause = 2,
 }
 
-/// <summary>Which node to ask, and whether to ask again, for one proposal or read. Pure. What may have been carried out is never repeated, unless it is idempotent.</summary>
+/// <summary>
+/// Which node to ask, and whether to ask again, for one proposal or read. Pure. What may have been carried out is never repeated, unless it is idempotent.
+/// </summary>
 /// <param name="self">This node.</param>
 /// <param name="isRepeatable">True for what does no harm twice: a read.</param>
 internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)

@@ -3,8 +3,8 @@ using Walrus.Peers;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Proposes and reads through the leader, from any node of the cluster, learners included: at this node's own host when that leads, else by a request to the leader
-/// (docs/formats/raft-forwarding.md). Thread-safe.
+/// Proposes and reads through the leader, from any node of the cluster, learners included: at this node's own host when that leads, else by a request to the
+/// leader (docs/formats/raft-forwarding.md). Thread-safe.
 /// </summary>
 /// <remarks>
 /// <para>What was not carried out is tried again, here or at the next leader, until the caller's token is cancelled. What may have been carried out is not:
@@ -72,9 +72,9 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// Proposes a command through the leader, and waits until it is committed and <b>applied on this node</b>, so that the proposer reads its own write. Ends as
-    /// <see cref="RaftEnd.Done"/>, <see cref="RaftEnd.TooLarge"/>, <see cref="RaftEnd.Stopped"/> (of this node's own host) or
-    /// <see cref="RaftEnd.Unknown"/>; everything else is tried again for as long as the token lasts.
+    /// Proposes a command through the leader, and waits until it is committed and <b>applied on this node</b>, so that the proposer reads its own write. Ends
+    /// as <see cref="RaftEnd.Done"/>, <see cref="RaftEnd.TooLarge"/>, <see cref="RaftEnd.Stopped"/> (of this node's own host) or <see cref="RaftEnd.Unknown"/>;
+    /// everything else is tried again for as long as the token lasts.
     /// </summary>
     /// <param name="command">Given away: not to be changed any more.</param>
     /// <param name="cancellationToken">Bounds the whole; what was under way may still be applied.</param>
@@ -95,8 +95,8 @@ public sealed class RaftClient
     }
 
     /// <summary>
-    /// A linearizable read barrier from any node: once confirmed, <b>this node's</b> machine has applied everything that was answered anywhere before this call,
-    /// and may be read. Tried again for as long as the token lasts. Ends as <see cref="RaftEnd.Done"/> or, of this node's own host,
+    /// A linearizable read barrier from any node: once confirmed, <b>this node's</b> machine has applied everything that was answered anywhere before this
+    /// call, and may be read. Tried again for as long as the token lasts. Ends as <see cref="RaftEnd.Done"/> or, of this node's own host,
     /// <see cref="RaftEnd.Stopped"/>.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

@@ -9,8 +9,8 @@ namespace Walrus.Consensus.Runtime;
 /// again.
 /// </summary>
 /// <remarks>
-/// To be put together in this order: <see cref="RegisterWith"/> the services, make the network, start the host with this as its transport, <see cref="Join"/>, start the
-/// network. Messages that come or go before are dropped. The network's owner tells it the peers. Links are between nodes, messages between members
+/// To be put together in this order: <see cref="RegisterWith"/> the services, make the network, start the host with this as its transport, <see cref="Join"/>,
+/// start the network. Messages that come or go before are dropped. The network's owner tells it the peers. Links are between nodes, messages between members
 /// (<see cref="RaftMember"/>): one for a member that its node is not any more reaches the node, whose core drops it.
 /// </remarks>
 public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerObserver

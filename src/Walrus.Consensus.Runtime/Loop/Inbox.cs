@@ -4,8 +4,8 @@ using System.Threading.Channels;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// What waits for the host's loop, bounded: messages are dropped when there is no room, because Raft repeats them; callers with requests wait; ticks and reports add up.
-/// Written by any thread, read by the loop.
+/// What waits for the host's loop, bounded: messages are dropped when there is no room, because Raft repeats them; callers with requests wait; ticks and
+/// reports add up. Written by any thread, read by the loop.
 /// </summary>
 internal sealed class Inbox
 {

@@ -34,7 +34,9 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         }
     }
 
-    /// <summary>The entry at <paramref name="committed"/> was applied, with the machine's <paramref name="answer"/>: ends the proposals whose fate that decides.</summary>
+    /// <summary>
+    /// The entry at <paramref name="committed"/> was applied, with the machine's <paramref name="answer"/>: ends the proposals whose fate that decides.
+    /// </summary>
     public void Applied(LogPosition committed, object? answer)
     {
         foreach ((HostRequest proposal, LogPosition position) in _proposals.TakeThrough(committed.Index))
@@ -44,7 +46,9 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         }
     }
 
-    /// <summary>The entries through <paramref name="through"/> will not be seen here, as after a snapshot was installed: the outcome of their proposals is unknown.</summary>
+    /// <summary>
+    /// The entries through <paramref name="through"/> will not be seen here, as after a snapshot was installed: the outcome of their proposals is unknown.
+    /// </summary>
     public void Skipped(LogIndex through)
     {
         foreach ((HostRequest proposal, _) in _proposals.TakeThrough(through))

@@ -9,8 +9,8 @@ namespace Walrus.Consensus.Runtime;
 public interface IStateMachine
 {
     /// <summary>
-    /// Applies a committed command, and returns what its proposer on this node gets. Commands come in order, each once in the life of this object; after a restart those
-    /// behind the newest snapshot come again.
+    /// Applies a committed command, and returns what its proposer on this node gets. Commands come in order, each once in the life of this object; after a
+    /// restart those behind the newest snapshot come again.
     /// </summary>
     /// <param name="position">Its place in the log; rises from command to command, not always by one.</param>
     /// <param name="command">What was proposed. Stays valid and unchanged.</param>
@@ -29,6 +29,8 @@ public interface IStateMachine
     void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot);
 }
 
-/// <summary>The state machine threw, so this node can no longer tell what its state is: the host stops. <see cref="Exception.InnerException"/> is the cause.</summary>
+/// <summary>
+/// The state machine threw, so this node can no longer tell what its state is: the host stops. <see cref="Exception.InnerException"/> is the cause.
+/// </summary>
 public sealed class MachineFailedException(string during, Exception cause)
     : Exception($"The state machine failed during {during}: {cause?.Message} This node has left the metadata group; fix the cause and restart the node.", cause);

@@ -2,17 +2,22 @@ namespace Walrus.Consensus.Runtime;
 
 /// <summary>The end of a proposal, a membership change, a read barrier or a hand-over of leadership, at this node or at the one that it asked.</summary>
 /// <param name="End">How it ended.</param>
-/// <param name="Position">Of a proposal or a change, its place in the log, if it was given one. Of a read that is done, an index that is applied at least.</param>
+/// <param name="Position">
+/// Of a proposal or a change, its place in the log, if it was given one. Of a read that is done, an index that is applied at least.
+/// </param>
 /// <param name="Leader">The leader, as far as the answering node knows; <see cref="NodeId.None"/> when it does not.</param>
 /// <param name="Answer">What the state machine answered; null unless a proposal is done.</param>
 public readonly record struct RaftAnswer(RaftEnd End, LogPosition Position = default, NodeId Leader = default, object? Answer = null);
 
-/// <summary>How a request to the group ended. The numbers up to <see cref="Unknown"/> are on the wire (docs/formats/raft-forwarding.md); the others end what is never forwarded.</summary>
+/// <summary>
+/// How a request to the group ended. The numbers up to <see cref="Unknown"/> are on the wire (docs/formats/raft-forwarding.md); the others end what is never
+/// forwarded.
+/// </summary>
 public enum RaftEnd
 {
     /// <summary>
-    /// A proposal or a change is committed, durable on a majority, and applied. After a read, the machine's answers include everything that was answered anywhere before
-    /// it was asked for. A hand-over is under way; its result shows within an election timeout.
+    /// A proposal or a change is committed, durable on a majority, and applied. After a read, the machine's answers include everything that was answered
+    /// anywhere before it was asked for. A hand-over is under way; its result shows within an election timeout.
     /// </summary>
     Done = 0,
 
@@ -32,15 +37,17 @@ public enum RaftEnd
     Stopped = 5,
 
     /// <summary>
-    /// It may be applied, now or later, or never: leadership was lost and the outcome was not learned in time, a snapshot passed its place, the answer got lost, or the host
-    /// stopped. Ask the state before proposing again, or propose what does no harm twice.
+    /// It may be applied, now or later, or never: leadership was lost and the outcome was not learned in time, a snapshot passed its place, the answer got
+    /// lost, or the host stopped. Ask the state before proposing again, or propose what does no harm twice.
     /// </summary>
     Unknown = 6,
 
     /// <summary>Nothing was done: another membership change is under way, or the leader is too new. Try again later.</summary>
     ChangePending = 7,
 
-    /// <summary>Nothing was done: the change makes no sense with the members as they are, or leadership was to go to this node or to one that is no voter.</summary>
+    /// <summary>
+    /// Nothing was done: the change makes no sense with the members as they are, or leadership was to go to this node or to one that is no voter.
+    /// </summary>
     Invalid = 8,
 
     /// <summary>Nothing was done: the learner lacks too much to become a voter. Try again later.</summary>

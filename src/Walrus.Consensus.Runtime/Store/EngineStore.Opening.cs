@@ -7,7 +7,9 @@ namespace Walrus.Consensus.Runtime;
 /// <content>Opening: what lies there, what is thought of it, and what is done about it.</content>
 internal sealed partial class EngineStore
 {
-    /// <summary>The memory of <c>options.Raft.Id</c> in <paramref name="engine"/>; a new one where the options allow that, a lost one where something is wrong.</summary>
+    /// <summary>
+    /// The memory of <c>options.Raft.Id</c> in <paramref name="engine"/>; a new one where the options allow that, a lost one where something is wrong.
+    /// </summary>
     /// <exception cref="RaftIdentityException">It is another node's.</exception>
     /// <exception cref="AlreadyClaimedException">Another host has it open.</exception>
     /// <exception cref="StorageException">The store cannot be read or written.</exception>
@@ -84,7 +86,9 @@ internal sealed partial class EngineStore
     private static FoundTopic? Found(Topic topic) =>
         StoreNames.TryParse(topic.Name, out StoreTopicKind kind, out long number) ? new FoundTopic(kind, number, topic.Partitions[0].Start, topic.Partitions[0].End) : null;
 
-    /// <summary>The term stays, where it can be read: so that old leaders are still known to be old. The vote and the founders' right to begin do not.</summary>
+    /// <summary>
+    /// The term stays, where it can be read: so that old leaders are still known to be old. The vote and the founders' right to begin do not.
+    /// </summary>
     private static StateValue LostState(StoreFacts facts, NodeId node, string loss) => new()
     {
         Store = facts.Store,

@@ -40,7 +40,9 @@ internal interface IRaftStore : ILogReader, IDisposable
     /// <summary>Writes a snapshot of the node's own machine beside the present one. May run while the loop goes on.</summary>
     Task<IWrittenSnapshot> WriteSnapshotAsync(Snapshot snapshot, ReadOnlyMemory<byte> bytes);
 
-    /// <summary>Makes <paramref name="written"/> the node's snapshot, durably. When the present one is newer, <paramref name="written"/> is dropped and this is false.</summary>
+    /// <summary>
+    /// Makes <paramref name="written"/> the node's snapshot, durably. When the present one is newer, <paramref name="written"/> is dropped and this is false.
+    /// </summary>
     ValueTask<bool> KeepAsync(IWrittenSnapshot written);
 
     /// <summary>Drops the entries through <paramref name="through"/>; the core has allowed it.</summary>
@@ -58,8 +60,8 @@ internal interface IWrittenSnapshot
 internal static class StoreRefusal
 {
     /// <summary>
-    /// True when the volume is full, or the checkpoint can name no more topics or values, not even essential ones. A host that stopped for the latter would stop on all nodes at once, and without the metadata
-    /// group no topic can be deleted.
+    /// True when the volume is full, or the checkpoint can name no more topics or values, not even essential ones. A host that stopped for the latter would
+    /// stop on all nodes at once, and without the metadata group no topic can be deleted.
     /// </summary>
     public static bool Is(StorageException fault) => fault.IsTransient || fault is TooManyTopicsException or TooManyValuesException;
 }

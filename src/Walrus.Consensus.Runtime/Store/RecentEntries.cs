@@ -42,7 +42,9 @@ internal sealed class RecentEntries(long bytesMax)
         _bytes = 0;
     }
 
-    /// <summary>Adds entries from <paramref name="from"/> through <paramref name="through"/> until the budget is spent, at least one; false when the first is not here.</summary>
+    /// <summary>
+    /// Adds entries from <paramref name="from"/> through <paramref name="through"/> until the budget is spent, at least one; false when the first is not here.
+    /// </summary>
     public bool TryRead(LogIndex from, LogIndex through, long bytesBudget, List<LogEntry> into)
     {
         if (_entries.Count == _from || from < _entries[_from].Index || from > _entries[^1].Index)

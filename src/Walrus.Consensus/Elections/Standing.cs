@@ -35,8 +35,8 @@ internal sealed class Standing
     public int ElectionTicksElapsed { get; private set; }
 
     /// <summary>
-    /// True while the leader was heard from recently: vote requests are not even considered (thesis 4.2.3), so a node that was cut off, or removed without knowing it, cannot
-    /// force an election.
+    /// True while the leader was heard from recently: vote requests are not even considered (thesis 4.2.3), so a node that was cut off, or removed without
+    /// knowing it, cannot force an election.
     /// </summary>
     public bool HoldsToLeader => !Leader.IsNone && ElectionTicksElapsed < _options.ElectionTicks;
 

@@ -1,8 +1,8 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The voter's side of an election. A node answers candidates whatever its own membership says: it may not have learned yet that it is a voter now (thesis 4.1), and the
-/// candidate counts only voters.
+/// The voter's side of an election. A node answers candidates whatever its own membership says: it may not have learned yet that it is a voter now (thesis
+/// 4.1), and the candidate counts only voters.
 /// </summary>
 internal sealed class Voting(NodeContext parts)
 {

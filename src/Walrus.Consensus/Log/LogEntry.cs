@@ -13,8 +13,8 @@ public enum EntryKind
     Membership = 2,
 
     /// <summary>
-    /// A command after which older builds must not go on, because they would pass over what they do not know. They refuse this kind of entry, so their logs end before it.
-    /// Commit 5ac2a0a is the last that refuses it.
+    /// A command after which older builds must not go on, because they would pass over what they do not know. They refuse this kind of entry, so their logs end
+    /// before it. Commit 5ac2a0a is the last that refuses it.
     /// </summary>
     Barrier = 3,
 }

@@ -1,6 +1,8 @@
 namespace Walrus.Consensus;
 
-/// <summary>Makes the log of a node that starts: reads every kept entry once, for its term and for the memberships, and refuses what does not fit together.</summary>
+/// <summary>
+/// Makes the log of a node that starts: reads every kept entry once, for its term and for the memberships, and refuses what does not fit together.
+/// </summary>
 internal static class LogRecovery
 {
     /// <summary>Bytes of entries looked at together.</summary>

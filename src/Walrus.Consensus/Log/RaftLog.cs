@@ -4,7 +4,9 @@ namespace Walrus.Consensus;
 /// The whole log as the core sees it: what is durable (read through <see cref="ILogReader"/>), what is not yet, what is committed and what was handed
 /// over. Always Base &lt;= Applied &lt;= Committed &lt;= Last and Base &lt;= Stable &lt;= Last.
 /// </summary>
-/// <remarks>It begins as what <paramref name="reader"/> holds, whose entries have been read into <paramref name="terms"/> and <paramref name="memberships"/>.</remarks>
+/// <remarks>
+/// It begins as what <paramref name="reader"/> holds, whose entries have been read into <paramref name="terms"/> and <paramref name="memberships"/>.
+/// </remarks>
 internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHistory memberships, LogIndex committed)
 {
     private readonly UnstableTail _tail = new(terms.Last.Index);
@@ -102,7 +104,9 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
         Applied = index;
     }
 
-    /// <summary>Adds entries from <paramref name="from"/> through <paramref name="through"/> until a budget is spent, but at least one when there is one.</summary>
+    /// <summary>
+    /// Adds entries from <paramref name="from"/> through <paramref name="through"/> until a budget is spent, but at least one when there is one.
+    /// </summary>
     public void Read(LogIndex from, LogIndex through, long bytesMax, List<LogEntry> into)
     {
         Invariant.Holds(from > Base.Index, "compacted entries are not read");

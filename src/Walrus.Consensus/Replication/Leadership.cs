@@ -10,8 +10,8 @@ internal sealed class Leadership
     private bool _isHeartbeatDue;
 
     /// <summary>
-    /// Begins to lead: appends the empty entry that makes earlier terms' entries committable (paper, sections 8 and 5.4.2). The very first leader of a cluster appends the
-    /// founding membership instead, so that a node with any entry knows the members at it.
+    /// Begins to lead: appends the empty entry that makes earlier terms' entries committable (paper, sections 8 and 5.4.2). The very first leader of a cluster
+    /// appends the founding membership instead, so that a node with any entry knows the members at it.
     /// </summary>
     public Leadership(NodeContext parts)
     {

@@ -24,7 +24,9 @@ public enum ProposalOutcome
     /// <summary>The membership change makes no sense with the membership in force. Nothing was done.</summary>
     Invalid = 5,
 
-    /// <summary>The learner lacks more than <see cref="Limits.PromotionLagEntriesMax"/> entries, or has acknowledged none yet. Nothing was done; try again later.</summary>
+    /// <summary>
+    /// The learner lacks more than <see cref="Limits.PromotionLagEntriesMax"/> entries, or has acknowledged none yet. Nothing was done; try again later.
+    /// </summary>
     NotCaughtUp = 6,
 }
 

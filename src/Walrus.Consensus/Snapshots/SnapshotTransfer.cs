@@ -55,7 +55,9 @@ internal sealed class SnapshotTransfer(Snapshot snapshot)
     /// <summary>The link lost what was on its way, so it was not merely slow.</summary>
     public void Lost() => _patience = 1;
 
-    /// <summary>One tick has passed; a piece that stays unanswered for <paramref name="ticks"/>, and longer each time that this happens, is sent again.</summary>
+    /// <summary>
+    /// One tick has passed; a piece that stays unanswered for <paramref name="ticks"/>, and longer each time that this happens, is sent again.
+    /// </summary>
     public void Tick(int ticks)
     {
         _ticksWaited++;

@@ -16,7 +16,8 @@ internal interface IDurableTarget : IAsyncDisposable
     int Choose(StoredEntry entry, int partitions);
 
     /// <summary>
-    /// Makes ready to send to a partition, once in the life of a program, and again after a failure that says so: finds out what has arrived, where the broker does not find that out by itself.
+    /// Makes ready to send to a partition, once in the life of a program, and again after a failure that says so: finds out what has arrived, where the broker
+    /// does not find that out by itself.
     /// </summary>
     /// <param name="place">The partition.</param>
     /// <param name="state">What is known of it; null when nothing has been sent there.</param>

@@ -96,8 +96,8 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
     }
 
     /// <summary>
-    /// The note is on the disk before anything leaves by it, and before entries are given up by it. A log that had given up entries beyond its note would send the next ones under the numbers of those,
-    /// and the broker would take them for repeats.
+    /// The note is on the disk before anything leaves by it, and before entries are given up by it. A log that had given up entries beyond its note would send
+    /// the next ones under the numbers of those, and the broker would take them for repeats.
     /// </summary>
     private async Task NoteAsync(LaneState reached)
     {

@@ -7,7 +7,8 @@ using Walrus.Protocol;
 namespace Walrus.Durable.Forwarding;
 
 /// <summary>
-/// Sends entries to a Walrus cluster. The log is one producer to it over all lives of the program, under the same id, and its entries keep their numbers: so the cluster recognises what it has, and says what comes next.
+/// Sends entries to a Walrus cluster. The log is one producer to it over all lives of the program, under the same id, and its entries keep their numbers: so
+/// the cluster recognises what it has, and says what comes next.
 /// </summary>
 internal sealed class WalrusTarget : IDurableTarget
 {
@@ -115,7 +116,9 @@ internal sealed class WalrusTarget : IDurableTarget
             : throw new TargetException($"There is no {place}.");
     }
 
-    /// <summary>The first entry that is not there, and where those behind it will lie: by the headers of what this log has stored since the state was noted.</summary>
+    /// <summary>
+    /// The first entry that is not there, and where those behind it will lie: by the headers of what this log has stored since the state was noted.
+    /// </summary>
     private async Task<(long Next, long From)> LookAsync(LanePlace place, LaneState last, CancellationToken cancellationToken)
     {
         (long next, long from) = (last.Next, last.From);

@@ -77,7 +77,9 @@ internal sealed class EntryStore : IAsyncDisposable
     /// <summary>Gives up the entries below a number: they have arrived.</summary>
     public async Task TrimAsync(long number) => _ = await _entries.TrimAsync(new Offset(number)).ConfigureAwait(false);
 
-    /// <summary>How many partitions a topic has had when its first entry was to leave: by that their partitions are chosen for ever. Null while it is not known.</summary>
+    /// <summary>
+    /// How many partitions a topic has had when its first entry was to leave: by that their partitions are chosen for ever. Null while it is not known.
+    /// </summary>
     public int? PartitionsOf(TopicName topic) =>
         _known.TryGetValue(KeyOf(topic), out byte[]? text) ? int.Parse(Encoding.ASCII.GetString(text), CultureInfo.InvariantCulture) : null;
 

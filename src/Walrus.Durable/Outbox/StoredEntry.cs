@@ -6,7 +6,9 @@ using Walrus.Storage;
 
 namespace Walrus.Durable.Outbox;
 
-/// <summary>An entry in the log of a producer. What the log has no place for stands in a header behind those of the entry: where it goes, and whether its value is null.</summary>
+/// <summary>
+/// An entry in the log of a producer. What the log has no place for stands in a header behind those of the entry: where it goes, and whether its value is null.
+/// </summary>
 /// <param name="Number">Its offset in the log.</param>
 /// <param name="Topic">Where it goes.</param>
 /// <param name="Partition">The partition that its sender has named; null when it is to be chosen.</param>

@@ -17,8 +17,8 @@ internal enum GroupPhase
 }
 
 /// <summary>
-/// A group whose members share out partitions among themselves (Kafka's classic protocol): the coordinator only counts generations, hands the leader the list of members and hands out what the leader assigns.
-/// Pure: requests and time come in, answers and records go out.
+/// A group whose members share out partitions among themselves (Kafka's classic protocol): the coordinator only counts generations, hands the leader the list
+/// of members and hands out what the leader assigns. Pure: requests and time come in, answers and records go out.
 /// </summary>
 internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Func<Guid> newId)
 {
@@ -195,7 +195,9 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>Finds the member that a request speaks of; an error for one that is none, and for a static one whose place another instance has taken.</summary>
+    /// <summary>
+    /// Finds the member that a request speaks of; an error for one that is none, and for a static one whose place another instance has taken.
+    /// </summary>
     private KafkaError Find(in MemberReference reference, out GroupMember? member)
     {
         member = _members.GetValueOrDefault(reference.MemberId);

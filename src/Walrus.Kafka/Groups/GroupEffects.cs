@@ -1,8 +1,8 @@
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// What follows from a decision about groups: records for the log, and answers. An answer leaves once every record that was decided before it is stored; when one cannot be stored, the table is thrown away and
-/// read from the log again.
+/// What follows from a decision about groups: records for the log, and answers. An answer leaves once every record that was decided before it is stored; when
+/// one cannot be stored, the table is thrown away and read from the log again.
 /// </summary>
 public sealed class GroupEffects
 {

@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace Walrus.Kafka.Groups;
 
-/// <summary>Records of groups as bytes, docs/formats/kafka-groups.md: a kind, a version, then fields as flexible versions of Kafka's requests have them.</summary>
+/// <summary>
+/// Records of groups as bytes, docs/formats/kafka-groups.md: a kind, a version, then fields as flexible versions of Kafka's requests have them.
+/// </summary>
 public static class GroupRecordCodec
 {
     private const byte Version = 1;

@@ -1,8 +1,8 @@
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// The groups of one coordinator with their positions, as the records of its log say them, and the decisions about them. Pure, for one caller at a time: time comes in, and what is to be stored and answered goes
-/// out (<see cref="GroupEffects"/>).
+/// The groups of one coordinator with their positions, as the records of its log say them, and the decisions about them. Pure, for one caller at a time: time
+/// comes in, and what is to be stored and answered goes out (<see cref="GroupEffects"/>).
 /// </summary>
 /// <param name="firstDelay">How long a group without members waits for more than the first one.</param>
 /// <param name="newId">Makes what no other member id has had.</param>

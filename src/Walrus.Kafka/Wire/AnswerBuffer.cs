@@ -4,7 +4,8 @@ using System.Buffers.Binary;
 namespace Walrus.Kafka;
 
 /// <summary>
-/// Answers on their way out: what is written into them, and between that the records of others' memory, which are not copied. Each has its length in front. Used again for the next ones; one thread at a time.
+/// Answers on their way out: what is written into them, and between that the records of others' memory, which are not copied. Each has its length in front.
+/// Used again for the next ones; one thread at a time.
 /// </summary>
 public sealed class AnswerBuffer : IBufferWriter<byte>
 {

@@ -15,7 +15,9 @@ public readonly record struct ApiRange(ApiKey Key, short Reported, short Min, sh
     public bool IsFlexible(short version) => version >= Flexible;
 }
 
-/// <summary>What this broker speaks. The lowest versions are those of Kafka 4, the highest include what clients send that do not ask before (Kafka 2.8).</summary>
+/// <summary>
+/// What this broker speaks. The lowest versions are those of Kafka 4, the highest include what clients send that do not ask before (Kafka 2.8).
+/// </summary>
 public static class ApiVersionTable
 {
     private const short Never = short.MaxValue;

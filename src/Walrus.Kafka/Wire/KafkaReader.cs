@@ -7,8 +7,9 @@ namespace Walrus.Kafka;
 public delegate T ReadItem<out T>(ref KafkaReader from);
 
 /// <summary>
-/// Reads the fields of a request in one version of its layout (docs/formats/kafka-messages.txt). Never throws: the first thing that cannot be sets <see cref="IsBroken"/>, and from then on everything reads
-/// as zero. A request has up to <see cref="KafkaLimits.RequestItemsMax"/> items in all its arrays, and never more than it has bytes.
+/// Reads the fields of a request in one version of its layout (docs/formats/kafka-messages.txt). Never throws: the first thing that cannot be sets
+/// <see cref="IsBroken"/>, and from then on everything reads as zero. A request has up to <see cref="KafkaLimits.RequestItemsMax"/> items in all its arrays,
+/// and never more than it has bytes.
 /// </summary>
 /// <param name="bytes">What is behind the request's header. Payloads are slices of it.</param>
 /// <param name="version">The version of the request.</param>

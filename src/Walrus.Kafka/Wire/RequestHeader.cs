@@ -11,8 +11,9 @@ public readonly record struct RequestHeader(ApiRange Range, short Version, int C
     public static RequestHeader OfBareToken { get; } = new(ApiVersionTable.Find((short)ApiKey.SaslAuthenticate)!.Value, 0, 0, null);
 
     /// <summary>
-    /// Reads the header of a frame's body and leaves <paramref name="fields"/> at the fields. Fails for a request or a version that is not served, and for bytes that are no header: the connection has to end
-    /// then, as Kafka's does. Only ApiVersions is read in unknown versions, because its answer tells the client which ones there are.
+    /// Reads the header of a frame's body and leaves <paramref name="fields"/> at the fields. Fails for a request or a version that is not served, and for
+    /// bytes that are no header: the connection has to end then, as Kafka's does. Only ApiVersions is read in unknown versions, because its answer tells the
+    /// client which ones there are.
     /// </summary>
     public static bool TryRead(ReadOnlyMemory<byte> body, out RequestHeader header, out KafkaReader fields)
     {
@@ -49,7 +50,9 @@ public readonly record struct RequestHeader(ApiRange Range, short Version, int C
         new KafkaWriter(into, Version, Range.IsFlexible(Version)).EndStruct();
     }
 
-    /// <summary>Writes the head of the answer. The answer to ApiVersions has none of the newer kind: the client does not know yet what is spoken here.</summary>
+    /// <summary>
+    /// Writes the head of the answer. The answer to ApiVersions has none of the newer kind: the client does not know yet what is spoken here.
+    /// </summary>
     public void WriteAnswerHead(System.Buffers.IBufferWriter<byte> into)
     {
         KafkaWriter to = new(into, Version, Range.IsFlexible(Version) && Range.Key != ApiKey.ApiVersions);

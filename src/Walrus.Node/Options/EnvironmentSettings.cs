@@ -81,7 +81,9 @@ internal static class EnvironmentSettings
         return compression;
     }
 
-    /// <summary>Null when it is not set, and, with a warning, when it cannot be read: that is as good as not set. A number below its bound is raised to it.</summary>
+    /// <summary>
+    /// Null when it is not set, and, with a warning, when it cannot be read: that is as good as not set. A number below its bound is raised to it.
+    /// </summary>
     private static long? Number(IReadOnlyDictionary<string, string> environment, string name, long min, long max, List<string> warnings)
     {
         if (Text(environment, name) is not { } text)

@@ -4,8 +4,8 @@ using System.IO.Pipelines;
 namespace Walrus.Peers;
 
 /// <summary>
-/// One connection after its handshake: a loop that reads frames and gives them to the side that derives from this, a loop that writes what is queued, and the watch over silence.
-/// Knows pipes only. Whatever comes, it ends with a reason and never with an exception.
+/// One connection after its handshake: a loop that reads frames and gives them to the side that derives from this, a loop that writes what is queued, and the
+/// watch over silence. Knows pipes only. Whatever comes, it ends with a reason and never with an exception.
 /// </summary>
 /// <param name="transport">Its owner closes what is behind it after <see cref="RunAsync"/>.</param>
 /// <param name="peer">The other side; of a guest, the node is none.</param>
@@ -53,13 +53,16 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         await _ended.Task; // The thread that closed it may still be finishing.
         await CompleteAsync(() => transport.Input.CompleteAsync());
 
-        // Over TLS completing writes what a cut flush left behind, to a peer that may read no more: that write is cut, too. After an orderly end nothing is left.
+        // Over TLS completing writes what a cut flush left behind, to a peer that may read no more: that write is cut, too. After an orderly end nothing is
+        // left.
         transport.Output.CancelPendingFlush();
         await CompleteAsync(() => transport.Output.CompleteAsync());
         return Reason;
     }
 
-    /// <summary>Takes no more requests, and lets the connection end when those in flight are answered and everything queued was handed to the network.</summary>
+    /// <summary>
+    /// Takes no more requests, and lets the connection end when those in flight are answered and everything queued was handed to the network.
+    /// </summary>
     public async Task DrainAsync()
     {
         await EndRequestsAsync();
@@ -108,10 +111,13 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         return Reason == LinkEndReason.None ? _liveness.Deadline(Volatile.Read(ref _waitingSince), context.Time) : long.MaxValue;
     }
 
-    /// <summary>This process stood still for so long: what the other side said meanwhile may not have been read yet, so that time does not count as its silence.</summary>
+    /// <summary>
+    /// This process stood still for so long: what the other side said meanwhile may not have been read yet, so that time does not count as its silence.
+    /// </summary>
     public void Excuse(TimeSpan pause)
     {
-        // Nor did this side try to send. Only the pause itself is excused: on a busy node the next one comes before a peer that reads nothing could be given up.
+        // Nor did this side try to send. Only the pause itself is excused: on a busy node the next one comes before a peer that reads nothing could be given
+        // up.
         long sent = Liveness.After(Math.Max(Volatile.Read(ref _sentAt), _excusedAt), pause, context.Time);
         _excusedAt = Math.Min(sent, context.Time.GetTimestamp());
         long since = Volatile.Read(ref _waitingSince);
@@ -134,7 +140,9 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     /// <summary>The other side has closed in good order: finishes what came before that. Cut short by the connection's end.</summary>
     protected virtual ValueTask FinishTakenAsync() => ValueTask.CompletedTask;
 
-    /// <summary>A ping at least was to be sent meanwhile: when nothing was, the other side takes nothing, though it may go on saying that it is alive.</summary>
+    /// <summary>
+    /// A ping at least was to be sent meanwhile: when nothing was, the other side takes nothing, though it may go on saying that it is alive.
+    /// </summary>
     private bool IsStuck(long now)
     {
         TimeSpan since = context.Time.GetElapsedTime(Math.Max(Volatile.Read(ref _sentAt), _excusedAt), now);

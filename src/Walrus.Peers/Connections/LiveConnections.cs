@@ -3,7 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Peers;
 
 /// <summary>
-/// The connections of a node that passed their handshake, and what looks after all of them: a look every <see cref="Limits.PeerSweepIntervalMax"/>, and one in between when a deadline lies there.
+/// The connections of a node that passed their handshake, and what looks after all of them: a look every <see cref="Limits.PeerSweepIntervalMax"/>, and one in
+/// between when a deadline lies there.
 /// </summary>
 internal sealed class LiveConnections : IDisposable
 {

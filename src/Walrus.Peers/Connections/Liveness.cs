@@ -14,8 +14,8 @@ internal enum LivenessDuty
 }
 
 /// <summary>
-/// Judges silence. Only time spent waiting for bytes counts against the other side: while this side is busy with what it has read, no silence is counted. Each side pings by
-/// itself and pings are not answered, so a cut in either direction ends the connection at the side that hears nothing.
+/// Judges silence. Only time spent waiting for bytes counts against the other side: while this side is busy with what it has read, no silence is counted. Each
+/// side pings by itself and pings are not answered, so a cut in either direction ends the connection at the side that hears nothing.
 /// </summary>
 /// <param name="KeepAlive">Time without sending after which to ping.</param>
 /// <param name="Idle">Time without receiving after which to give up.</param>

@@ -42,7 +42,9 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         }
     }
 
-    /// <summary>Queues a frame if there is room now. <paramref name="isForced"/>: also without room, for frames whose number is bounded by other means.</summary>
+    /// <summary>
+    /// Queues a frame if there is room now. <paramref name="isForced"/>: also without room, for frames whose number is bounded by other means.
+    /// </summary>
     public SendOutcome TryAdd(in FrameHeader header, in PeerPayload payload, bool isForced = false)
     {
         lock (_gate)

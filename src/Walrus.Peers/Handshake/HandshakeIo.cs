@@ -3,7 +3,9 @@ using System.IO.Pipelines;
 
 namespace Walrus.Peers;
 
-/// <summary>Carries introductions over a connection. What they mean is judged elsewhere (<see cref="PeerRoster"/>); nothing here waits longer than its token allows.</summary>
+/// <summary>
+/// Carries introductions over a connection. What they mean is judged elsewhere (<see cref="PeerRoster"/>); nothing here waits longer than its token allows.
+/// </summary>
 internal static class HandshakeIo
 {
     /// <summary>Sends a hello or a welcome.</summary>

@@ -8,7 +8,8 @@ namespace Walrus.Peers;
 /// <code>
 /// u16 version min | u16 version max | u8 lane | u8 0 | 16 cluster id | i64 node | i64 incarnation | i64 expected node | u16 port | u8 n | n host (ASCII) | u16 level
 /// </code>
-/// What follows is ignored: later versions add there, and are still understood well enough to be refused by name. Commit 5ac2a0a ends before the level, which then is the first.
+/// What follows is ignored: later versions add there, and are still understood well enough to be refused by name. Commit 5ac2a0a ends before the level, which
+/// then is the first.
 /// </summary>
 internal static class IntroductionCodec
 {

@@ -12,7 +12,9 @@ public readonly record struct PeerAddress
     private readonly string? _host;
 
     /// <summary>Wraps what the caller claims to be valid.</summary>
-    /// <exception cref="ArgumentException">The host is empty, longer than <see cref="Limits.PeerHostCharsMax"/> or has other characters than printable ASCII; the port is not 1 to 65535.</exception>
+    /// <exception cref="ArgumentException">
+    /// The host is empty, longer than <see cref="Limits.PeerHostCharsMax"/> or has other characters than printable ASCII; the port is not 1 to 65535.
+    /// </exception>
     public PeerAddress(string host, int port)
     {
         ArgumentNullException.ThrowIfNull(host);

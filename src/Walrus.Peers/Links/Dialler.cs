@@ -9,8 +9,8 @@ namespace Walrus.Peers;
 internal sealed class Dialler(IConnectionFactory connections, PeerContext context)
 {
     /// <summary>
-    /// One attempt, bounded by <see cref="PeerOptions.HandshakeTimeout"/> for connecting and once more for the handshake. The caller runs and releases the connection;
-    /// without one, the verdict says why.
+    /// One attempt, bounded by <see cref="PeerOptions.HandshakeTimeout"/> for connecting and once more for the handshake. The caller runs and releases the
+    /// connection; without one, the verdict says why.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<(DialledConnection? Connection, Verdict Verdict)> ConnectAsync(PeerAddress address, NodeId expected, PeerLane lane, CancellationToken cancellationToken)

@@ -36,7 +36,9 @@ internal sealed class RequestTable<T>(int inFlightMax)
         return found;
     }
 
-    /// <summary>Takes out what is due at <paramref name="now"/>; null, the usual case, when nothing is. <paramref name="next"/>: the first deadline of those that stay.</summary>
+    /// <summary>
+    /// Takes out what is due at <paramref name="now"/>; null, the usual case, when nothing is. <paramref name="next"/>: the first deadline of those that stay.
+    /// </summary>
     public List<(ulong Correlation, T Item)>? TakeExpired(long now, out long next)
     {
         next = long.MaxValue;

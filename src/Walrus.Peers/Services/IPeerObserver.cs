@@ -12,7 +12,8 @@ public interface IPeerObserver
     }
 
     /// <summary>
-    /// The connection has ended. <paramref name="messagesLost"/> were queued and not wholly handed to the network; of those that were, the last may be lost too.
+    /// The connection has ended. <paramref name="messagesLost"/> were queued and not wholly handed to the network; of those that were, the last may be lost
+    /// too.
     /// </summary>
     void Disconnected(NodeId peer, PeerLane lane, LinkEndReason reason, int messagesLost)
     {
@@ -20,8 +21,8 @@ public interface IPeerObserver
 
     /// <summary>
     /// An attempt to connect failed: told for the first failure and whenever the reason, or the refusing side, changes. <see cref="HandshakeRefusal.Removed"/>,
-    /// <see cref="HandshakeRefusal.StaleIncarnation"/> and <see cref="HandshakeRefusal.NodeTwice"/> mean that the refused node does not belong in the cluster: the peer when
-    /// <paramref name="isOurs"/>, which says that this node refused, else this node.
+    /// <see cref="HandshakeRefusal.StaleIncarnation"/> and <see cref="HandshakeRefusal.NodeTwice"/> mean that the refused node does not belong in the cluster:
+    /// the peer when <paramref name="isOurs"/>, which says that this node refused, else this node.
     /// </summary>
     void Refused(NodeId peer, PeerLane lane, HandshakeRefusal refusal, bool isOurs, string text)
     {

@@ -98,8 +98,8 @@ public interface IPeerRequestHandler
     ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// A request was refused without being handled, because too many are open: for handlers that must not let a later one overtake it. Called before any later request of the
-    /// connection is handled, perhaps beside earlier ones; must not wait.
+    /// A request was refused without being handled, because too many are open: for handlers that must not let a later one overtake it. Called before any later
+    /// request of the connection is handled, perhaps beside earlier ones; must not wait.
     /// </summary>
     /// <param name="request">Its payload is valid until this returns.</param>
     void NotTaken(PeerMessage request)

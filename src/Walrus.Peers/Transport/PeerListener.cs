@@ -31,8 +31,8 @@ public sealed partial class PeerListener : IAsyncDisposable
     public IPEndPoint EndPoint => (IPEndPoint)_listener.EndPoint;
 
     /// <summary>
-    /// Gives what comes from now on to <paramref name="network"/>. May be called again with another one, by one caller at a time: a node that waits to be taken into a
-    /// cluster has another identity than the one that it becomes. Connections that are open stay with the network that has them.
+    /// Gives what comes from now on to <paramref name="network"/>. May be called again with another one, by one caller at a time: a node that waits to be taken
+    /// into a cluster has another identity than the one that it becomes. Connections that are open stay with the network that has them.
     /// </summary>
     public void Serve(PeerNetwork network)
     {
@@ -45,7 +45,10 @@ public sealed partial class PeerListener : IAsyncDisposable
         }
     }
 
-    /// <summary>Accepts no more, and waits for what was accepted, but not for handlers that the network has given up. Stop the network first, or connections stay until their peers go.</summary>
+    /// <summary>
+    /// Accepts no more, and waits for what was accepted, but not for handlers that the network has given up. Stop the network first, or connections stay until
+    /// their peers go.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await _listener.DisposeAsync();

@@ -8,7 +8,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Walrus.Peers;
 
 /// <summary>
-/// A TCP connection of a client or of another node. Its pipes are made when <see cref="Transport"/> is first asked for; until then the owner may use <see cref="Stream"/>.
+/// A TCP connection of a client or of another node. Its pipes are made when <see cref="Transport"/> is first asked for; until then the owner may use
+/// <see cref="Stream"/>.
 /// </summary>
 public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeature
 {
@@ -50,7 +51,9 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
         set => _items = value;
     }
 
-    /// <summary>The pipes read the socket from the first call on, and cancel <see cref="BaseConnectionContext.ConnectionClosed"/> when the other side sends no more.</summary>
+    /// <summary>
+    /// The pipes read the socket from the first call on, and cancel <see cref="BaseConnectionContext.ConnectionClosed"/> when the other side sends no more.
+    /// </summary>
     public override IDuplexPipe Transport
     {
         get => _transport ??= _pipes = new SocketPipes(Stream, _readAheadBytes, TellClosed);
@@ -64,7 +67,9 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
         Socket.Close(timeout: 0);
     }
 
-    /// <summary>Sends what is not flushed yet, and closes. Waits for a side that does not read, until <see cref="Abort(ConnectionAbortedException)"/>.</summary>
+    /// <summary>
+    /// Sends what is not flushed yet, and closes. Waits for a side that does not read, until <see cref="Abort(ConnectionAbortedException)"/>.
+    /// </summary>
     public override async ValueTask DisposeAsync()
     {
         await (_pipes?.CompleteAsync() ?? default);

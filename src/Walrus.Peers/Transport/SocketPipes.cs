@@ -4,15 +4,18 @@ using System.Net.Sockets;
 namespace Walrus.Peers;
 
 /// <summary>
-/// A socket as two pipes. Kestrel's own move everything in pieces of 4 KiB, which is a system call for each of them on the way in. These receive in large pieces while much is coming, and a flush
-/// sends on the caller's thread. An idle connection holds no buffer.
+/// A socket as two pipes. Kestrel's own move everything in pieces of 4 KiB, which is a system call for each of them on the way in. These receive in large
+/// pieces while much is coming, and a flush sends on the caller's thread. An idle connection holds no buffer.
 /// </summary>
 internal sealed class SocketPipes : IDuplexPipe
 {
     private const int SmallPieceBytes = 2 * 1024;
     private const int LargePieceBytes = 64 * 1024;
 
-    /// <summary>Begins to receive, at most <paramref name="readAheadBytes"/> and one piece beyond what the reader has examined. Calls <paramref name="onEnd"/> when nothing more comes.</summary>
+    /// <summary>
+    /// Begins to receive, at most <paramref name="readAheadBytes"/> and one piece beyond what the reader has examined. Calls <paramref name="onEnd"/> when
+    /// nothing more comes.
+    /// </summary>
     public SocketPipes(NetworkStream stream, int readAheadBytes, Action onEnd)
     {
         Pipe received = new(new PipeOptions(pauseWriterThreshold: readAheadBytes, resumeWriterThreshold: readAheadBytes / 2, useSynchronizationContext: false));

@@ -2,7 +2,9 @@ using System.ComponentModel;
 
 namespace Walrus;
 
-/// <summary>Wakes all waiters when something changes. A waiter takes <see cref="Next"/>, checks its condition again, then awaits it. Allocates nothing without a waiter.</summary>
+/// <summary>
+/// Wakes all waiters when something changes. A waiter takes <see cref="Next"/>, checks its condition again, then awaits it. Allocates nothing without a waiter.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ChangeSignal
 {

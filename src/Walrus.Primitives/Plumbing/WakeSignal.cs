@@ -17,7 +17,9 @@ public sealed class WakeSignal : IValueTaskSource
     private int _state;
 
     /// <summary>Creates a signal that is not raised.</summary>
-    /// <param name="runsWaiterInline">True: the waiter resumes inside <see cref="Raise"/>, so do not raise while holding a lock. False: on the thread pool.</param>
+    /// <param name="runsWaiterInline">
+    /// True: the waiter resumes inside <see cref="Raise"/>, so do not raise while holding a lock. False: on the thread pool.
+    /// </param>
     public WakeSignal(bool runsWaiterInline = false) => _core.RunContinuationsAsynchronously = !runsWaiterInline;
 
     /// <summary>Completes at once when raised since the last wait, else when raised.</summary>

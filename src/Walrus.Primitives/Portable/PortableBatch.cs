@@ -42,7 +42,10 @@ public readonly record struct PortableBatch(int Bytes, Offset Base, Offset End, 
         return true;
     }
 
-    /// <summary>Whether a whole batch is as its producer has sealed it. What the batch's own checksum leaves out is <paramref name="prefix"/>, the checksum itself included.</summary>
+    /// <summary>
+    /// Whether a whole batch is as its producer has sealed it. What the batch's own checksum leaves out is <paramref name="prefix"/>, the checksum itself
+    /// included.
+    /// </summary>
     internal static bool IsIntact(ReadOnlySpan<byte> batch, out ReadOnlySpan<byte> prefix)
     {
         prefix = batch[..ChecksumFrom];

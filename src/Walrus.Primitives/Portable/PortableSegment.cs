@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// Identifies the entries of a portable segment: one segment of a partition, or a range of it. It does not depend on the bytes, because copies on two nodes may group their
-/// entries into different batches.
+/// Identifies the entries of a portable segment: one segment of a partition, or a range of it. It does not depend on the bytes, because copies on two nodes may
+/// group their entries into different batches.
 /// </summary>
 /// <param name="Topic">The topic's id among those of all clusters.</param>
 /// <param name="Partition">The partition.</param>

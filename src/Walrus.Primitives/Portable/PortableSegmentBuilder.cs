@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Walrus;
 
 /// <summary>
-/// Tracks the batches of a portable segment as they are written or read, and produces the index and trailer that follow them. A file is verified by adding its batches again
-/// and comparing index and trailer. Memory: 16 bytes for every 64 KiB of batches.
+/// Tracks the batches of a portable segment as they are written or read, and produces the index and trailer that follow them. A file is verified by adding its
+/// batches again and comparing index and trailer. Memory: 16 bytes for every 64 KiB of batches.
 /// </summary>
 /// <param name="segment">What the file's header says.</param>
 public sealed class PortableSegmentBuilder(PortableSegment segment)

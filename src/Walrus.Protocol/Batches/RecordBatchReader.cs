@@ -10,8 +10,8 @@ public static class RecordBatchReader
     private const short AppendTimeBit = 0b1000;
 
     /// <summary>
-    /// The entries of one or more batches, concatenated, whose keys, values and headers are slices of <paramref name="batches"/>. Null when they are not whole, plain and
-    /// intact.
+    /// The entries of one or more batches, concatenated, whose keys, values and headers are slices of <paramref name="batches"/>. Null when they are not whole,
+    /// plain and intact.
     /// </summary>
     public static IReadOnlyList<BatchRecord>? TryRead(ReadOnlyMemory<byte> batches)
     {

@@ -4,7 +4,8 @@ using System.Text;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Writes entries as one record batch, the bytes of APPEND: what Kafka's Produce carries, too (docs/formats/record-batch.md). Mirror: <see cref="RecordBatchReader"/>.
+/// Writes entries as one record batch, the bytes of APPEND: what Kafka's Produce carries, too (docs/formats/record-batch.md). Mirror:
+/// <see cref="RecordBatchReader"/>.
 /// </summary>
 public static class RecordBatchWriter
 {

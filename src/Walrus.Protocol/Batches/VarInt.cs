@@ -2,7 +2,9 @@ using System.Numerics;
 
 namespace Walrus.Protocol;
 
-/// <summary>The numbers in records: zigzag, then seven bits a byte, lowest first, the top bit set in all bytes but the last (docs/formats/record-batch.md).</summary>
+/// <summary>
+/// The numbers in records: zigzag, then seven bits a byte, lowest first, the top bit set in all bytes but the last (docs/formats/record-batch.md).
+/// </summary>
 internal static class VarInt
 {
     /// <summary>The longest encoding.</summary>

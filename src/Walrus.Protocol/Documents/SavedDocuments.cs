@@ -51,7 +51,9 @@ public sealed record SavedGroupDocument(string Topic, long Id, int Partition, st
 /// <param name="Metadata">The client's own text beside it.</param>
 public sealed record SavedCommitDocument(string Topic, long Id, int Partition, string Group, long Position, string Metadata);
 
-/// <summary>The argument of RESTORE, an extension: makes a topic that goes on from another one, or puts consumers where they were. What is null is left alone.</summary>
+/// <summary>
+/// The argument of RESTORE, an extension: makes a topic that goes on from another one, or puts consumers where they were. What is null is left alone.
+/// </summary>
 public sealed record RestorePatch
 {
     /// <summary>A topic to be made.</summary>

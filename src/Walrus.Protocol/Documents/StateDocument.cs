@@ -27,7 +27,10 @@ public sealed record StateDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PartitionDocument>? Partitions { get; init; }
 
-    /// <summary>Our extension: the topic's id, which no other topic ever has, also none that is made anew under its name. Absent (null) from brokers that do not have it.</summary>
+    /// <summary>
+    /// Our extension: the topic's id, which no other topic ever has, also none that is made anew under its name. Absent (null) from brokers that do not have
+    /// it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Id { get; init; }
 }
@@ -51,8 +54,8 @@ public sealed record PartitionDocument
     public required long StartOffset { get; init; }
 
     /// <summary>
-    /// Past the last entry that readers see: the open segment has <c>end_offset - last_sealed_entry_offset</c> entries. Absent (null) while the end is unknown because the
-    /// segment's leader is gone.
+    /// Past the last entry that readers see: the open segment has <c>end_offset - last_sealed_entry_offset</c> entries. Absent (null) while the end is unknown
+    /// because the segment's leader is gone.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EndOffset { get; init; }

@@ -6,8 +6,8 @@ using System.Text.Unicode;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// What follows the <c>OK </c> of TAKE and RECEIVE: a line with the number of entries, then for each a line with partition, offset, count, receipt and the bytes of its
-/// payload, one blank between them, and the payload followed by a line feed.
+/// What follows the <c>OK </c> of TAKE and RECEIVE: a line with the number of entries, then for each a line with partition, offset, count, receipt and the
+/// bytes of its payload, one blank between them, and the payload followed by a line feed.
 /// </summary>
 public static class DeliveredEntries
 {

@@ -25,7 +25,10 @@ public sealed record GroupRequest
     /// <summary>TAKE, RECEIVE: how long to wait for the first entry, in whole milliseconds, at most <see cref="Limits.GroupWaitMax"/>.</summary>
     public TimeSpan Wait { get; init; }
 
-    /// <summary>RECEIVE, EXTEND: how long entries are their consumer's, in whole milliseconds, <see cref="Limits.GroupVisibilityMin"/> to <see cref="Limits.GroupVisibilityMax"/>.</summary>
+    /// <summary>
+    /// RECEIVE, EXTEND: how long entries are their consumer's, in whole milliseconds, <see cref="Limits.GroupVisibilityMin"/> to
+    /// <see cref="Limits.GroupVisibilityMax"/>.
+    /// </summary>
     public TimeSpan Visibility { get; init; }
 
     /// <summary>ACK, RELEASE, EXTEND: 1 to <see cref="Limits.GroupReceiptsMax"/> words as received, not validated.</summary>

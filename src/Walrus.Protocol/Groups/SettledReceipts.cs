@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>What follows the <c>OK </c> of ACK, RELEASE and EXTEND: for how many receipts it was done, then those that were late, one blank before each.</summary>
+/// <summary>
+/// What follows the <c>OK </c> of ACK, RELEASE and EXTEND: for how many receipts it was done, then those that were late, one blank before each.
+/// </summary>
 /// <param name="Done">Receipts for which it was done, by now or before.</param>
 /// <param name="Late">Receipts for which nothing was done: the entry was handed out again meanwhile, or the group was put elsewhere.</param>
 public sealed record SettledReceipts(int Done, IReadOnlyList<string> Late)

@@ -135,29 +135,40 @@ public readonly struct Request
     /// <summary>REGISTER: 1 to <see cref="Limits.TopicPartitionsMax"/>; 1 when the client did not say.</summary>
     public int Partitions { get; init; }
 
-    /// <summary>FETCH, READ: the segment asked for; TRIM: the first that stays. 0 or more (0 names none: segments count from 1). With 0 the index of READ is an offset of the partition.</summary>
+    /// <summary>
+    /// FETCH, READ: the segment asked for; TRIM: the first that stays. 0 or more (0 names none: segments count from 1). With 0 the index of READ is an offset
+    /// of the partition.
+    /// </summary>
     public SegmentNumber Segment { get; init; }
 
     /// <summary>FETCH, READ: the entry's place in its segment, from 0.</summary>
     public long Index { get; init; }
 
-    /// <summary>SAVE: which part of the positions, or <see cref="AnyPartition"/> for the cluster. FETCH, TRIM: the partition, from 0; 0 when the client did not say. PRODUCE, READ: the partition. APPEND: the partition, or <see cref="AnyPartition"/>. Not checked against the topic.</summary>
+    /// <summary>
+    /// SAVE: which part of the positions, or <see cref="AnyPartition"/> for the cluster. FETCH, TRIM: the partition, from 0; 0 when the client did not say.
+    /// PRODUCE, READ: the partition. APPEND: the partition, or <see cref="AnyPartition"/>. Not checked against the topic.
+    /// </summary>
     public int Partition { get; init; }
 
     /// <summary>READ: how many bytes of batches are wanted, about; 1 or more.</summary>
     public int BytesMax { get; init; }
 
-    /// <summary>FETCH, READ: the topic's id, as STATE tells it, for an entry of this one only; <see cref="TopicId.None"/> when the client did not say.</summary>
+    /// <summary>
+    /// FETCH, READ: the topic's id, as STATE tells it, for an entry of this one only; <see cref="TopicId.None"/> when the client did not say.
+    /// </summary>
     public TopicId TopicId { get; init; }
 
-    /// <summary>PUT: everything after the second space, byte for byte; may be empty. Valid UTF-8, as the whole frame is. APPEND: the batch, not yet validated.</summary>
+    /// <summary>
+    /// PUT: everything after the second space, byte for byte; may be empty. Valid UTF-8, as the whole frame is. APPEND: the batch, not yet validated.
+    /// </summary>
     public ReadOnlySequence<byte> Payload { get; init; }
 
     /// <summary>PRODUCE: the producer, and the sequence number of the first entry.</summary>
     public ProducerStamp Producer { get; init; }
 
     /// <summary>
-    /// PRODUCE: bytes of each entry in <see cref="Payload"/>, 1 to <see cref="Limits.ProducerBatchEntriesMax"/> of them, together as long as that; each entry is UTF-8 by itself.
+    /// PRODUCE: bytes of each entry in <see cref="Payload"/>, 1 to <see cref="Limits.ProducerBatchEntriesMax"/> of them, together as long as that; each entry
+    /// is UTF-8 by itself.
     /// </summary>
     public ReadOnlyMemory<int> Lengths { get; init; }
 

@@ -41,7 +41,9 @@ public static partial class RequestParser
             };
     }
 
-    /// <summary>Null when they are not decimal numbers with commas between them, too many, not as long as the payload, or would cut a character in two.</summary>
+    /// <summary>
+    /// Null when they are not decimal numbers with commas between them, too many, not as long as the payload, or would cut a character in two.
+    /// </summary>
     private static int[]? ParseLengths(in ReadOnlySequence<byte> list, in ReadOnlySequence<byte> payload)
     {
         ReadOnlySpan<byte> rest = list.IsSingleSegment ? list.FirstSpan : list.ToArray();

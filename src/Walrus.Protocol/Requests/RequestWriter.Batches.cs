@@ -13,7 +13,9 @@ public static partial class RequestWriter
     /// <summary><c>APPEND topic partition batch</c></summary>
     /// <param name="output">Where the frame goes.</param>
     /// <param name="topic">The topic.</param>
-    /// <param name="partition">From 0, or <see cref="Request.AnyPartition"/>: then the broker takes the one of the first entry's key, or the one whose turn it is when there is none.</param>
+    /// <param name="partition">
+    /// From 0, or <see cref="Request.AnyPartition"/>: then the broker takes the one of the first entry's key, or the one whose turn it is when there is none.
+    /// </param>
     /// <param name="batch">As <see cref="RecordBatchWriter"/> writes it.</param>
     public static void WriteAppend(IBufferWriter<byte> output, TopicName topic, int partition, ReadOnlySpan<byte> batch)
     {

@@ -6,7 +6,9 @@ namespace Walrus.Protocol;
 
 /// <summary>What REMOVE answers after its <c>OK</c>: <c>removed</c>, or <c>draining N</c>.</summary>
 /// <param name="IsRemoved">True when the node is no member any more.</param>
-/// <param name="Left">What keeps it from being removed: the segments that it leads and the replicas that it holds. 0 when only its vote is left, and of a removed one.</param>
+/// <param name="Left">
+/// What keeps it from being removed: the segments that it leads and the replicas that it holds. 0 when only its vote is left, and of a removed one.
+/// </param>
 public readonly record struct RemovalProgress(bool IsRemoved, long Left)
 {
     private const string RemovedWord = "removed";

@@ -5,7 +5,8 @@ using System.Text.Json;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// A <see cref="SettingsPatch"/> as a JSON object: a field for each setting that changes, null for one that follows the default again. Strict: unknown fields are rejected.
+/// A <see cref="SettingsPatch"/> as a JSON object: a field for each setting that changes, null for one that follows the default again. Strict: unknown fields
+/// are rejected.
 /// </summary>
 public static class SettingsPatchJson
 {

@@ -1,8 +1,9 @@
 namespace Walrus.Security;
 
 /// <summary>
-/// Decides what a user may do, by Kafka's rules: an administrator everything; a grant that denies wins over all that allow; without a match the answer is no. Read, write, delete and alter include describe, and
-/// alter-configs includes describe-configs. Immutable; a decision looks a name up as it is and once for each of its beginnings that grants name.
+/// Decides what a user may do, by Kafka's rules: an administrator everything; a grant that denies wins over all that allow; without a match the answer is no.
+/// Read, write, delete and alter include describe, and alter-configs includes describe-configs. Immutable; a decision looks a name up as it is and once for
+/// each of its beginnings that grants name.
 /// </summary>
 public sealed class AccessRules
 {

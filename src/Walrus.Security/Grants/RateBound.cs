@@ -1,7 +1,8 @@
 namespace Walrus.Security;
 
 /// <summary>
-/// Holds a user to so many bytes a second on average: what comes too early is taken, and has to be waited for afterwards. A second's worth may come at once. Pure: time is passed in. Its owner guards it.
+/// Holds a user to so many bytes a second on average: what comes too early is taken, and has to be waited for afterwards. A second's worth may come at once.
+/// Pure: time is passed in. Its owner guards it.
 /// </summary>
 public sealed class RateBound
 {

@@ -52,7 +52,9 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
         return new LoginStep(LoginState.GoesOn, ScramText.Bytes(answer));
     }
 
-    /// <summary>Clients with librdkafka of some versions send their own part twice. Ours is what makes each login new, and the proof covers the text as it was sent.</summary>
+    /// <summary>
+    /// Clients with librdkafka of some versions send their own part twice. Ours is what makes each login new, and the proof covers the text as it was sent.
+    /// </summary>
     private bool IsNonce(string? text) => text is not null && text.StartsWith(_theirs, StringComparison.Ordinal) && text.EndsWith(_nonce, StringComparison.Ordinal);
 
     private LoginStep End(string message)

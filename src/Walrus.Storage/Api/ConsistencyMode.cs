@@ -4,15 +4,17 @@ using System.Globalization;
 namespace Walrus.Storage;
 
 /// <summary>
-/// When a cursor's move is recorded, and so whether a crash can skip or repeat the entries that were read just before it. Both modes are as durable as the fsync schedule:
-/// with <see cref="FsyncSchedule.SyncEach"/> they hold across power cuts; with the other schedules they hold when the process dies, and a power cut may set a cursor back to
-/// the last flush.
+/// When a cursor's move is recorded, and so whether a crash can skip or repeat the entries that were read just before it. Both modes are as durable as the
+/// fsync schedule: with <see cref="FsyncSchedule.SyncEach"/> they hold across power cuts; with the other schedules they hold when the process dies, and a power
+/// cut may set a cursor back to the last flush.
 /// </summary>
 public sealed record ConsistencyMode
 {
     private ConsistencyMode(int persistEvery) => PersistEvery = persistEvery;
 
-    /// <summary>The position is recorded before the entry is returned. A crash may skip entries that the reader had not finished with, but never repeats one.</summary>
+    /// <summary>
+    /// The position is recorded before the entry is returned. A crash may skip entries that the reader had not finished with, but never repeats one.
+    /// </summary>
     public static ConsistencyMode AtMostOnce { get; } = new(0);
 
     /// <summary>Another name for <see cref="AtMostOnce"/>.</summary>
@@ -20,8 +22,9 @@ public sealed record ConsistencyMode
     public static ConsistencyMode StrictlyAtOnce => AtMostOnce;
 
     /// <summary>
-    /// Entries are returned first and the position is recorded later, so that many reads share one record and flush: after a crash at most <c>persistEvery</c> entries are
-    /// repeated. An entry counts as read when the next one is requested, so a single reader that finishes each entry (or batch) before it asks for the next misses none.
+    /// Entries are returned first and the position is recorded later, so that many reads share one record and flush: after a crash at most <c>persistEvery</c>
+    /// entries are repeated. An entry counts as read when the next one is requested, so a single reader that finishes each entry (or batch) before it asks for
+    /// the next misses none.
     /// </summary>
     public int PersistEvery { get; }
 

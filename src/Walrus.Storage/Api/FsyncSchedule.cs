@@ -17,7 +17,9 @@ public sealed record FsyncSchedule
     /// <summary>An append completes when it is durable; all that wait share one flush. Survives a power cut.</summary>
     public static FsyncSchedule SyncEach { get; } = new(true, null);
 
-    /// <summary>No periodic flush: only at shutdown, on request, and when a journal file is full. An OS crash or a power cut may lose the unflushed tail.</summary>
+    /// <summary>
+    /// No periodic flush: only at shutdown, on request, and when a journal file is full. An OS crash or a power cut may lose the unflushed tail.
+    /// </summary>
     public static FsyncSchedule NoFsync { get; } = new(false, null);
 
     /// <summary>True for <see cref="SyncEach"/>.</summary>

@@ -53,7 +53,10 @@ public sealed record PackCompression
     public static PackCompression Of(PackCodec codec, int? level = null) =>
         TryMake(codec, level, out PackCompression made) ? made : throw new ArgumentOutOfRangeException(nameof(level), level, $"{codec} has no such level.");
 
-    /// <summary>Reads what the command line takes: <c>none</c>, <c>auto</c>, or <c>zstd</c>, <c>lz4</c>, <c>gzip</c>, <c>brotli</c>, with or without a level such as <c>zstd:6</c>.</summary>
+    /// <summary>
+    /// Reads what the command line takes: <c>none</c>, <c>auto</c>, or <c>zstd</c>, <c>lz4</c>, <c>gzip</c>, <c>brotli</c>, with or without a level such as
+    /// <c>zstd:6</c>.
+    /// </summary>
     public static bool TryParse(string? text, out PackCompression compression)
     {
         compression = None;

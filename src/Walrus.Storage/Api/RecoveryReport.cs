@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// What opening a store found and did: how much was scanned, how much was valid, how much was cut and why. It never reports corruption: a store with damage to durable data
-/// does not open (<see cref="StoreCorruptException"/> names the place); use <see cref="StoreInspections"/> for such a store.
+/// What opening a store found and did: how much was scanned, how much was valid, how much was cut and why. It never reports corruption: a store with damage to
+/// durable data does not open (<see cref="StoreCorruptException"/> names the place); use <see cref="StoreInspections"/> for such a store.
 /// </summary>
 public sealed record RecoveryReport
 {
@@ -28,8 +28,8 @@ public sealed record RecoveryReport
     public (string Path, long Position)? CutAt { get; init; }
 
     /// <summary>
-    /// What was found instead of a valid record; null when nothing was cut. No later record shows that it was ever flushed, so it is a write that a crash interrupted before
-    /// it was acknowledged as durable, not corruption.
+    /// What was found instead of a valid record; null when nothing was cut. No later record shows that it was ever flushed, so it is a write that a crash
+    /// interrupted before it was acknowledged as durable, not corruption.
     /// </summary>
     public string? CutReason { get; init; }
 

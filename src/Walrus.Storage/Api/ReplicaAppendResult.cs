@@ -24,15 +24,17 @@ public readonly record struct StoredAge(Offset From, TimeSpan Age);
 /// <summary>What the sending node states about replicated batches.</summary>
 public readonly record struct ReplicaOrigin
 {
-    /// <summary>True when offsets that never had an entry may be skipped before the first batch and between batches. False rejects such gaps as missing data.</summary>
+    /// <summary>
+    /// True when offsets that never had an entry may be skipped before the first batch and between batches. False rejects such gaps as missing data.
+    /// </summary>
     public bool MayLeaveOut { get; init; }
 
     /// <summary>True when the sending node has validated every entry of compressed batches, so they are not decompressed again.</summary>
     public bool HasInflated { get; init; }
 
     /// <summary>
-    /// How long ago the sending node stored them, in offset order: a copy is as old as its original, so that retention treats both alike (<see cref="PartitionLog.AgesOf"/>).
-    /// Null for new entries.
+    /// How long ago the sending node stored them, in offset order: a copy is as old as its original, so that retention treats both alike
+    /// (<see cref="PartitionLog.AgesOf"/>). Null for new entries.
     /// </summary>
     public IReadOnlyList<StoredAge>? Ages { get; init; }
 }

@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// What a topic keeps, per partition. An entry is removed when any bound that is set says so. Entries are removed oldest first, and only once they are durable; reads stop
-/// seeing them at once, and disk space is freed in the background.
+/// What a topic keeps, per partition. An entry is removed when any bound that is set says so. Entries are removed oldest first, and only once they are durable;
+/// reads stop seeing them at once, and disk space is freed in the background.
 /// </summary>
 public sealed record RetentionPolicy
 {
@@ -12,7 +12,10 @@ public sealed record RetentionPolicy
     /// <summary>Everything stays until it is trimmed by hand.</summary>
     public static RetentionPolicy Keep { get; } = new();
 
-    /// <summary>Entries stored longer ago are removed, whatever their timestamps say: all before the first younger one. Whole milliseconds, at least one; null keeps all.</summary>
+    /// <summary>
+    /// Entries stored longer ago are removed, whatever their timestamps say: all before the first younger one. Whole milliseconds, at least one; null keeps
+    /// all.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">Below 1 ms or above <see cref="Limits.RetentionAgeMax"/>.</exception>
     public TimeSpan? AgeMax
     {
@@ -31,8 +34,8 @@ public sealed record RetentionPolicy
     }
 
     /// <summary>
-    /// Bytes that a partition keeps, as stored (compressed or not). The oldest entries are removed in steps of about <see cref="Limits.PackIndexStrideBytes"/> while this
-    /// many bytes remain, so a little more may stay. Null keeps all.
+    /// Bytes that a partition keeps, as stored (compressed or not). The oldest entries are removed in steps of about <see cref="Limits.PackIndexStrideBytes"/>
+    /// while this many bytes remain, so a little more may stay. Null keeps all.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">Not positive.</exception>
     public long? BytesMax

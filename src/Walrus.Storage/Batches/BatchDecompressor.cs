@@ -42,7 +42,9 @@ internal sealed class BatchDecompressor(Codecs codecs)
     /// <summary>Whether a batch like this can be inflated here.</summary>
     public bool CanInflate(in BatchHeader header) => codecs.Find(header.Compression) is not null;
 
-    /// <summary>Adds the plain batch to <paramref name="into"/>, which is as before when there is a fault. The checksums of <paramref name="batch"/> are good.</summary>
+    /// <summary>
+    /// Adds the plain batch to <paramref name="into"/>, which is as before when there is a fault. The checksums of <paramref name="batch"/> are good.
+    /// </summary>
     public DecompressFault TryDecompress(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer into)
     {
         DecompressFault fault = TryDecompressUnchecked(batch, header, into, out Span<byte> plain);
@@ -66,7 +68,10 @@ internal sealed class BatchDecompressor(Codecs codecs)
         return DecompressFault.None;
     }
 
-    /// <summary>As <see cref="TryDecompress"/>, for a look at the entries: they are not checked, and the plain batch has no checksum. It lies in <paramref name="room"/>, which has no record more than before.</summary>
+    /// <summary>
+    /// As <see cref="TryDecompress"/>, for a look at the entries: they are not checked, and the plain batch has no checksum. It lies in
+    /// <paramref name="room"/>, which has no record more than before.
+    /// </summary>
     public DecompressFault TryDecompressUnchecked(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer room, out Span<byte> plain)
     {
         plain = default;

@@ -54,8 +54,8 @@ public readonly record struct IntakeRules()
 public readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, IReadOnlyList<int> Refused);
 
 /// <summary>
-/// Validates clients' batches once, down to the last entry, before they become part of a log: a malformed batch that was stored would break every later reader. Memory is
-/// bounded, whatever the bytes claim. Thread-safe.
+/// Validates clients' batches once, down to the last entry, before they become part of a log: a malformed batch that was stored would break every later reader.
+/// Memory is bounded, whatever the bytes claim. Thread-safe.
 /// </summary>
 public sealed class BatchIntake : IDisposable
 {

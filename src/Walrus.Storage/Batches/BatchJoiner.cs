@@ -3,9 +3,9 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Batches;
 
 /// <summary>
-/// Makes one larger plain batch of small ones that follow one another, with or without a hole between them: key, value, headers and time of every entry stay as they are, only the distances
-/// to the batch's first offset and time are written anew. A single batch comes out as it went in, byte for byte. Not thread-safe. Owns a
-/// pooled buffer until disposed.
+/// Makes one larger plain batch of small ones that follow one another, with or without a hole between them: key, value, headers and time of every entry stay as
+/// they are, only the distances to the batch's first offset and time are written anew. A single batch comes out as it went in, byte for byte. Not thread-safe.
+/// Owns a pooled buffer until disposed.
 /// </summary>
 internal sealed class BatchJoiner : IDisposable
 {

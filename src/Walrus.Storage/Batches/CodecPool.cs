@@ -4,8 +4,8 @@ using Walrus.Storage.Inspection;
 namespace Walrus.Storage.Batches;
 
 /// <summary>
-/// What codecs work with, kept for reuse, at most <see cref="Limits.CodecContextsKept"/> of them: each is some hundred kilobytes. One caller at a time has it. After <see cref="Dispose"/> the pool still gives and takes: what
-/// comes back is let go.
+/// What codecs work with, kept for reuse, at most <see cref="Limits.CodecContextsKept"/> of them: each is some hundred kilobytes. One caller at a time has it.
+/// After <see cref="Dispose"/> the pool still gives and takes: what comes back is let go.
 /// </summary>
 internal sealed class CodecPool<T>(Func<T> make) : IDisposable
     where T : IDisposable

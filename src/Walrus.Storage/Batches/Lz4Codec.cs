@@ -8,8 +8,8 @@ using Blocks = K4os.Compression.LZ4.LZ4Codec;
 namespace Walrus.Storage.Batches;
 
 /// <summary>
-/// The LZ4 frame format (https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md), one frame for each batch. Blocks that are written are independent, which Kafka's own reader insists on, and the frame says its
-/// content's size. Checksums inside of a frame are passed over: the batch has its own.
+/// The LZ4 frame format (https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md), one frame for each batch. Blocks that are written are independent, which
+/// Kafka's own reader insists on, and the frame says its content's size. Checksums inside of a frame are passed over: the batch has its own.
 /// </summary>
 internal sealed class Lz4Codec : ICodec
 {

@@ -3,8 +3,9 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage;
 
 /// <summary>
-/// A whole record batch (Kafka's layout, version 2; docs/formats/record-batch.md) that was checked and has no place in a log yet: its offsets count from 0. It is stored, replicated and read as it is; only base offset and
-/// leader epoch are written into it, which its checksum leaves out. Made by <see cref="BatchIntake"/>.
+/// A whole record batch (Kafka's layout, version 2; docs/formats/record-batch.md) that was checked and has no place in a log yet: its offsets count from 0. It
+/// is stored, replicated and read as it is; only base offset and leader epoch are written into it, which its checksum leaves out. Made by
+/// <see cref="BatchIntake"/>.
 /// </summary>
 public readonly struct ReadyBatch
 {
@@ -30,8 +31,8 @@ public readonly struct ReadyBatch
     public ReadOnlyMemory<byte> Bytes { get; }
 
     /// <summary>
-    /// The memory that holds the bytes, if it is reference-counted: then they are not copied, and their header is modified while they are stored. Null for bytes that are
-    /// only borrowed for the call.
+    /// The memory that holds the bytes, if it is reference-counted: then they are not copied, and their header is modified while they are stored. Null for
+    /// bytes that are only borrowed for the call.
     /// </summary>
     public IBatchMemory? Memory { get; init; }
 

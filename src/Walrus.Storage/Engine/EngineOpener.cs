@@ -175,8 +175,9 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         codecs, CodecChoice.Of(options.PackCompression), () => new PackPressure(ring.FullCount, options.JournalFilesMax, writer.End.Offset, options.JournalFileBytes), log);
 
     /// <summary>
-    /// Where a flush follows each append, the stage need not outlive the process. Its file is no part of the store's state: recovery has taken from it what it needs, durably, and an old one
-    /// is gone for good before the next generation begins (<see cref="Begin"/>). That may have the number of one that a power cut took away while the stage kept records of it, which would then look like its own.
+    /// Where a flush follows each append, the stage need not outlive the process. Its file is no part of the store's state: recovery has taken from it what it
+    /// needs, durably, and an old one is gone for good before the next generation begins (<see cref="Begin"/>). That may have the number of one that a power
+    /// cut took away while the stage kept records of it, which would then look like its own.
     /// </summary>
     private JournalStage OpenStage(JournalRing ring)
     {
@@ -216,7 +217,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         IReadOnlyList<JournalFile> walked = outcome.Replay?.Files ?? [];
         var inChain = walked.Select(file => file.File).ToHashSet();
 
-        // Of those that were cut off the newest is used first: were its header still there when an older one has gone, and this opening interrupted, the next one would miss a file between them.
+        // Of those that were cut off the newest is used first: were its header still there when an older one has gone, and this opening interrupted, the next
+        // one would miss a file between them.
         foreach (ScannedFile file in outcome.Scan.JournalFiles.Where(file => !inChain.Contains(file.File)).OrderByDescending(static file => file.Header.Generation))
         {
             context.Ring.AddFree(file.File);

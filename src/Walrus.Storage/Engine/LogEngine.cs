@@ -7,8 +7,8 @@ namespace Walrus.Storage;
 /// The log on one disk: topics in one directory, made durable through one journal. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A failed flush or write is final (<see cref="EngineState.Failed"/>): every waiter and every later append gets a typed error, reads go on, and only disposing and
-/// reopening, which runs recovery, ends that state. The host has to do that.
+/// A failed flush or write is final (<see cref="EngineState.Failed"/>): every waiter and every later append gets a typed error, reads go on, and only disposing
+/// and reopening, which runs recovery, ends that state. The host has to do that.
 /// </remarks>
 public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 {
@@ -85,9 +85,9 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Creates a topic of one partition whose first entry gets offset <paramref name="start"/>, durably whatever the fsync schedule, or returns the existing one, wherever it
-    /// starts. An essential topic is created even when the store has no room for others (<see cref="TooManyTopicsException"/>); use that only for topics that are needed to
-    /// delete others.
+    /// Creates a topic of one partition whose first entry gets offset <paramref name="start"/>, durably whatever the fsync schedule, or returns the existing
+    /// one, wherever it starts. An essential topic is created even when the store has no room for others (<see cref="TooManyTopicsException"/>); use that only
+    /// for topics that are needed to delete others.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond <see cref="Limits.StartOffsetMax"/>.</exception>
     /// <exception cref="TooManyTopicsException">The store has no room for another.</exception>
@@ -108,7 +108,9 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public ValueTask<bool> DeleteTopicAsync(TopicName name, CancellationToken cancellationToken = default) =>
         RunAsync(new DeleteTopicCommand(name, _context), cancellationToken);
 
-    /// <summary>Changes the topic's retention, durably whatever the fsync schedule; it is applied at the next check (<see cref="LogOptions.RetentionInterval"/>).</summary>
+    /// <summary>
+    /// Changes the topic's retention, durably whatever the fsync schedule; it is applied at the next check (<see cref="LogOptions.RetentionInterval"/>).
+    /// </summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public async ValueTask SetRetentionAsync(Topic topic, RetentionPolicy retention, CancellationToken cancellationToken = default)
@@ -127,8 +129,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
         _ = await RunAsync(JournalCommand.Flush(), cancellationToken);
 
     /// <summary>
-    /// Completes when an append would not have to wait for memory: queued appends are bounded, and above the bound the append call itself blocks. A server awaits this before
-    /// it takes more from a connection.
+    /// Completes when an append would not have to wait for memory: queued appends are bounded, and above the bound the append call itself blocks. A server
+    /// awaits this before it takes more from a connection.
     /// </summary>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken = default) =>
         _context.Budget.WaitForRoomAsync(cancellationToken);
@@ -141,8 +143,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) => _context.Events.WatchAsync(cancellationToken);
 
     /// <summary>
-    /// Clean shutdown: finishes what was staged, flushes, packs the journal, and releases the directory. Later appends fail. Never throws for a failed engine: what was
-    /// acknowledged is in the journal.
+    /// Clean shutdown: finishes what was staged, flushes, packs the journal, and releases the directory. Later appends fail. Never throws for a failed engine:
+    /// what was acknowledged is in the journal.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

@@ -6,12 +6,15 @@ namespace Walrus.Storage;
 /// <summary>How to open a <see cref="LogEngine"/>. Read once, at open.</summary>
 public sealed partial record LogOptions
 {
-    /// <summary>The store's directory. Created when missing. Files in it that are not the engine's are left alone and named in <see cref="RecoveryReport.ForeignFiles"/>.</summary>
+    /// <summary>
+    /// The store's directory. Created when missing. Files in it that are not the engine's are left alone and named in
+    /// <see cref="RecoveryReport.ForeignFiles"/>.
+    /// </summary>
     public required string Directory { get; init; }
 
     /// <summary>
-    /// Scopes the store: each key has its own store below <see cref="Directory"/>. Null or empty for none. Any text is a key; <see cref="NamespaceKey"/> maps it to a
-    /// directory name.
+    /// Scopes the store: each key has its own store below <see cref="Directory"/>. Null or empty for none. Any text is a key; <see cref="NamespaceKey"/> maps
+    /// it to a directory name.
     /// </summary>
     public string? InstanceKey { get; init; }
 
@@ -31,14 +34,14 @@ public sealed partial record LogOptions
     public int JournalFilesMax { get; init; } = Limits.JournalFilesDefault;
 
     /// <summary>
-    /// The level of formats at which a new store begins, and to which an older one is raised when it is opened; null for the newest. A store never goes down, and builds that do not know its
-    /// level refuse it.
+    /// The level of formats at which a new store begins, and to which an older one is raised when it is opened; null for the newest. A store never goes down,
+    /// and builds that do not know its level refuse it.
     /// </summary>
     public FormatLevel? Level { get; init; }
 
     /// <summary>
-    /// False leaves an existing store at its level until <see cref="LogEngine.RaiseLevelAsync"/>, so that the build which wrote it can open it again: for a host whose operator decides when there is no
-    /// way back.
+    /// False leaves an existing store at its level until <see cref="LogEngine.RaiseLevelAsync"/>, so that the build which wrote it can open it again: for a
+    /// host whose operator decides when there is no way back.
     /// </summary>
     public bool RaisesLevel { get; init; } = true;
 
@@ -46,8 +49,8 @@ public sealed partial record LogOptions
     public PackCompression PackCompression { get; init; } = PackCompression.None;
 
     /// <summary>
-    /// How the journal is written and read. Null, the default, takes what measures best for <see cref="Fsync"/> on this system (docs/decisions/0001 and 0002). A backend that
-    /// does not work here is replaced by the next best, which <see cref="LogEngine.Backend"/> then names.
+    /// How the journal is written and read. Null, the default, takes what measures best for <see cref="Fsync"/> on this system (docs/decisions/0001 and 0002).
+    /// A backend that does not work here is replaced by the next best, which <see cref="LogEngine.Backend"/> then names.
     /// </summary>
     public JournalBackend? Backend { get; init; }
 

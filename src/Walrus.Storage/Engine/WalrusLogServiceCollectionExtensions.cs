@@ -8,7 +8,10 @@ namespace Walrus.Storage;
 /// <summary>Adds an embedded log to an application's services.</summary>
 public static class WalrusLogServiceCollectionExtensions
 {
-    /// <summary>Adds one <see cref="LogEngine"/> for the whole application, opened when it is needed first and closed with the container. It logs to the application's loggers, unless <paramref name="options"/> name others.</summary>
+    /// <summary>
+    /// Adds one <see cref="LogEngine"/> for the whole application, opened when it is needed first and closed with the container. It logs to the application's
+    /// loggers, unless <paramref name="options"/> name others.
+    /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="options">Where the log is, and what is to differ from the defaults.</param>
     public static IServiceCollection AddWalrusLog(this IServiceCollection services, LogOptions options)

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// Bytes outside of the managed heap, at a multiple of <see cref="Limits.DirectIoBlockBytes"/>: the kernel may read them while the garbage collector runs. There is no
-/// finalizer on purpose: only the owner frees it, once no I/O is in flight.
+/// Bytes outside of the managed heap, at a multiple of <see cref="Limits.DirectIoBlockBytes"/>: the kernel may read them while the garbage collector runs.
+/// There is no finalizer on purpose: only the owner frees it, once no I/O is in flight.
 /// </summary>
 /// <param name="bytes">How many. Their content is undefined.</param>
 internal sealed unsafe class AlignedBuffer(int bytes) : IDisposable

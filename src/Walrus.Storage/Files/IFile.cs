@@ -13,7 +13,8 @@ internal interface IFile : IReadOnlyFile
     void Allocate(long length);
 
     /// <summary>
-    /// The same without writing the zeroes, where the file system can promise the room: half the work for a file that is written once. The first flush of each of its blocks is dearer.
+    /// The same without writing the zeroes, where the file system can promise the room: half the work for a file that is written once. The first flush of each
+    /// of its blocks is dearer.
     /// </summary>
     void Reserve(long length) => Allocate(length);
 

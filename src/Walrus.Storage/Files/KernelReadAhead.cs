@@ -22,7 +22,9 @@ internal static class KernelReadAhead
         }
     }
 
-    /// <summary>Bytes for a device, "major:minor", as <paramref name="system"/> (/sys) has it: a disk, a partition of one, or a file system without a disk of its own.</summary>
+    /// <summary>
+    /// Bytes for a device, "major:minor", as <paramref name="system"/> (/sys) has it: a disk, a partition of one, or a file system without a disk of its own.
+    /// </summary>
     public static long? BytesOf(string device, string system)
     {
         // A partition's directory lies in that of its disk. "disk/.." would not lead there: .NET takes the dots out before the system follows the link.

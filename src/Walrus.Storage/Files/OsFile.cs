@@ -4,7 +4,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Storage.Files;
 
-/// <summary>A file of the operating system; takes <paramref name="handle"/> over. Calls may run at the same time; disposing beside a running call is safe (the handle is counted).</summary>
+/// <summary>
+/// A file of the operating system; takes <paramref name="handle"/> over. Calls may run at the same time; disposing beside a running call is safe (the handle is
+/// counted).
+/// </summary>
 internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
 {
     private const int ZeroBytes = 1024 * 1024;
@@ -184,7 +187,10 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
         return _cannotProbe;
     }
 
-    /// <summary>Asks a file system that copies on write (btrfs) to leave this file's blocks where they are: then those that it has are enough for ever. Others refuse, and need not be asked.</summary>
+    /// <summary>
+    /// Asks a file system that copies on write (btrfs) to leave this file's blocks where they are: then those that it has are enough for ever. Others refuse,
+    /// and need not be asked.
+    /// </summary>
     private void KeepInPlace()
     {
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)

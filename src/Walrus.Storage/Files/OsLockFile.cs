@@ -36,7 +36,8 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
         SafeFileHandle handle;
         try
         {
-            // On Unix FileShare.None is flock(LOCK_EX | LOCK_NB) in the runtime; on Windows, Read keeps other writers out and lets the loser read the holder's process id.
+            // On Unix FileShare.None is flock(LOCK_EX | LOCK_NB) in the runtime; on Windows, Read keeps other writers out and lets the loser read the holder's
+            // process id.
             FileShare share = OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None;
             handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, share);
         }
@@ -63,7 +64,9 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
     /// <inheritdoc/>
     public void Dispose() => _handle.Dispose();
 
-    /// <summary>Where the kernel finds the open file now: another place once it was moved, with a remark once it was deleted. Null where the system does not tell.</summary>
+    /// <summary>
+    /// Where the kernel finds the open file now: another place once it was moved, with a remark once it was deleted. Null where the system does not tell.
+    /// </summary>
     private string? Place()
     {
         if (!OperatingSystem.IsLinux())

@@ -158,8 +158,8 @@ internal sealed class BatchBuilder : IDisposable
     public Mark TakeMark() => new(Count, _end, MaxTimestamp);
 
     /// <summary>
-    /// Whether entries of <paramref name="producer"/> may join the batch: entries without a producer join a batch without one, and a producer's entries join when their
-    /// sequence directly follows.
+    /// Whether entries of <paramref name="producer"/> may join the batch: entries without a producer join a batch without one, and a producer's entries join
+    /// when their sequence directly follows.
     /// </summary>
     public bool MayJoin(ProducerStamp? producer) =>
         Producer is { } own

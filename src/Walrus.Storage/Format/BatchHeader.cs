@@ -155,7 +155,9 @@ internal readonly record struct BatchHeader
         BinaryPrimitives.WriteInt32BigEndian(into[57..], Count);
     }
 
-    /// <summary>Writes the header in front of finished entries, with the length and Kafka's checksum of <paramref name="batch"/>, which is all of the batch.</summary>
+    /// <summary>
+    /// Writes the header in front of finished entries, with the length and Kafka's checksum of <paramref name="batch"/>, which is all of the batch.
+    /// </summary>
     public void Seal(Span<byte> batch)
     {
         Write(batch);

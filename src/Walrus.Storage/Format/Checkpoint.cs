@@ -11,7 +11,9 @@ internal sealed record Checkpoint(
     /// <summary>What the clocks say now; null leaves them out.</summary>
     public StoreInstant? Clock { get; init; }
 
-    /// <summary>The items in the order in which recovery needs them: a topic before its partitions, a partition's bounds before its segments and cursors.</summary>
+    /// <summary>
+    /// The items in the order in which recovery needs them: a topic before its partitions, a partition's bounds before its segments and cursors.
+    /// </summary>
     public IEnumerable<CheckpointItem> Items()
     {
         yield return new CheckpointItem.Counters(NextPartition, NextPack);

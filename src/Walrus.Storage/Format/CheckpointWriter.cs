@@ -9,7 +9,9 @@ internal static class CheckpointWriter
     /// <summary>Bytes of a part before its items.</summary>
     public const int PartHeaderBytes = sizeof(uint) + sizeof(byte);
 
-    /// <summary>The framed and padded records of a checkpoint, made for their places: one behind the other, directly behind the header of a journal file.</summary>
+    /// <summary>
+    /// The framed and padded records of a checkpoint, made for their places: one behind the other, directly behind the header of a journal file.
+    /// </summary>
     public static IReadOnlyList<byte[]> Records(IReadOnlyList<CheckpointItem> items, Generation generation, JournalPosition flushedTo, FrameSalt salt)
     {
         List<byte[]> records = [];

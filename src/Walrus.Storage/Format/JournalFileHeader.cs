@@ -11,7 +11,9 @@ namespace Walrus.Storage.Format;
 /// <param name="Generation">The number of this use of the file; has 32 bits at most (see <see cref="JournalPosition.Packed"/>).</param>
 /// <param name="FileBytes">Bytes of the file.</param>
 /// <param name="OldestLive">The oldest generation that no published pack held when this one began: where recovery begins at the latest.</param>
-/// <param name="Previous">Where the journal before this file ends (generation &lt;&lt; 32 | byte): what lies behind it is cut off. 0 when there is none.</param>
+/// <param name="Previous">
+/// Where the journal before this file ends (generation &lt;&lt; 32 | byte): what lies behind it is cut off. 0 when there is none.
+/// </param>
 /// <param name="Created">When this use began.</param>
 internal readonly record struct JournalFileHeader(
     StoreIdentity Store, Generation Generation, long FileBytes, Generation OldestLive, JournalPosition Previous, EntryTimestamp Created)
@@ -22,7 +24,8 @@ internal readonly record struct JournalFileHeader(
     private static ReadOnlySpan<byte> Magic => "WALRUSJ1"u8;
 
     /// <summary>
-    /// What this use of the file may hold, and with it the whole store: the format version less one. A build that does not know it refuses the store by the version.
+    /// What this use of the file may hold, and with it the whole store: the format version less one. A build that does not know it refuses the store by the
+    /// version.
     /// </summary>
     public FormatLevel Level { get; init; }
 

@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// When this store got a partition's entries: i64 from, i64 time, i64 now, i64 wall. The partition is in the record's frame. Entries from an offset on were stored at that time, up to the next such record;
-/// those before another one comes, at most <see cref="Limits.StoredTimeStep"/> later.
+/// When this store got a partition's entries: i64 from, i64 time, i64 now, i64 wall. The partition is in the record's frame. Entries from an offset on were
+/// stored at that time, up to the next such record; those before another one comes, at most <see cref="Limits.StoredTimeStep"/> later.
 /// </summary>
 /// <param name="From">The first entry of which it speaks.</param>
 /// <param name="Time">When it was stored, by the store's own clock; of a copy, when the original was.</param>
@@ -43,7 +43,9 @@ internal readonly record struct StoreInstant(long Store, long Wall)
     }
 }
 
-/// <summary>Entries from an offset to the next span were stored between two times of the store's clock, and the <see cref="Limits.StoredTimeStep"/> behind the second.</summary>
+/// <summary>
+/// Entries from an offset to the next span were stored between two times of the store's clock, and the <see cref="Limits.StoredTimeStep"/> behind the second.
+/// </summary>
 /// <param name="From">The first entry.</param>
 /// <param name="Begin">Not before this.</param>
 /// <param name="Last">When the last of them began to be stored.</param>

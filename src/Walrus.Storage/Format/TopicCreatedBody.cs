@@ -4,7 +4,9 @@ namespace Walrus.Storage.Format;
 /// <param name="Name">Its name.</param>
 /// <param name="FirstPartition">The id of partition 0; never none.</param>
 /// <param name="Partitions">1 to <see cref="Limits.TopicPartitionsMax"/>.</param>
-/// <param name="Start">The offset of the first entry of each partition, at most <see cref="Limits.StartOffsetMax"/>. 0 in a checkpoint, whose partitions say it themselves.</param>
+/// <param name="Start">
+/// The offset of the first entry of each partition, at most <see cref="Limits.StartOffsetMax"/>. 0 in a checkpoint, whose partitions say it themselves.
+/// </param>
 internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId FirstPartition, int Partitions, Offset Start = default) : IRecordBody<TopicCreatedBody>
 {
     /// <summary>Bytes of the body.</summary>

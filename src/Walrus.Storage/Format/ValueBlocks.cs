@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// Copies values that are read together and used together into few arrays: a thousand small ones cost the collector more than their copies cost. Keeping one value alive
-/// keeps its whole block.
+/// Copies values that are read together and used together into few arrays: a thousand small ones cost the collector more than their copies cost. Keeping one
+/// value alive keeps its whole block.
 /// </summary>
 /// <param name="bytesExpected">Bytes of all values, about: a block is no larger.</param>
 internal struct ValueBlocks(int bytesExpected)

@@ -12,7 +12,9 @@ namespace Walrus.Storage.Inspection;
 /// </summary>
 internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<FoundDamage> damages, StoreIdentity identity, EntryCheck entries, CancellationToken cancellation)
 {
-    /// <summary>Looks at <paramref name="pack"/>, of which there is a file, or the journal file that it kept; reads all batches when <paramref name="deep"/>.</summary>
+    /// <summary>
+    /// Looks at <paramref name="pack"/>, of which there is a file, or the journal file that it kept; reads all batches when <paramref name="deep"/>.
+    /// </summary>
     public void Look(SurveyedPack pack, bool deep)
     {
         using IFile? file = pack.Length is null ? null : TryOpen(pack.Path);
@@ -54,7 +56,10 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
         }
     }
 
-    /// <summary>Null, with the damage noted, when there is no file any more: an engine that has the store open merges packs, and each look at a large one takes its time.</summary>
+    /// <summary>
+    /// Null, with the damage noted, when there is no file any more: an engine that has the store open merges packs, and each look at a large one takes its
+    /// time.
+    /// </summary>
     private IFile? TryOpen(string path)
     {
         try
@@ -103,8 +108,8 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
     }
 
     /// <summary>
-    /// Reads the batches in the pack itself or in its kept journal file. Without a footer, every place where a record may stand; with it, each run as far as it is still
-    /// readable. Where <paramref name="generation"/> is unknown, the records tell it.
+    /// Reads the batches in the pack itself or in its kept journal file. Without a footer, every place where a record may stand; with it, each run as far as it
+    /// is still readable. Where <paramref name="generation"/> is unknown, the records tell it.
     /// </summary>
     private void Scan(IFile file, string path, SurveyedPack pack, PieceRank rank, PackReader? reader, Generation? generation)
     {

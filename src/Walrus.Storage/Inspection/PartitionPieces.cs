@@ -40,7 +40,9 @@ internal sealed class PartitionPieces(PartitionId id)
     /// <summary>Adds a whole piece.</summary>
     public void Add(Piece piece) => _pieces.Add(piece);
 
-    /// <summary>Forgets entries at and past <paramref name="end"/>: they were cut, or a later checkpoint says that they never counted. Packs are not known yet.</summary>
+    /// <summary>
+    /// Forgets entries at and past <paramref name="end"/>: they were cut, or a later checkpoint says that they never counted. Packs are not known yet.
+    /// </summary>
     public void CutTo(Offset end)
     {
         for (int i = _pieces.Count - 1; i >= 0; i--)

@@ -7,8 +7,8 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>
-/// A whole batch, of which the entries below <paramref name="Next"/> count; <paramref name="Bytes"/> are good until the next one is asked for. Its record begins at
-/// <paramref name="Position"/> of the file.
+/// A whole batch, of which the entries below <paramref name="Next"/> count; <paramref name="Bytes"/> are good until the next one is asked for. Its record
+/// begins at <paramref name="Position"/> of the file.
 /// </summary>
 internal readonly record struct FoundBatch(BatchHeader Header, ReadOnlyMemory<byte> Bytes, long Position, Offset Next);
 

@@ -46,7 +46,10 @@ public sealed record StoreInspection
 /// <summary>What opening the store would do, determined by running the engine's recovery on read-only files.</summary>
 /// <param name="Opens">The engine would open it.</param>
 /// <param name="Refusal">Why it would not; null when it would.</param>
-/// <param name="Report">What recovery would report: what was scanned, what is valid, what would be cut; null when it would refuse, and when a store in use was written too fast to tell.</param>
+/// <param name="Report">
+/// What recovery would report: what was scanned, what is valid, what would be cut; null when it would refuse, and when a store in use was written too fast to
+/// tell.
+/// </param>
 public sealed record OpeningInspection(bool Opens, string? Refusal, RecoveryReport? Report);
 
 /// <summary>A topic as the store's files tell of it.</summary>

@@ -5,8 +5,8 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Inspects a store without opening it: its contents, its damage, and what opening would do. Nothing is written, no lock is kept, and a store that another process has open
-/// can be inspected too, though it changes meanwhile. For tools and tests; not needed to use a log.
+/// Inspects a store without opening it: its contents, its damage, and what opening would do. Nothing is written, no lock is kept, and a store that another
+/// process has open can be inspected too, though it changes meanwhile. For tools and tests; not needed to use a log.
 /// </summary>
 public static class StoreInspections
 {
@@ -37,8 +37,8 @@ public static class StoreInspections
     }
 
     /// <summary>
-    /// All intact entries, a batch at a time: by topic, partition and offset. Where offsets jump, entries are missing. Intact entries after a torn tail are included. Reads
-    /// the store twice. No engine can open it until the enumeration ends.
+    /// All intact entries, a batch at a time: by topic, partition and offset. Where offsets jump, entries are missing. Intact entries after a torn tail are
+    /// included. Reads the store twice. No engine can open it until the enumeration ends.
     /// </summary>
     /// <param name="directory">The store's. Nothing in it is changed.</param>
     /// <param name="topics">The topics, in this order; unknown ones are skipped. Null for all, by name.</param>

@@ -4,8 +4,8 @@ using Walrus.Storage.Files;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>
-/// Whether an engine has the store open, found out without writing: a shared lock on the lock file can be had exactly when no engine holds the exclusive one. While it is
-/// held no engine can open the store.
+/// Whether an engine has the store open, found out without writing: a shared lock on the lock file can be had exactly when no engine holds the exclusive one.
+/// While it is held no engine can open the store.
 /// </summary>
 /// <param name="Held">The shared lock; null when an engine has the store open, or there is no lock file.</param>
 /// <param name="IsInUse">True when an engine has the store open.</param>

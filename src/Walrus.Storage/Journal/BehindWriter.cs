@@ -3,7 +3,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Has the kernel write the journal file to the disk on the thread pool, while appends go on: telling it takes as long as the disk needs to take the bytes. Only a help: a writer that is too far ahead does it itself.
+/// Has the kernel write the journal file to the disk on the thread pool, while appends go on: telling it takes as long as the disk needs to take the bytes.
+/// Only a help: a writer that is too far ahead does it itself.
 /// </summary>
 internal sealed class BehindWriter : PoolJob
 {

@@ -1,9 +1,9 @@
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Decides how long the committer waits for the callers it has just answered before it begins the next group. Callers that append again at once would otherwise split into
-/// two halves, each waiting for the other's flush: twice as many flushes for the same entries. The idea is PostgreSQL's commit_delay, without a time to configure: waiting
-/// ends when no more callers arrive, or when another flush would have taken no longer, as with callers that arrive at their own pace.
+/// Decides how long the committer waits for the callers it has just answered before it begins the next group. Callers that append again at once would otherwise
+/// split into two halves, each waiting for the other's flush: twice as many flushes for the same entries. The idea is PostgreSQL's commit_delay, without a time
+/// to configure: waiting ends when no more callers arrive, or when another flush would have taken no longer, as with callers that arrive at their own pace.
 /// </summary>
 internal sealed class CommitDelay
 {
@@ -42,7 +42,10 @@ internal sealed class CommitDelay
         return true;
     }
 
-    /// <summary>Whether another look at the staged bytes is worth it, after having <paramref name="waited"/>. When it was in vain altogether, the next groups go without.</summary>
+    /// <summary>
+    /// Whether another look at the staged bytes is worth it, after having <paramref name="waited"/>. When it was in vain altogether, the next groups go
+    /// without.
+    /// </summary>
     public bool ShouldWait(long stagedBytes, TimeSpan waited)
     {
         if (stagedBytes >= _target)

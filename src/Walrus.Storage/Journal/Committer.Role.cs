@@ -8,12 +8,12 @@ internal sealed partial class Committer
     private static readonly TimeSpan RolePatience = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
-    /// Takes the role for a write without a queue; <see cref="ReturnRole"/> follows. False when another thread holds it for longer than a moment, or anything waits: a
-    /// caller's earlier appends may be among it, and nothing may overtake them. False for good once the engine has stopped or failed.
+    /// Takes the role for a write without a queue; <see cref="ReturnRole"/> follows. False when another thread holds it for longer than a moment, or anything
+    /// waits: a caller's earlier appends may be among it, and nothing may overtake them. False for good once the engine has stopped or failed.
     /// </summary>
     /// <param name="blocks">
-    /// The caller blocks until its append is done, so it may sleep until the role is free. With more writers than cores the holder is often not running; the queue would then cost
-    /// every append two changes of threads.
+    /// The caller blocks until its append is done, so it may sleep until the role is free. With more writers than cores the holder is often not running; the
+    /// queue would then cost every append two changes of threads.
     /// </param>
     public bool TryTakeRole(bool blocks)
     {

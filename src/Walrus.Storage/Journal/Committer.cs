@@ -3,9 +3,9 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// The one writer of the journal: takes all work that waits, writes it, flushes once for the whole group, completes it (group commit). A thread of its own does so under
-/// load. A caller that finds it idle may take the role for one group, which saves a lone caller the change of threads (measured on 2 cores: 10.7 k instead of 8.5 k durable
-/// appends/s).
+/// The one writer of the journal: takes all work that waits, writes it, flushes once for the whole group, completes it (group commit). A thread of its own does
+/// so under load. A caller that finds it idle may take the role for one group, which saves a lone caller the change of threads (measured on 2 cores: 10.7 k
+/// instead of 8.5 k durable appends/s).
 /// </summary>
 /// <remarks>
 /// When the ring has no file for the next record, work stays queued and only urgent work, which makes room, goes on in the reserve of the
@@ -62,7 +62,10 @@ internal sealed partial class Committer : IDisposable
     /// <summary>Counts the works handed over that are a barrier (<see cref="StagedWork.IsBarrier"/>).</summary>
     public int Barriers => Volatile.Read(ref _barriers);
 
-    /// <summary>Held while a caller enqueues commands that must be committed as one group: no group begins meanwhile, for <see cref="Limits.WriteGroupPatience"/> at most.</summary>
+    /// <summary>
+    /// Held while a caller enqueues commands that must be committed as one group: no group begins meanwhile, for <see cref="Limits.WriteGroupPatience"/> at
+    /// most.
+    /// </summary>
     public Lock Together => _together;
 
     public void Start() => _worker.Start();

@@ -3,8 +3,9 @@ using Walrus.Storage.Files;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Keeps entries from filling the volume to the last byte: they are refused while less is free than the journal ring may hold and two files more, and while the engine finds no room. What the journal holds can
-/// then still be packed, the store be opened, and topics be trimmed and deleted, which all take a little space before they free any. Thread-safe.
+/// Keeps entries from filling the volume to the last byte: they are refused while less is free than the journal ring may hold and two files more, and while the
+/// engine finds no room. What the journal holds can then still be packed, the store be opened, and topics be trimmed and deleted, which all take a little space
+/// before they free any. Thread-safe.
 /// </summary>
 /// <param name="files">Says how much is free.</param>
 /// <param name="directory">The store's.</param>
@@ -14,7 +15,9 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
 {
     private volatile DiskFullException? _refusal;
 
-    /// <summary>For a ring of so many files: one more than it has may be needed to open the store, and packs are a little larger than what is in them.</summary>
+    /// <summary>
+    /// For a ring of so many files: one more than it has may be needed to open the store, and packs are a little larger than what is in them.
+    /// </summary>
     public static long BytesFor(long fileBytes, int filesMax) => fileBytes * (filesMax + 2);
 
     /// <summary>Entries are refused since, or are taken again. Raised by the thread that has found it out, which waits.</summary>

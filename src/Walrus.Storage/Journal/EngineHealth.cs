@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Whether the engine may still write. The first failure wins and is final: after a failed flush the disk's contents are unknown, so only reopening, with its recovery, ends
-/// that state.
+/// Whether the engine may still write. The first failure wins and is final: after a failed flush the disk's contents are unknown, so only reopening, with its
+/// recovery, ends that state.
 /// </summary>
 internal sealed class EngineHealth(Type engine)
 {

@@ -75,8 +75,8 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     }
 
     /// <summary>
-    /// Writes out a group and makes it durable in one step, then publishes it; false when that is not one step here: nothing has happened then. Under the committer's role.
-    /// Readers that ask for no durability see the group one flush later than if it were written first.
+    /// Writes out a group and makes it durable in one step, then publishes it; false when that is not one step here: nothing has happened then. Under the
+    /// committer's role. Readers that ask for no durability see the group one flush later than if it were written first.
     /// </summary>
     /// <exception cref="StorageException">The write or the flush failed, which is final.</exception>
     public bool TryWriteOutAndFlush(List<StagedWork> group)

@@ -3,7 +3,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Flushes by the clock, and early when much is unflushed, so that no durable append waits behind a bulk load. Beside appends, on the thread pool; one flush at a time.
+/// Flushes by the clock, and early when much is unflushed, so that no durable append waits behind a bulk load. Beside appends, on the thread pool; one flush at
+/// a time.
 /// </summary>
 internal sealed class IntervalFlusher : PoolJob, IDisposable
 {

@@ -2,7 +2,9 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>A queued change with one waiter that awaits its result: creating a topic, sealing a segment, publishing a pack, a flush. Rare, so it allocates.</summary>
+/// <summary>
+/// A queued change with one waiter that awaits its result: creating a topic, sealing a segment, publishing a pack, a flush. Rare, so it allocates.
+/// </summary>
 internal abstract class JournalCommand<T> : StagedWork
 {
     private readonly TaskCompletionSource<T> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -42,7 +44,9 @@ internal abstract class JournalCommand<T> : StagedWork
     {
     }
 
-    /// <summary>Ends the command without a record, for a mistake of its caller that shows when its turn comes. True, as the result of <see cref="StagedWork.TryWrite"/>.</summary>
+    /// <summary>
+    /// Ends the command without a record, for a mistake of its caller that shows when its turn comes. True, as the result of <see cref="StagedWork.TryWrite"/>.
+    /// </summary>
     protected bool Refuse(StorageException reason)
     {
         _refusal = reason;

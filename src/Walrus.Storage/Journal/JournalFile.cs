@@ -4,8 +4,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// One file of the ring in one of its uses (a generation). Written by the committer only; read by any thread. A recycled file becomes a new <see cref="JournalFile"/> over the
-/// same <see cref="IJournalFile"/>, so a reader that still holds the old one notices.
+/// One file of the ring in one of its uses (a generation). Written by the committer only; read by any thread. A recycled file becomes a new
+/// <see cref="JournalFile"/> over the same <see cref="IJournalFile"/>, so a reader that still holds the old one notices.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -42,7 +42,8 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
     public JournalPosition EndPosition => new(Generation, End);
 
     /// <summary>
-    /// Keeps little on its way to the disk (<see cref="Limits.JournalBehindBytesMax"/>), so that a flush never has much to write. Null leaves it to the kernel and to flushes.
+    /// Keeps little on its way to the disk (<see cref="Limits.JournalBehindBytesMax"/>), so that a flush never has much to write. Null leaves it to the kernel
+    /// and to flushes.
     /// </summary>
     public BehindWriter? WritesBehind { get; init; }
 
@@ -187,8 +188,8 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
     }
 
     /// <summary>
-    /// Has the kernel write what is in the file, a piece at a time, and waits for the pieces before those. Thread-safe: one caller works at a time, and one that arrives
-    /// meanwhile does what is left.
+    /// Has the kernel write what is in the file, a piece at a time, and waits for the pieces before those. Thread-safe: one caller works at a time, and one
+    /// that arrives meanwhile does what is left.
     /// </summary>
     public void WriteBehind()
     {

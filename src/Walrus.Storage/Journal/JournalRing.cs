@@ -27,7 +27,8 @@ internal sealed class JournalRing : IDisposable
     private int _nextSlot;
 
     /// <summary>
-    /// A ring over the files of <paramref name="found"/>; <see cref="AddFull"/> and <see cref="AddFree"/> say what they are used for. New ones get numbers from <paramref name="nextNumber"/> on, above those of kept files.
+    /// A ring over the files of <paramref name="found"/>; <see cref="AddFull"/> and <see cref="AddFree"/> say what they are used for. New ones get numbers from
+    /// <paramref name="nextNumber"/> on, above those of kept files.
     /// </summary>
     public JournalRing(IFileSystem files, string directory, long fileBytes, int filesMax, IReadOnlyList<IJournalFile> found, int nextNumber)
     {
@@ -46,7 +47,9 @@ internal sealed class JournalRing : IDisposable
     /// <summary>Bytes of each new file.</summary>
     public long FileBytes => _fileBytes;
 
-    /// <summary>What the ring will still take of the disk until it has all its files. What the spare file has is as good as free: it is there for when nothing else is.</summary>
+    /// <summary>
+    /// What the ring will still take of the disk until it has all its files. What the spare file has is as good as free: it is there for when nothing else is.
+    /// </summary>
     public long BytesToCome
     {
         get
@@ -58,7 +61,10 @@ internal sealed class JournalRing : IDisposable
         }
     }
 
-    /// <summary>False for files that are mostly written once: then their room is only reserved. Where a flush follows each append, blocks that were written before take three times as many.</summary>
+    /// <summary>
+    /// False for files that are mostly written once: then their room is only reserved. Where a flush follows each append, blocks that were written before take
+    /// three times as many.
+    /// </summary>
     public bool FillsFiles { get; init; } = true;
 
     /// <summary>How files are opened now.</summary>
@@ -156,8 +162,8 @@ internal sealed class JournalRing : IDisposable
     }
 
     /// <summary>
-    /// Removes the oldest full file, which must be <paramref name="file"/>: it is history from here on, and is never written again. A new file takes its place when one is
-    /// needed.
+    /// Removes the oldest full file, which must be <paramref name="file"/>: it is history from here on, and is never written again. A new file takes its place
+    /// when one is needed.
     /// </summary>
     public void Keep(JournalFile file)
     {
@@ -204,8 +210,8 @@ internal sealed class JournalRing : IDisposable
     }
 
     /// <summary>
-    /// Makes a file that only the next opening takes, which always needs one: so a store opens on a volume that others have filled. Where there is one already, or no room, nothing happens. The caller of
-    /// <see cref="TryPrepare"/> calls it.
+    /// Makes a file that only the next opening takes, which always needs one: so a store opens on a volume that others have filled. Where there is one already,
+    /// or no room, nothing happens. The caller of <see cref="TryPrepare"/> calls it.
     /// </summary>
     /// <exception cref="StorageException">The disk has failed.</exception>
     public void KeepSpare()
@@ -327,7 +333,9 @@ internal sealed class JournalRing : IDisposable
         return spare;
     }
 
-    /// <summary>Makes a file under a name of its own, which it gives: a file of the ring's name always has its full length, so a shorter one was damaged.</summary>
+    /// <summary>
+    /// Makes a file under a name of its own, which it gives: a file of the ring's name always has its full length, so a shorter one was damaged.
+    /// </summary>
     private string Make(bool fills)
     {
         string unfinished = Path.Combine(_directory, JournalFileName.Of(_nextSlot) + JournalFileName.UnfinishedSuffix);

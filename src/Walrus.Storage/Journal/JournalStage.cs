@@ -73,7 +73,9 @@ internal sealed unsafe class JournalStage : IDisposable
         }
     }
 
-    /// <summary>The bytes of the journal file from a position on, up to the ring's end. The caller must keep the stage from being overwritten and closed.</summary>
+    /// <summary>
+    /// The bytes of the journal file from a position on, up to the ring's end. The caller must keep the stage from being overwritten and closed.
+    /// </summary>
     public ReadOnlySpan<byte> Piece(int position, int bytes)
     {
         int at = Index(position);

@@ -63,7 +63,8 @@ internal sealed class JournalWriter
     }
 
     /// <summary>
-    /// The oldest generation that an opening after a power cut may walk: what the newest header says that is known to be durable. The bytes of a kept file must stay as they are until then.
+    /// The oldest generation that an opening after a power cut may walk: what the newest header says that is known to be durable. The bytes of a kept file must
+    /// stay as they are until then.
     /// </summary>
     public Generation OldestWalked => Volatile.Read(ref _walk) is var walk && FlushedTo.Generation >= walk.Began ? walk.Oldest : walk.OldestBefore;
 
@@ -93,7 +94,10 @@ internal sealed class JournalWriter
     /// <summary>False where a flush follows each append: then nothing else is to write to the disk.</summary>
     public bool WritesBehind { get; init; }
 
-    /// <summary>Bytes that may be unflushed before a flush is forced: no bound where the disk gets everything soon without that (<see cref="JournalFile.WritesBehind"/>).</summary>
+    /// <summary>
+    /// Bytes that may be unflushed before a flush is forced: no bound where the disk gets everything soon without that
+    /// (<see cref="JournalFile.WritesBehind"/>).
+    /// </summary>
     public long UnflushedBytesMax => WritesBehind && Current.File.CanWriteBehind ? long.MaxValue : Limits.UnflushedBytesMax;
 
     /// <summary>How it writes.</summary>
@@ -128,7 +132,8 @@ internal sealed class JournalWriter
     }
 
     /// <summary>
-    /// Goes on in the next file, whose header says the higher level; false when none is ready. In force with the first record behind it: what is durable of those makes the header durable, too.
+    /// Goes on in the next file, whose header says the higher level; false when none is ready. In force with the first record behind it: what is durable of
+    /// those makes the header durable, too.
     /// </summary>
     public bool TryRaise(FormatLevel level)
     {
@@ -210,7 +215,9 @@ internal sealed class JournalWriter
         _next += padded;
     }
 
-    /// <summary>Everything so far is safe against a killed process, in a kept stage or in the file, and may be read. Call before acknowledging or publishing it.</summary>
+    /// <summary>
+    /// Everything so far is safe against a killed process, in a kept stage or in the file, and may be read. Call before acknowledging or publishing it.
+    /// </summary>
     public void WriteOut()
     {
         JournalFile current = Current;
@@ -345,8 +352,8 @@ internal sealed class JournalWriter
     }
 
     /// <summary>
-    /// A generation begins only once the one before it is on disk with its header and checkpoint: were two of them unflushed, a power cut could keep the second header and
-    /// lose the first, and recovery would miss a file although nothing was damaged. Mostly done long before.
+    /// A generation begins only once the one before it is on disk with its header and checkpoint: were two of them unflushed, a power cut could keep the second
+    /// header and lose the first, and recovery would miss a file although nothing was damaged. Mostly done long before.
     /// </summary>
     private void Anchor(JournalFile current)
     {

@@ -4,8 +4,8 @@ using Walrus.Storage.Files.Backends;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Writes to journal files. Where the file system may need room for what is overwritten and has none, because another program has taken the last of the volume, a write waits for it: what it holds may be on its way to
-/// acknowledgement, and what is behind it in memory builds on it. New entries are refused meanwhile.
+/// Writes to journal files. Where the file system may need room for what is overwritten and has none, because another program has taken the last of the volume,
+/// a write waits for it: what it holds may be on its way to acknowledgement, and what is behind it in memory builds on it. New entries are refused meanwhile.
 /// </summary>
 internal sealed class PatientWrites
 {

@@ -2,7 +2,9 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>Looks now and then whether the store's directory is still where it was opened, and ends the engine when it is not: its writes would be lost.</summary>
+/// <summary>
+/// Looks now and then whether the store's directory is still where it was opened, and ends the engine when it is not: its writes would be lost.
+/// </summary>
 internal sealed class PlaceWatch : IDisposable
 {
     private readonly Timer? _timer;

@@ -3,8 +3,8 @@ using Walrus.Storage.Inspection;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Bounds the bytes that callers have handed over and the committer has not yet written. Above the bound, <see cref="Take"/> blocks its caller: order is kept and memory is
-/// bounded even when a caller starts appends without awaiting them. A caller that must not block awaits <see cref="WaitForRoomAsync"/> first.
+/// Bounds the bytes that callers have handed over and the committer has not yet written. Above the bound, <see cref="Take"/> blocks its caller: order is kept
+/// and memory is bounded even when a caller starts appends without awaiting them. A caller that must not block awaits <see cref="WaitForRoomAsync"/> first.
 /// </summary>
 internal sealed class StagingBudget
 {

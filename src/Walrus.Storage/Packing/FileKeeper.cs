@@ -7,8 +7,9 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing;
 
 /// <summary>
-/// Makes history of a full journal file without writing its entries again: the file is made durable, and a pack that has only the indexes of its runs is written beside it. Publishing that pack is the one step that
-/// turns the file from journal into history; before it, a crash leaves a journal file like any other and an index that no record names.
+/// Makes history of a full journal file without writing its entries again: the file is made durable, and a pack that has only the indexes of its runs is
+/// written beside it. Publishing that pack is the one step that turns the file from journal into history; before it, a crash leaves a journal file like any
+/// other and an index that no record names.
 /// </summary>
 internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSet shelf, Flusher flusher)
 {
@@ -38,7 +39,8 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
     }
 
     /// <summary>
-    /// The newest kept files stay in the page cache, for followers and consumers that are a little behind. Older ones leave it, because the kernel gives their pages to the next file more cheaply than fresh ones.
+    /// The newest kept files stay in the page cache, for followers and consumers that are a little behind. Older ones leave it, because the kernel gives their
+    /// pages to the next file more cheaply than fresh ones.
     /// </summary>
     private void KeepCached(JournalFile file)
     {

@@ -31,8 +31,8 @@ internal sealed record HistoryBounds(int StretchBytesMin = Limits.KeptStretchByt
 }
 
 /// <summary>
-/// Whether a full journal file is kept as it is, or its entries are written again into a pack, sorted and joined. Pure. Writing everything once is what a fast writer gains; many partitions with small
-/// batches gain more from a pack.
+/// Whether a full journal file is kept as it is, or its entries are written again into a pack, sorted and joined. Pure. Writing everything once is what a fast
+/// writer gains; many partitions with small batches gain more from a pack.
 /// </summary>
 internal static class HistoryPolicy
 {

@@ -4,11 +4,15 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing;
 
-/// <summary>Makes history of full journal files: keeps a file as it is where that is good history already (<see cref="HistoryPolicy"/>), else writes its entries into a pack.</summary>
+/// <summary>
+/// Makes history of full journal files: keeps a file as it is where that is good history already (<see cref="HistoryPolicy"/>), else writes its entries into a
+/// pack.
+/// </summary>
 internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKeeper keeper, HistoryBounds bounds, bool compresses)
 {
     /// <summary>
-    /// Where each append is flushed, recycled files take three times as many, and nothing is kept. Nor is it while the disk is nearly full: packing frees a file, keeping takes a new one.
+    /// Where each append is flushed, recycled files take three times as many, and nothing is kept. Nor is it while the disk is nearly full: packing frees a
+    /// file, keeping takes a new one.
     /// </summary>
     private bool MayKeep => !context.FlushesEach && context.Writer.Level >= StoreLevels.KeptFiles && context.Reserve.Refusal is null;
 
@@ -45,7 +49,9 @@ internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKe
         context.Events.Watched?.Raise(new EngineEvent.PackPublished((long)pack.Body.Pack.Value, (long)pack.Body.Generation.Value, pack.Body.FileBytes));
     }
 
-    /// <summary>Takes <paramref name="full"/> out of the journal, once <paramref name="pack"/> is published, or null because nothing in the file is needed.</summary>
+    /// <summary>
+    /// Takes <paramref name="full"/> out of the journal, once <paramref name="pack"/> is published, or null because nothing in the file is needed.
+    /// </summary>
     public void Retire(JournalFile full, WrittenPack? pack)
     {
         if (pack is not null)

@@ -5,8 +5,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Packing;
 
 /// <summary>
-/// Keeps the ring turning, on a thread of its own: gets the next file ready in time, makes history of full files and frees those that were packed. When the disk has no room
-/// it tells the waiters, and retries.
+/// Keeps the ring turning, on a thread of its own: gets the next file ready in time, makes history of full files and frees those that were packed. When the
+/// disk has no room it tells the waiters, and retries.
 /// </summary>
 internal sealed class JournalArchiver : IDisposable
 {
@@ -184,7 +184,8 @@ internal sealed class JournalArchiver : IDisposable
     }
 
     /// <summary>
-    /// Between two pieces of a pack: leaves the disk to the flushes of the journal for a moment, which wait behind a pack that is written at once. Not when the journal may need the file soon.
+    /// Between two pieces of a pack: leaves the disk to the flushes of the journal for a moment, which wait behind a pack that is written at once. Not when the
+    /// journal may need the file soon.
     /// </summary>
     private void Rest()
     {
@@ -204,7 +205,8 @@ internal sealed class JournalArchiver : IDisposable
     }
 
     /// <summary>
-    /// Makes the pack's record durable. Files are kept behind a fast writer, and a flush by the committer would stop its appends until the disk has caught up: so this thread flushes, beside them.
+    /// Makes the pack's record durable. Files are kept behind a fast writer, and a flush by the committer would stop its appends until the disk has caught up:
+    /// so this thread flushes, beside them.
     /// </summary>
     private void Publish(WrittenPack pack)
     {

@@ -4,8 +4,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Reads the runs of a pack whose batches lie in a kept journal file. They lie there as they were appended, those of all partitions among one another, and the pack's
-/// indexes name the stretches of each run. A run comes with its row in the pack's footer. Thread-safe; the files stay the caller's.
+/// Reads the runs of a pack whose batches lie in a kept journal file. They lie there as they were appended, those of all partitions among one another, and the
+/// pack's indexes name the stretches of each run. A run comes with its row in the pack's footer. Thread-safe; the files stay the caller's.
 /// </summary>
 /// <param name="pack">The pack, which has the indexes.</param>
 /// <param name="kept">The journal file, which has the batches.</param>

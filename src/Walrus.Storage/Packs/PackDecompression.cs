@@ -6,7 +6,10 @@ namespace Walrus.Storage.Packs;
 /// <summary>Makes plain records of what was read from a pack or a journal file.</summary>
 internal static class PackDecompression
 {
-    /// <summary>Whether a batch is compressed that reaches beyond <paramref name="from"/>; with <paramref name="mayBeCompressed"/> only one that is ours, or is given in part because it reaches beyond the bounds.</summary>
+    /// <summary>
+    /// Whether a batch is compressed that reaches beyond <paramref name="from"/>; with <paramref name="mayBeCompressed"/> only one that is ours, or is given in
+    /// part because it reaches beyond the bounds.
+    /// </summary>
     public static bool IsNeeded(in PackBatches read, Offset from, Offset until, bool mayBeCompressed)
     {
         foreach (ReadOnlySpan<byte> batch in read)

@@ -4,8 +4,8 @@ namespace Walrus.Storage.Packs;
 
 /// <summary>
 /// The first block of a pack (docs/formats/pack.md). Little-endian:
-/// <c>0 magic "WALRUSP1", 8 u32 version, 12 store id (16 bytes), 28 u32 salt, 32 u64 pack id, 40 u64 source generation, 48 u32 journal file, 4092 u32 CRC-32C</c>.
-/// The journal file stands there in version 2 only, which is that of packs whose batches lie in a kept journal file.
+/// <c>0 magic "WALRUSP1", 8 u32 version, 12 store id (16 bytes), 28 u32 salt, 32 u64 pack id, 40 u64 source generation, 48 u32 journal file, 4092 u32
+/// CRC-32C</c>. The journal file stands there in version 2 only, which is that of packs whose batches lie in a kept journal file.
 /// </summary>
 /// <param name="Store">Whose file it is.</param>
 /// <param name="Id">The number that the file's name says too.</param>

@@ -5,8 +5,8 @@ namespace Walrus.Storage.Packs;
 /// <summary>
 /// One item of a run's sparse index: the stretch from one batch to the next item's. The first item is the run's first batch, then the first
 /// batch that begins at least <see cref="Limits.PackIndexStrideBytes"/> further on, and so on.
-/// 24 bytes: <c>i64 base offset, i64 file position, i64 latest time in the stretch</c>. Of a kept journal file, where a partition's batches need not lie side by side, an item stands for
-/// <see cref="Bytes"/> that do: <c>i64 base offset, u32 file position, u32 bytes, i64 latest time</c>.
+/// 24 bytes: <c>i64 base offset, i64 file position, i64 latest time in the stretch</c>. Of a kept journal file, where a partition's batches need not lie side
+/// by side, an item stands for <see cref="Bytes"/> that do: <c>i64 base offset, u32 file position, u32 bytes, i64 latest time</c>.
 /// </summary>
 internal readonly record struct PackIndexItem(Offset Base, long Position, EntryTimestamp MaxTimestamp)
 {

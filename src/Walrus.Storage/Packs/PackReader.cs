@@ -9,8 +9,8 @@ namespace Walrus.Storage.Packs;
 /// at a time: there is no state but the open files.
 /// </summary>
 /// <remarks>
-/// A pack may have only the indexes of batches that lie in a kept journal file (<see cref="KeptFileReader"/>). This is transparent to readers: positions are those of the
-/// file that has the batches.
+/// A pack may have only the indexes of batches that lie in a kept journal file (<see cref="KeptFileReader"/>). This is transparent to readers: positions are
+/// those of the file that has the batches.
 /// </remarks>
 internal sealed class PackReader : IDisposable
 {
@@ -185,7 +185,8 @@ internal sealed class PackReader : IDisposable
 
     /// <summary>
     /// Reads as many whole records from <paramref name="position"/> on as fit into <paramref name="into"/>, at most to the run's end or to
-    /// one that is damaged, and checks each; the damage is thrown when it comes first. When not even the first fits, nothing is read and <see cref="PackBatches.BytesNeeded"/> says how much it needs.
+    /// one that is damaged, and checks each; the damage is thrown when it comes first. When not even the first fits, nothing is read and
+    /// <see cref="PackBatches.BytesNeeded"/> says how much it needs.
     /// </summary>
     /// <param name="run">One of <see cref="Runs"/>.</param>
     /// <param name="position">From <see cref="Seek"/> or <see cref="PackBatches.Next"/>; the run's end reads nothing.</param>

@@ -33,7 +33,10 @@ internal sealed class PackRunBuilder
     /// <summary>The offset after the last entry.</summary>
     public Offset Next { get; private set; }
 
-    /// <summary>Counts a batch of <paramref name="plainBytes"/> without compression, that begins at <paramref name="position"/> and whose entries' times lie from <paramref name="min"/> to <paramref name="max"/>.</summary>
+    /// <summary>
+    /// Counts a batch of <paramref name="plainBytes"/> without compression, that begins at <paramref name="position"/> and whose entries' times lie from
+    /// <paramref name="min"/> to <paramref name="max"/>.
+    /// </summary>
     public void Add(in BatchHeader batch, int plainBytes, long position, EntryTimestamp min, EntryTimestamp max)
     {
         if (_index.Count == _indexFirst || position - _index[^1].Position >= Limits.PackIndexStrideBytes)

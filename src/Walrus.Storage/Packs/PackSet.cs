@@ -30,8 +30,8 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     public StoreIdentity Identity => identity;
 
     /// <summary>
-    /// Makes the file of a pack with <paramref name="write"/>, durable with its directory entry but not yet published, and opens it. After a failure the file is deleted;
-    /// if that fails too, the next open deletes it, because no record names it.
+    /// Makes the file of a pack with <paramref name="write"/>, durable with its directory entry but not yet published, and opens it. After a failure the file
+    /// is deleted; if that fails too, the next open deletes it, because no record names it.
     /// </summary>
     public (PackPublishedBody Body, PackReader Reader) Write(PackId id, Generation source, Func<IFile, PackSummary> write)
     {
@@ -85,8 +85,8 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     }
 
     /// <summary>
-    /// Takes packs away that nothing is read from any more and deletes their files. A reader that still holds one looks again in its partition's layout. A file that can not
-    /// be deleted is left to the next open. First of all the packs are off the shelf: one that the journal calls dead must never be merged again.
+    /// Takes packs away that nothing is read from any more and deletes their files. A reader that still holds one looks again in its partition's layout. A file
+    /// that can not be deleted is left to the next open. First of all the packs are off the shelf: one that the journal calls dead must never be merged again.
     /// </summary>
     public void Discard(IReadOnlyCollection<PackReader> packs)
     {
@@ -102,7 +102,10 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
         }
     }
 
-    /// <summary>A kept journal file goes first, durably: as long as there is any of the two, the next open finds the pack and knows that the file, in which there may be holes, is not to be used again.</summary>
+    /// <summary>
+    /// A kept journal file goes first, durably: as long as there is any of the two, the next open finds the pack and knows that the file, in which there may be
+    /// holes, is not to be used again.
+    /// </summary>
     private void DeleteOrLeave(PackReader pack)
     {
         try

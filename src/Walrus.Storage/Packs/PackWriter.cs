@@ -5,9 +5,9 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Writes a pack from first to last byte: <see cref="Begin"/>, <see cref="Add(PartitionId, ReadOnlySpan{byte})"/> for every batch in the order of partition and offset,
-/// <see cref="Finish"/>. The layout is in docs/formats/pack.md. One thread at a time. After any exception the file is to be deleted: it has no
-/// trailer and opens as no pack. The file stays the caller's to dispose; the directory entry is the caller's to flush.
+/// Writes a pack from first to last byte: <see cref="Begin"/>, <see cref="Add(PartitionId, ReadOnlySpan{byte})"/> for every batch in the order of partition and
+/// offset, <see cref="Finish"/>. The layout is in docs/formats/pack.md. One thread at a time. After any exception the file is to be deleted: it has no trailer
+/// and opens as no pack. The file stays the caller's to dispose; the directory entry is the caller's to flush.
 /// </summary>
 internal sealed class PackWriter : IDisposable
 {
@@ -25,7 +25,8 @@ internal sealed class PackWriter : IDisposable
     }
 
     /// <summary>
-    /// From which offset on the run answers that begins with the next batch: where the partition ended before it. Later batches of the run do not look at it, and without it a run begins with its first entry.
+    /// From which offset on the run answers that begins with the next batch: where the partition ended before it. Later batches of the run do not look at it,
+    /// and without it a run begins with its first entry.
     /// </summary>
     public Offset? RunFirst { get; set; }
 

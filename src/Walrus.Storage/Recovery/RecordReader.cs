@@ -18,7 +18,8 @@ internal sealed class RecordReader(ByteWindow window, Generation generation, Rec
     }
 
     /// <summary>
-    /// The first place from <paramref name="position"/> on where a frame with a right checksum stands; the window's end when there is none. A batch behind the frame is not checked.
+    /// The first place from <paramref name="position"/> on where a frame with a right checksum stands; the window's end when there is none. A batch behind the
+    /// frame is not checked.
     /// </summary>
     public long FindFrame(long position, out FrameHeader frame)
     {

@@ -5,8 +5,8 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// What a killed process left in the stage (<see cref="JournalStage"/>): perhaps the newest records of the journal, perhaps bytes of any age. The caller must check each
-/// record against the position that it is to fill.
+/// What a killed process left in the stage (<see cref="JournalStage"/>): perhaps the newest records of the journal, perhaps bytes of any age. The caller must
+/// check each record against the position that it is to fill.
 /// </summary>
 internal sealed class StagedTail(byte[] bytes)
 {

@@ -94,7 +94,8 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     }
 
     /// <summary>
-    /// Takes kept files out of what the ring gets, and those that were kept once and whose pack was given up: there may be holes in them. Gives the paths of these.
+    /// Takes kept files out of what the ring gets, and those that were kept once and whose pack was given up: there may be holes in them. Gives the paths of
+    /// these.
     /// </summary>
     private string[] SetKeptApart(StoreScan scan, ref ReplayResult replay, PackId[] unpublished)
     {

@@ -34,7 +34,9 @@ internal readonly record struct TailEvidence(JournalPosition FlushedTo, int Trac
         return new TailEvidence(flushedTo, traceEnd);
     }
 
-    /// <summary>The newest generation from <paramref name="first"/> on of which a record stands in <paramref name="window"/>; default when there is none.</summary>
+    /// <summary>
+    /// The newest generation from <paramref name="first"/> on of which a record stands in <paramref name="window"/>; default when there is none.
+    /// </summary>
     public static Generation FindNewest(JournalWindow window, int position, Generation first, FrameSalt salt)
     {
         // All that a frame's checksum covers. No more: entries are full of small numbers, and each would have the window read again.

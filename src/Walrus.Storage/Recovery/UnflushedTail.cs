@@ -3,8 +3,9 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// Makes durable what was found, before the next generation records it as durable. A flush alone does not do that: after one that failed, Linux counts the pages that it could not write as written. They are read as if nothing
-/// had happened, no later flush writes them, and the next power cut takes them. So what no record says to have been flushed is written again, as it was read.
+/// Makes durable what was found, before the next generation records it as durable. A flush alone does not do that: after one that failed, Linux counts the
+/// pages that it could not write as written. They are read as if nothing had happened, no later flush writes them, and the next power cut takes them. So what
+/// no record says to have been flushed is written again, as it was read.
 /// </summary>
 internal static class UnflushedTail
 {

@@ -9,8 +9,8 @@ namespace Walrus.Storage;
 public static class StoreRepairs
 {
     /// <summary>
-    /// Reads everything intact in <see cref="RepairOptions.Directory"/> and writes a new store with the entries at their original offsets, byte for byte. Blocks while it
-    /// copies. On return the new store is durable and has been verified. The damaged store is not changed, and cannot be opened meanwhile.
+    /// Reads everything intact in <see cref="RepairOptions.Directory"/> and writes a new store with the entries at their original offsets, byte for byte.
+    /// Blocks while it copies. On return the new store is durable and has been verified. The damaged store is not changed, and cannot be opened meanwhile.
     /// </summary>
     /// <param name="options">What and where to.</param>
     /// <param name="time">The clock for the new files' headers.</param>

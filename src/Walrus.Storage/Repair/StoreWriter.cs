@@ -8,8 +8,9 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage.Repair;
 
 /// <summary>
-/// Writes a whole new store: packs with the batches byte for byte as they were (but for one that overlaps another: it is divided), and one journal file whose checkpoint names everything, as if
-/// the store had just been closed. The journal comes last and under its name in one step: until then no engine takes the directory for a store.
+/// Writes a whole new store: packs with the batches byte for byte as they were (but for one that overlaps another: it is divided), and one journal file whose
+/// checkpoint names everything, as if the store had just been closed. The journal comes last and under its name in one step: until then no engine takes the
+/// directory for a store.
 /// </summary>
 internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, StoreIdentity identity, FormatLevel level, BatchDecompressor decompressor) : IDisposable
 {

@@ -5,8 +5,8 @@ using System.Threading.Channels;
 namespace Walrus.Storage.Telemetry;
 
 /// <summary>
-/// Hands an engine's events to its watchers. To add a kind: a record in <see cref="EngineEvent"/>, and where it happens <c>events.Watched?.Raise(new ...)</c>, which
-/// allocates no event without a watcher.
+/// Hands an engine's events to its watchers. To add a kind: a record in <see cref="EngineEvent"/>, and where it happens <c>events.Watched?.Raise(new ...)</c>,
+/// which allocates no event without a watcher.
 /// </summary>
 internal sealed class EngineEvents(TimeProvider time)
 {
@@ -55,7 +55,10 @@ internal sealed class EngineEvents(TimeProvider time)
         }
     }
 
-    /// <summary>Events from the first step of the enumeration on, until the engine is closed. At most <see cref="Limits.EventsPerWatcherMax"/> wait; the oldest go first and are counted.</summary>
+    /// <summary>
+    /// Events from the first step of the enumeration on, until the engine is closed. At most <see cref="Limits.EventsPerWatcherMax"/> wait; the oldest go first
+    /// and are counted.
+    /// </summary>
     public async IAsyncEnumerable<EngineEvent> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         long dropped = 0;

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Walrus.Storage;
 
 /// <summary>
-/// The engine's spans, of a source named <see cref="StorageMeter.Name"/>: opening, flushes and packs, never single appends. Without a listener each is null and costs one
-/// check.
+/// The engine's spans, of a source named <see cref="StorageMeter.Name"/>: opening, flushes and packs, never single appends. Without a listener each is null and
+/// costs one check.
 /// </summary>
 internal sealed class StorageActivities(string directory)
 {

@@ -29,8 +29,8 @@ public sealed class BatchReadResult : IDisposable
     public Offset Next { get; private init; }
 
     /// <summary>
-    /// The batches one after another, each complete in Kafka's layout, plain unless asked for otherwise, and checked: what <see cref="PartitionLog.AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/> of another
-    /// node takes. Lent until <see cref="Dispose"/>.
+    /// The batches one after another, each complete in Kafka's layout, plain unless asked for otherwise, and checked: what
+    /// <see cref="PartitionLog.AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/> of another node takes. Lent until <see cref="Dispose"/>.
     /// </summary>
     public ReadOnlyMemory<byte> Batches { get; private init; }
 

@@ -4,8 +4,8 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// Takes back a partition's entries at and beyond an offset. In force, for readers and for what is appended behind it, as soon as its record is written; always flushed. A
-/// crash before the flush may bring the entries back: the cut was not acknowledged yet.
+/// Takes back a partition's entries at and beyond an offset. In force, for readers and for what is appended behind it, as soon as its record is written; always
+/// flushed. A crash before the flush may bring the entries back: the cut was not acknowledged yet.
 /// </summary>
 internal sealed class CutCommand(PartitionLog log, Offset end, EngineContext context) : JournalCommand<CutResult>
 {

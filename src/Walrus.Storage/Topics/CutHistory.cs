@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// Truncations of a partition since the engine was opened, enough to tell an open reader the lowest one since it began: a later and lower cut replaces all before it.
-/// Immutable.
+/// Truncations of a partition since the engine was opened, enough to tell an open reader the lowest one since it began: a later and lower cut replaces all
+/// before it. Immutable.
 /// </summary>
 internal sealed class CutHistory
 {

@@ -27,8 +27,8 @@ internal sealed class DeleteTopicCommand(TopicName name, EngineContext context) 
             return false;
         }
 
-        // Now, not when it is durable: an append that comes behind this record would be one of a partition that does not exist. The partitions first: a caller that no
-        // longer finds the name finds every use of the old topic refused as well.
+        // Now, not when it is durable: an append that comes behind this record would be one of a partition that does not exist. The partitions first: a caller
+        // that no longer finds the name finds every use of the old topic refused as well.
         foreach (PartitionLog log in topic.Partitions)
         {
             log.Index.MarkDeleted();

@@ -4,9 +4,9 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// Appends that complete synchronously: where the schedule does not flush each, a caller that finds the committer's role free and nothing queued writes its batch into the
-/// journal's stage itself and is done. No queue, no request, no second copy. Everything out of the ordinary (a full file, a bound reached, a deleted topic, a closed engine)
-/// is left to the queue, which deals with it.
+/// Appends that complete synchronously: where the schedule does not flush each, a caller that finds the committer's role free and nothing queued writes its
+/// batch into the journal's stage itself and is done. No queue, no request, no second copy. Everything out of the ordinary (a full file, a bound reached, a
+/// deleted topic, a closed engine) is left to the queue, which deals with it.
 /// </summary>
 internal sealed class DirectAppend(
     Committer committer, JournalWriter writer, Flusher flusher, StageDrainer drainer, StorageMeter meter, BatchBuilder builder)

@@ -8,7 +8,10 @@ namespace Walrus.Storage.Topics;
 /// </summary>
 internal sealed class EntryCache
 {
-    /// <summary>Batches of partitions that share a set, or of one that is read at so many places: less, and two readers would take each other's batch away with every entry.</summary>
+    /// <summary>
+    /// Batches of partitions that share a set, or of one that is read at so many places: less, and two readers would take each other's batch away with every
+    /// entry.
+    /// </summary>
     private const int Ways = 8;
 
     private readonly Batch?[] _batches = new Batch?[Limits.EntryCacheBatches];

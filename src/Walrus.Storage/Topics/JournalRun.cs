@@ -5,7 +5,8 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// The batches of one partition in one journal file, in order. The committer adds; readers look without a lock: they see a prefix. Never empty once others see it.
+/// The batches of one partition in one journal file, in order. The committer adds; readers look without a lock: they see a prefix. Never empty once others see
+/// it.
 /// </summary>
 /// <param name="file">The file.</param>
 /// <param name="first">Where the partition ended before: a hole in front of the first batch belongs to this run.</param>
@@ -68,8 +69,8 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
     }
 
     /// <summary>
-    /// The run without what lies at or beyond <paramref name="end"/>, to which batches from there on may be added; null when nothing is left. This one stays as it is for its
-    /// current readers.
+    /// The run without what lies at or beyond <paramref name="end"/>, to which batches from there on may be added; null when nothing is left. This one stays as
+    /// it is for its current readers.
     /// </summary>
     public JournalRun? CutTo(Offset end)
     {

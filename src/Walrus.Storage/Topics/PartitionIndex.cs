@@ -96,7 +96,8 @@ internal sealed class PartitionIndex : FlushedLog
     public ChangeSignal Signal(Visibility visibility) => visibility == Visibility.Durable ? Flushed : Written;
 
     /// <summary>
-    /// Adds a batch at <see cref="Next"/>, or behind a hole; readers see it after <see cref="Publish"/>. Of its own offsets <paramref name="holes"/> have no entry. Under the committer's role.
+    /// Adds a batch at <see cref="Next"/>, or behind a hole; readers see it after <see cref="Publish"/>. Of its own offsets <paramref name="holes"/> have no
+    /// entry. Under the committer's role.
     /// </summary>
     public void Add(JournalFile file, in BatchSlot slot, int holes = 0)
     {
@@ -122,7 +123,9 @@ internal sealed class PartitionIndex : FlushedLog
     public bool IsTimeDue(EntryTimestamp now) =>
         TimedAt is not { } at || (ulong)(now.UnixMilliseconds - at.UnixMilliseconds) >= _timeStep;
 
-    /// <summary>It was written down that entries from <paramref name="from"/> on are stored from <paramref name="time"/> on. Under the committer's role.</summary>
+    /// <summary>
+    /// It was written down that entries from <paramref name="from"/> on are stored from <paramref name="time"/> on. Under the committer's role.
+    /// </summary>
     public void Stored(Offset from, long time) => Replace(ref _times, static (present, mark) => present.With(mark.From, mark.Time), (From: from, Time: time));
 
     /// <summary>The store's clock was set back to <paramref name="now"/>.</summary>
@@ -155,9 +158,9 @@ internal sealed class PartitionIndex : FlushedLog
     }
 
     /// <summary>
-    /// Applies a cut to <paramref name="end"/> that is in the journal: readers no longer see what lay beyond it, and the next batch begins there. The ends are lowered before
-    /// the layout changes, so a reader that sees the old layout before and after reading an end has read an old end, or none beyond the cut. Under the committer's role. A
-    /// run with nothing left above the start is removed at once, or the packer would drop it while it is appended to.
+    /// Applies a cut to <paramref name="end"/> that is in the journal: readers no longer see what lay beyond it, and the next batch begins there. The ends are
+    /// lowered before the layout changes, so a reader that sees the old layout before and after reading an end has read an old end, or none beyond the cut.
+    /// Under the committer's role. A run with nothing left above the start is removed at once, or the packer would drop it while it is appended to.
     /// </summary>
     public void CutTo(Offset end)
     {

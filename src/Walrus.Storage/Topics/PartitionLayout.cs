@@ -138,5 +138,7 @@ internal sealed class PackedRun(PackReader pack, int row, Offset? cutTo = null)
     public ref readonly PackRun Run => ref Pack.RunAt(row);
 }
 
-/// <summary>Where a sequential reader of a run goes on without a look into the index: its next offset, and the position of that one's batch in the file.</summary>
+/// <summary>
+/// Where a sequential reader of a run goes on without a look into the index: its next offset, and the position of that one's batch in the file.
+/// </summary>
 internal sealed record PackPlace(Offset Next, long Position);

@@ -47,8 +47,8 @@ public sealed partial class PartitionLog
 
     /// <summary>
     /// Deletes the cursor of that name, durably, whatever the fsync schedule. False when there is none. It no longer holds back retention
-    /// (<see cref="RetentionPolicy.DropsConsumed"/>); readers that still hold it get <see cref="CursorDeletedException"/>; the name may be used again and begins at
-    /// <see cref="Start"/>. Cancelling stops only the wait.
+    /// (<see cref="RetentionPolicy.DropsConsumed"/>); readers that still hold it get <see cref="CursorDeletedException"/>; the name may be used again and
+    /// begins at <see cref="Start"/>. Cancelling stops only the wait.
     /// </summary>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask<bool> DeleteCursorAsync(CursorName name, CancellationToken cancellationToken = default)

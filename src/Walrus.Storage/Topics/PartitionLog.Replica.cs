@@ -9,9 +9,10 @@ public sealed partial class PartitionLog
 {
     /// <summary>
     /// Appends batches of another node's log: one or more complete record batches in Kafka's layout (v2), with the offsets that they have there,
-    /// as <see cref="ReadBatches"/> and, where the store's level allows it (1 and above), <see cref="ReadStoredBatches"/> give them. They are stored unchanged, and only when they begin at <paramref name="expected"/> and the log ends there
-    /// when their turn comes; otherwise nothing is written, and the result tells the end. Within a batch offsets may be left out, where the store's level allows it (1 and above). The bytes are checked, to the last entry, and copied before
-    /// this returns its task. All of them or none; but a crash before completion may leave the first of several. Otherwise as
+    /// as <see cref="ReadBatches"/> and, where the store's level allows it (1 and above), <see cref="ReadStoredBatches"/> give them. They are stored unchanged,
+    /// and only when they begin at <paramref name="expected"/> and the log ends there when their turn comes; otherwise nothing is written, and the result tells
+    /// the end. Within a batch offsets may be left out, where the store's level allows it (1 and above). The bytes are checked, to the last entry, and copied
+    /// before this returns its task. All of them or none; but a crash before completion may leave the first of several. Otherwise as
     /// <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
     /// </summary>
     /// <param name="expected">Where they begin and this log should end.</param>
@@ -49,10 +50,10 @@ public sealed partial class PartitionLog
         SyncWait.For(HandOver(expected, recordBatches, default, mayRunHere: true));
 
     /// <summary>
-    /// Reads stored batches as bytes, from an offset on: whole, verified batches up to <paramref name="bytesMax"/> bytes, at least one when one is visible. A batch is
-    /// re-encoded, keeping every entry's key, value, headers and time, in two cases: when <paramref name="from"/> is in the middle of it (packs join small batches), it
-    /// begins at that entry, or the next if the offset has none; and when it was truncated, only the remaining part is returned. Compressed batches are returned
-    /// decompressed. Otherwise as <see cref="Read"/>. The caller disposes the result.
+    /// Reads stored batches as bytes, from an offset on: whole, verified batches up to <paramref name="bytesMax"/> bytes, at least one when one is visible. A
+    /// batch is re-encoded, keeping every entry's key, value, headers and time, in two cases: when <paramref name="from"/> is in the middle of it (packs join
+    /// small batches), it begins at that entry, or the next if the offset has none; and when it was truncated, only the remaining part is returned. Compressed
+    /// batches are returned decompressed. Otherwise as <see cref="Read"/>. The caller disposes the result.
     /// </summary>
     /// <exception cref="StoreCorruptException">What is stored there is damaged; it is never skipped.</exception>
     /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
@@ -74,8 +75,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends a batch as it is, after the last entry of the log, and waits until it is as durable as the engine's schedule says. Its bytes are copied before this returns
-    /// its task. Otherwise as <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
+    /// Appends a batch as it is, after the last entry of the log, and waits until it is as durable as the engine's schedule says. Its bytes are copied before
+    /// this returns its task. Otherwise as <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="EntryTooLargeException">It is more than the journal takes at once. Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>

@@ -23,7 +23,9 @@ public sealed partial class PartitionLog
     /// <param name="from">From <see cref="Start"/> to the end inclusive; <see cref="End"/> for new entries only.</param>
     /// <param name="visibility">Whether to see entries that a power cut could still take.</param>
     /// <param name="cancellationToken">Stops it, also between entries.</param>
-    /// <exception cref="OffsetOutOfRangeException">The offset is out of range, retention overtook the reader, or entries that were already yielded have been truncated.</exception>
+    /// <exception cref="OffsetOutOfRangeException">
+    /// The offset is out of range, retention overtook the reader, or entries that were already yielded have been truncated.
+    /// </exception>
     /// <exception cref="EngineClosedException">The engine was disposed meanwhile.</exception>
     /// <exception cref="StorageException">An entry could not be read, or the engine has failed and there will be no more.</exception>
     public async IAsyncEnumerable<Entry> TailAsync(
@@ -40,8 +42,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// As <see cref="TailAsync"/>, whole batches of about <paramref name="bytesMax"/> bytes at a time and nothing allocated per entry. Each result is valid until the
-    /// enumeration advances, which disposes it; use <see cref="ReadResult.ToEntries"/> to keep entries longer.
+    /// As <see cref="TailAsync"/>, whole batches of about <paramref name="bytesMax"/> bytes at a time and nothing allocated per entry. Each result is valid
+    /// until the enumeration advances, which disposes it; use <see cref="ReadResult.ToEntries"/> to keep entries longer.
     /// </summary>
     /// <exception cref="OffsetOutOfRangeException">The place lies outside.</exception>
     /// <exception cref="StorageException">Entries could not be read, or the engine has failed or was closed.</exception>

@@ -8,8 +8,8 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage;
 
 /// <summary>
-/// One totally ordered sequence of entries: append, read, wait, cursors, segments. Thread-safe. Entries of appends that a caller makes one after another (awaited or not) are
-/// stored in that order; concurrent ones in some order.
+/// One totally ordered sequence of entries: append, read, wait, cursors, segments. Thread-safe. Entries of appends that a caller makes one after another
+/// (awaited or not) are stored in that order; concurrent ones in some order.
 /// </summary>
 public sealed partial class PartitionLog
 {
@@ -43,8 +43,8 @@ public sealed partial class PartitionLog
     public Offset DurableEnd => Index.DurableEnd;
 
     /// <summary>
-    /// Whether appends may use the disk reserve (a little more than the journal ring's size). For small records without which no space could be freed, such as a cluster's
-    /// metadata. Not persisted; false after each opening.
+    /// Whether appends may use the disk reserve (a little more than the journal ring's size). For small records without which no space could be freed, such as
+    /// a cluster's metadata. Not persisted; false after each opening.
     /// </summary>
     public bool UsesDiskReserve { get; set; }
 
@@ -134,9 +134,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// The first entry that this store received less than <paramref name="age"/> ago, or may have; the end when there is none. The result is never too late, and too early by
-    /// at most a second plus a sixteenth of the age. Uses the store's own clock; entry timestamps count only for entries stored before times were recorded. Returns the start
-    /// while the machine's clock is in doubt.
+    /// The first entry that this store received less than <paramref name="age"/> ago, or may have; the end when there is none. The result is never too late,
+    /// and too early by at most a second plus a sixteenth of the age. Uses the store's own clock; entry timestamps count only for entries stored before times
+    /// were recorded. Returns the start while the machine's clock is in doubt.
     /// </summary>
     /// <exception cref="StoreCorruptException">What stands at the boundary is damaged.</exception>
     /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
@@ -161,8 +161,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// The highest offset from which the log still holds at least <paramref name="bytes"/> as stored; up to some 64 KiB earlier where that avoids a read. The start when the
-    /// log is no larger.
+    /// The highest offset from which the log still holds at least <paramref name="bytes"/> as stored; up to some 64 KiB earlier where that avoids a read. The
+    /// start when the log is no larger.
     /// </summary>
     /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
     public Offset FindWithin(long bytes)
@@ -171,7 +171,10 @@ public sealed partial class PartitionLog
         return StoredBytes.FirstWithin(Index, bytes);
     }
 
-    /// <summary>How long this store has had the entries from <paramref name="from"/> to <paramref name="end"/>: what <see cref="ReplicaOrigin.Ages"/> tells a copy. Begins at <paramref name="from"/> or before it.</summary>
+    /// <summary>
+    /// How long this store has had the entries from <paramref name="from"/> to <paramref name="end"/>: what <see cref="ReplicaOrigin.Ages"/> tells a copy.
+    /// Begins at <paramref name="from"/> or before it.
+    /// </summary>
     /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
     public IReadOnlyList<StoredAge> AgesOf(Offset from, Offset end)
     {
@@ -256,8 +259,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Removes all entries below <paramref name="start"/> and returns the new start: reads below it are out of range from now on, and their space is freed in the background.
-    /// Does nothing when they are already gone. Durable whatever the fsync schedule. Works on a full disk.
+    /// Removes all entries below <paramref name="start"/> and returns the new start: reads below it are out of range from now on, and their space is freed in
+    /// the background. Does nothing when they are already gone. Durable whatever the fsync schedule. Works on a full disk.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond the end.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>

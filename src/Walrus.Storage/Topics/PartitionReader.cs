@@ -15,7 +15,9 @@ namespace Walrus.Storage.Topics;
 /// </summary>
 internal sealed partial class PartitionReader(PartitionIndex index, TopicName topic, FrameSalt salt, EntryCache cache, BatchDecompressor decompressor, PackReadAhead ahead)
 {
-    /// <summary>Reads what is there. <paramref name="mayBeCompressed"/> leaves whole batches as they are stored; their entries cannot be looked at then.</summary>
+    /// <summary>
+    /// Reads what is there. <paramref name="mayBeCompressed"/> leaves whole batches as they are stored; their entries cannot be looked at then.
+    /// </summary>
     public ReadResult Read(Offset from, int bytesMax, Visibility visibility, bool mayBeCompressed = false)
     {
         while (true)

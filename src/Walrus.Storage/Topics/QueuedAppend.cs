@@ -41,7 +41,10 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
         _log = null;
     }
 
-    /// <summary>Makes room for records of batches that begin at <paramref name="first"/>, and records when they are stored if that is due. False when the journal has no room now.</summary>
+    /// <summary>
+    /// Makes room for records of batches that begin at <paramref name="first"/>, and records when they are stored if that is due. False when the journal has no
+    /// room now.
+    /// </summary>
     protected bool TryReserve(JournalWriter writer, int recordBytes, Offset first)
     {
         int timeBytes = context.Times.BytesDue(Log.Index);
@@ -54,7 +57,9 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
         return hasRoom;
     }
 
-    /// <summary>Writes the finished batch at the start of <paramref name="batches"/>, for which there is room, and adds it to the partition's index. Returns its bytes.</summary>
+    /// <summary>
+    /// Writes the finished batch at the start of <paramref name="batches"/>, for which there is room, and adds it to the partition's index. Returns its bytes.
+    /// </summary>
     protected int Store(JournalWriter writer, ReadOnlySpan<byte> batches)
     {
         Invariant.Holds(BatchHeader.TryRead(batches, out BatchHeader header), "a queued batch has a header");

@@ -37,8 +37,8 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     }
 
     /// <summary>
-    /// Encodes entries that land as one: all in the same batch. Those of a <paramref name="producer"/> share it only with what the same one numbered directly before. Nothing is
-    /// staged when it throws.
+    /// Encodes entries that land as one: all in the same batch. Those of a <paramref name="producer"/> share it only with what the same one numbered directly
+    /// before. Nothing is staged when it throws.
     /// </summary>
     /// <exception cref="EntryTooLargeException">They are too many, too large, or one has too many headers.</exception>
     /// <exception cref="ArgumentException">A header has no name, or one that is no text.</exception>

@@ -131,7 +131,10 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         }
     }
 
-    /// <summary>Reserves bytes in the checkpoint; false when it would outgrow its share of a journal file. What is essential may take some of the room that is kept for packs.</summary>
+    /// <summary>
+    /// Reserves bytes in the checkpoint; false when it would outgrow its share of a journal file. What is essential may take some of the room that is kept for
+    /// packs.
+    /// </summary>
     public bool TryTakeCheckpointRoom(int bytes, bool isEssential = false)
     {
         if (Interlocked.Add(ref _checkpointBytes, bytes) <= (isEssential ? (_checkpointBytesMax + _checkpointBytesWithPacksMax) / 2 : _checkpointBytesMax))
@@ -183,8 +186,8 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     }
 
     /// <summary>
-    /// What is left of a file beside its header, the largest record (half of it) and the reserve for publications. The options are held to an eighth for that; it takes more where a ring that has grown beyond its
-    /// bound was opened with much smaller files.
+    /// What is left of a file beside its header, the largest record (half of it) and the reserve for publications. The options are held to an eighth for that;
+    /// it takes more where a ring that has grown beyond its bound was opened with much smaller files.
     /// </summary>
     private static long BytesWithPacksMax(long fileBytes, int reserveBytes) =>
         Math.Max(0, (fileBytes / 2) - Math.Max(fileBytes / 8, reserveBytes) - JournalFileHeader.Bytes - TimeMarks.RecordBytes);
@@ -197,7 +200,10 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         }
     }
 
-    /// <summary>How many times there is room for of each partition: what else a checkpoint holds goes first. With none, entries are as old as they say themselves when the store is opened again.</summary>
+    /// <summary>
+    /// How many times there is room for of each partition: what else a checkpoint holds goes first. With none, entries are as old as they say themselves when
+    /// the store is opened again.
+    /// </summary>
     private int SpansMax()
     {
         long room = Math.Min(journalFileBytes / Limits.StoredTimesShareOfFile, _checkpointBytesWithPacksMax - Interlocked.Read(ref _checkpointBytes));

@@ -2,10 +2,14 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>How many bytes a partition's entries take as they are stored, frames included. Of what lies in the middle of a run, whole stretches of it.</summary>
+/// <summary>
+/// How many bytes a partition's entries take as they are stored, frames included. Of what lies in the middle of a run, whole stretches of it.
+/// </summary>
 internal static class StoredBytes
 {
-    /// <summary>The latest offset from which on at least <paramref name="bytesMax"/> are kept, or a stretch of a run earlier; the start when there are no more.</summary>
+    /// <summary>
+    /// The latest offset from which on at least <paramref name="bytesMax"/> are kept, or a stretch of a run earlier; the start when there are no more.
+    /// </summary>
     public static Offset FirstWithin(PartitionIndex index, long bytesMax)
     {
         PartitionLayout layout = index.Layout;
@@ -47,6 +51,8 @@ internal static class StoredBytes
         return Offset.Max(at, index.Start);
     }
 
-    /// <summary>Without what was cut, which would else count against what is left. A stretch less rather than more; reads the index of a run that was cut.</summary>
+    /// <summary>
+    /// Without what was cut, which would else count against what is left. A stretch less rather than more; reads the index of a run that was cut.
+    /// </summary>
     private static long BytesOf(PackedRun run) => run.Next < run.Run.Next ? run.Pack.BytesBefore(run.Run, run.Next) : run.Run.Bytes;
 }

@@ -10,7 +10,9 @@ namespace Walrus.Storage.Topics;
 /// <param name="log">The partition.</param>
 /// <param name="start">The new start.</param>
 /// <param name="context">The engine's.</param>
-/// <param name="of">The cuts that the start was chosen behind; when there were more by its turn, nothing is given up: other entries lie there. Null for a caller's own choice.</param>
+/// <param name="of">
+/// The cuts that the start was chosen behind; when there were more by its turn, nothing is given up: other entries lie there. Null for a caller's own choice.
+/// </param>
 internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext context, CutHistory? of = null) : JournalCommand<Offset>
 {
     /// <inheritdoc/>

@@ -14,8 +14,8 @@ internal abstract class EngineWorker : IDisposable
     public abstract void Start();
 
     /// <summary>
-    /// A round begins soon, and sees everything that was done before this call. Cheap; never throws, also after the end. <paramref name="isAwaited"/> says that the caller is about to block
-    /// until what the round does is done.
+    /// A round begins soon, and sees everything that was done before this call. Cheap; never throws, also after the end. <paramref name="isAwaited"/> says that
+    /// the caller is about to block until what the round does is done.
     /// </summary>
     public abstract void Wake(bool isAwaited = false);
 

@@ -6,8 +6,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Commands.Groups;
 
 /// <summary>
-/// <c>TAKE</c> and <c>RECEIVE</c>: the next entries of a consumer group, of all partitions, for good or to be acknowledged. A request that waits holds up the answers behind it on its connection, and
-/// nothing else.
+/// <c>TAKE</c> and <c>RECEIVE</c>: the next entries of a consumer group, of all partitions, for good or to be acknowledged. A request that waits holds up the
+/// answers behind it on its connection, and nothing else.
 /// </summary>
 internal sealed class GroupReadHandler(RequestKind kind, TopicLookup topics, ConsumerGroups groups, TimeProvider time) : ICommandHandler
 {
@@ -46,8 +46,8 @@ internal sealed class GroupReadHandler(RequestKind kind, TopicLookup topics, Con
     }
 
     /// <summary>
-    /// Ends with the connection: what came later would reach no consumer, and be lost (TAKE) or held back for its time (RECEIVE). But a client may close its side right behind its last request, and
-    /// still gets what is there.
+    /// Ends with the connection: what came later would reach no consumer, and be lost (TAKE) or held back for its time (RECEIVE). But a client may close its
+    /// side right behind its last request, and still gets what is there.
     /// </summary>
     private async ValueTask<GroupAnswer> WaitAsync(TopicId topic, GroupRequest group, CancellationToken left)
     {

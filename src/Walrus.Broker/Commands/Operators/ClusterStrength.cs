@@ -4,8 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Commands.Operators;
 
 /// <summary>
-/// How whole the cluster's segments are. A copy counts when its node takes part, answers, and does not say that it lacks it. A node that does not say anything counts as lacking all, for it may.
-/// Pure.
+/// How whole the cluster's segments are. A copy counts when its node takes part, answers, and does not say that it lacks it. A node that does not say anything
+/// counts as lacking all, for it may. Pure.
 /// </summary>
 internal sealed class ClusterStrength
 {

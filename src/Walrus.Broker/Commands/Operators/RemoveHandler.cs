@@ -4,8 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Commands.Operators;
 
 /// <summary>
-/// <c>REMOVE node [force]</c>: drains the node at first, and removes it when it is asked again and finds it empty. Forced, it is removed at once: what it alone had is lost.
-/// It is gone when it has no vote in the metadata group any more: before, the others may need it.
+/// <c>REMOVE node [force]</c>: drains the node at first, and removes it when it is asked again and finds it empty. Forced, it is removed at once: what it alone
+/// had is lost. It is gone when it has no vote in the metadata group any more: before, the others may need it.
 /// </summary>
 internal sealed class RemoveHandler(IClusterView view, Func<NodeId, bool> hasVote, MetadataChanges changes) : ICommandHandler
 {

@@ -6,7 +6,9 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Commands.Operators;
 
-/// <summary><c>ACCESS json</c>: changes users and grants. Made for the newest table: when another client changes it at the same moment, the change is worked out again.</summary>
+/// <summary>
+/// <c>ACCESS json</c>: changes users and grants. Made for the newest table: when another client changes it at the same moment, the change is worked out again.
+/// </summary>
 internal sealed class SetAccessHandler(IClusterView view, IMetadataProposer proposer, AuditLog audit, TimeProvider time) : ICommandHandler
 {
     public RequestKind Kind => RequestKind.SetAccess;

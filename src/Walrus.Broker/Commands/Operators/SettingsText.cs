@@ -35,8 +35,9 @@ internal static class SettingsText
     });
 
     /// <summary>
-    /// A topic's configuration after a change. Age and bytes of retention are one value there, so a change of one takes the other from <paramref name="defaults"/> when the topic has none of its own; one that
-    /// goes back to the default leaves nothing of its own when the other is the default, too.
+    /// A topic's configuration after a change. Age and bytes of retention are one value there, so a change of one takes the other from
+    /// <paramref name="defaults"/> when the topic has none of its own; one that goes back to the default leaves nothing of its own when the other is the
+    /// default, too.
     /// </summary>
     public static TopicConfiguration Apply(SettingsPatch patch, TopicConfiguration own, TopicSettings defaults) => own with
     {

@@ -5,7 +5,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Commands.Operators;
 
 /// <summary>
-/// <c>TRIM topic segment [partition [index]]</c>: what lies before the segment, or before that entry of it, is given up in the whole cluster; before a segment also what cannot be read any more.
+/// <c>TRIM topic segment [partition [index]]</c>: what lies before the segment, or before that entry of it, is given up in the whole cluster; before a segment
+/// also what cannot be read any more.
 /// </summary>
 internal sealed class TrimHandler(TopicLookup topics, CommittedEnds ends, MetadataChanges changes) : ICommandHandler
 {

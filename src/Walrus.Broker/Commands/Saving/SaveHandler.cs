@@ -11,7 +11,9 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Commands.Saving;
 
-/// <summary><c>SAVE</c>: settings, users and grants; <c>SAVE share</c>: a part of the positions, those of cursors and groups first, then those of Kafka's clients.</summary>
+/// <summary>
+/// <c>SAVE</c>: settings, users and grants; <c>SAVE share</c>: a part of the positions, those of cursors and groups first, then those of Kafka's clients.
+/// </summary>
 internal sealed class SaveHandler(IClusterView view, IPartitionReader reader, TimeProvider time) : ICommandHandler
 {
     private readonly StateSurvey _survey = new(reader, view);

@@ -9,7 +9,9 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Http.Api;
 
-/// <summary>Answers <c>/api/v1/…</c>, with the same grants as every other door. What it shows is known to this node, so it goes on when others are gone.</summary>
+/// <summary>
+/// Answers <c>/api/v1/…</c>, with the same grants as every other door. What it shows is known to this node, so it goes on when others are gone.
+/// </summary>
 internal sealed class ApiHandler(ClusterNode part, AccessDoor door, ApiCommands commands, ClusterWatch watch, NodeOptions options, TimeProvider time)
 {
     private readonly EntryReader _entries = new(part, watch, time);

@@ -8,8 +8,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Http.Api;
 
 /// <summary>
-/// Reads and searches the entries of a partition, wherever they are. A search ends after <see cref="Limits.SearchTimeMax"/> with what it has found, and the next question goes on: so it shows how far it is, and ends
-/// when its reader leaves.
+/// Reads and searches the entries of a partition, wherever they are. A search ends after <see cref="Limits.SearchTimeMax"/> with what it has found, and the
+/// next question goes on: so it shows how far it is, and ends when its reader leaves.
 /// </summary>
 internal sealed class EntryReader(ClusterNode part, ClusterWatch watch, TimeProvider time)
 {
@@ -71,7 +71,10 @@ internal sealed class EntryReader(ClusterNode part, ClusterWatch watch, TimeProv
         return new EntriesAnswer(number, partition.Start.Value, found, at.Value, read, atEnd);
     }
 
-    /// <summary><c>from</c> is an offset, so many entries before the end (<c>-50</c>), <c>start</c> or <c>end</c>; <c>time</c> is in milliseconds since 1970, and its first entry counts.</summary>
+    /// <summary>
+    /// <c>from</c> is an offset, so many entries before the end (<c>-50</c>), <c>start</c> or <c>end</c>; <c>time</c> is in milliseconds since 1970, and its
+    /// first entry counts.
+    /// </summary>
     private async Task<Offset> PlaceAsync(ApiCall call, PartitionId partition)
     {
         if (call.Word("time") is { } moment)

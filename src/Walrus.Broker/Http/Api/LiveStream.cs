@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Walrus.Broker.Http.Api;
 
 /// <summary>
-/// Answers <c>live?of=…</c>: documents of the API as server-sent events, each when it has changed, looked at once a second. The event's name is the number of the document in the question. Ends with the node, so
-/// that an open page does not keep it from stopping.
+/// Answers <c>live?of=…</c>: documents of the API as server-sent events, each when it has changed, looked at once a second. The event's name is the number of
+/// the document in the question. Ends with the node, so that an open page does not keep it from stopping.
 /// </summary>
 internal sealed class LiveStream(ApiHandler api, TimeProvider time)
 {

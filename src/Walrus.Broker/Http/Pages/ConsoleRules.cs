@@ -27,7 +27,10 @@ internal readonly record struct Visit
     public string? ContentType { get; init; }
 }
 
-/// <summary>Which requests the console serves. Any page in a browser can send requests to the browser's own machine: without a login, only these rules keep it from reading along and from deleting. Pure.</summary>
+/// <summary>
+/// Which requests the console serves. Any page in a browser can send requests to the browser's own machine: without a login, only these rules keep it from
+/// reading along and from deleting. Pure.
+/// </summary>
 internal static class ConsoleRules
 {
     /// <summary>Why a request is refused; null when it may come in.</summary>
@@ -41,7 +44,8 @@ internal static class ConsoleRules
             return (403, "While access is open, the console is served to this machine only. Make users and close access (docs/security.md), or start the node with --console on");
         }
 
-        // A name that is not ours may be made to lead here by its owner, whose page then counts as our own. An address cannot, and a login would not be sent along.
+        // A name that is not ours may be made to lead here by its owner, whose page then counts as our own. An address cannot, and a login would not be sent
+        // along.
         if (visit.IsFree && !IsOwn(visit.Host, names))
         {
             return (421, $"This node does not know the name '{visit.Host}': use an address, or start the node with --client-advertise-host {visit.Host}");

@@ -7,7 +7,8 @@ using System.Text;
 namespace Walrus.Broker.Http.Pages;
 
 /// <summary>
-/// What a browser keeps of a login: the user, until when, and a signature by what the cluster stores of the password. So any node knows it, also after a start, and it ends with the password. Pure.
+/// What a browser keeps of a login: the user, until when, and a signature by what the cluster stores of the password. So any node knows it, also after a start,
+/// and it ends with the password. Pure.
 /// </summary>
 internal static class LoginCookie
 {

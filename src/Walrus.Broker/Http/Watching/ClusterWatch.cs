@@ -6,8 +6,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Http.Watching;
 
 /// <summary>
-/// Looks at the cluster for all pages of a node together: a caller gets a sample that is at most <see cref="Limits.ConsoleLookInterval"/> old. While no page asks it looks every <see cref="Limits.LagInterval"/>, so
-/// that the lag of the last hour is there when a page opens.
+/// Looks at the cluster for all pages of a node together: a caller gets a sample that is at most <see cref="Limits.ConsoleLookInterval"/> old. While no page
+/// asks it looks every <see cref="Limits.LagInterval"/>, so that the lag of the last hour is there when a page opens.
 /// </summary>
 internal sealed class ClusterWatch(NodeCluster cluster, TimeProvider time)
 {

@@ -35,7 +35,8 @@ internal sealed class LagHistory
         [.. Numbers(pointsMax).Select(number => _lags.TryGetValue(group, out Series? series) && series.At(number) is var lag and not Nothing ? lag : (long?)null)];
 
     /// <summary>
-    /// How long ago the topic had as many entries as the group has done with: about the time that it is behind. Zero without lag; null when that was before the first point.
+    /// How long ago the topic had as many entries as the group has done with: about the time that it is behind. Zero without lag; null when that was before the
+    /// first point.
     /// </summary>
     public TimeSpan? BehindOf(GroupSample group, ClusterSample now)
     {

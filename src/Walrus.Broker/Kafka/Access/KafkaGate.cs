@@ -5,8 +5,8 @@ using Walrus.Security;
 namespace Walrus.Broker.Kafka.Access;
 
 /// <summary>
-/// Stands before every request of a Kafka client. What the client may not do is answered with Kafka's errors and taken out of the request, so that handlers know nothing of grants. What another node has sent on was
-/// judged there.
+/// Stands before every request of a Kafka client. What the client may not do is answered with Kafka's errors and taken out of the request, so that handlers
+/// know nothing of grants. What another node has sent on was judged there.
 /// </summary>
 internal sealed class KafkaGate(KafkaDispatcher requests, KafkaContext context, AccessDoor door)
 {

@@ -3,7 +3,9 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Kafka.Access;
 
-/// <summary>Takes out of a request what its client may not do, and puts an error for each into the answer. A request that is allowed whole stays the object that it is.</summary>
+/// <summary>
+/// Takes out of a request what its client may not do, and puts an error for each into the answer. A request that is allowed whole stays the object that it is.
+/// </summary>
 internal static class KafkaParts
 {
     /// <summary>The part that may be carried out, and what completes its answer; null when nothing was taken out.</summary>

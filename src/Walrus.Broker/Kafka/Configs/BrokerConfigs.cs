@@ -7,7 +7,9 @@ namespace Walrus.Broker.Kafka.Configs;
 /// <summary>What tools ask of a broker's settings, by Kafka's names. Pure.</summary>
 internal static class BrokerConfigs
 {
-    /// <summary>The settings of a node, in the order of names. They are given when it starts, or belong to the whole cluster (<c>walrus-cli cluster defaults</c>).</summary>
+    /// <summary>
+    /// The settings of a node, in the order of names. They are given when it starts, or belong to the whole cluster (<c>walrus-cli cluster defaults</c>).
+    /// </summary>
     public static IEnumerable<DescribedConfig> Describe(TopicSettings defaults, KafkaOptions options)
     {
         yield return Of("auto.create.topics.enable", options.CreatesTopics ? "true" : "false", ConfigType.Boolean);

@@ -8,8 +8,8 @@ using Walrus.Broker.Connections;
 namespace Walrus.Broker.Kafka.Connections;
 
 /// <summary>
-/// A client that speaks Kafka: one loop reads requests, another sends answers in their order. Batches of a producer are handed over without waiting for one another; everything else is carried out when what came before
-/// has ended, as Kafka does it.
+/// A client that speaks Kafka: one loop reads requests, another sends answers in their order. Batches of a producer are handed over without waiting for one
+/// another; everything else is carried out when what came before has ended, as Kafka does it.
 /// </summary>
 internal sealed partial class KafkaConnection : IFrameIdleTarget
 {
@@ -30,7 +30,9 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private Task _begun = Task.CompletedTask;
     private bool _isProducing;
 
-    /// <summary>A connection over two streams, which may be one, and stay their owner's. <paramref name="aborted"/> is cancelled when the connection is lost.</summary>
+    /// <summary>
+    /// A connection over two streams, which may be one, and stay their owner's. <paramref name="aborted"/> is cancelled when the connection is lost.
+    /// </summary>
     public KafkaConnection(Stream input, Stream output, KafkaConnectionServices services, ClientOrigin client, ClientSession session, CancellationToken aborted)
     {
         _requests = new KafkaRequestReader(input, services.Time, services.Probe);

@@ -6,8 +6,8 @@ using Walrus.Broker.Metrics;
 namespace Walrus.Broker.Kafka.Connections;
 
 /// <summary>
-/// Reads whole requests. Small ones come together into a buffer that the connection keeps; the rest of a large one is received to its end, and no further, into memory that it has for itself, so that next to nothing is
-/// moved. Memory grows with what has come, not with what was announced.
+/// Reads whole requests. Small ones come together into a buffer that the connection keeps; the rest of a large one is received to its end, and no further, into
+/// memory that it has for itself, so that next to nothing is moved. Memory grows with what has come, not with what was announced.
 /// </summary>
 internal sealed class KafkaRequestReader(Stream input, TimeProvider time, ConnectionProbe probe)
 {
@@ -30,7 +30,9 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
     /// <summary>The length that no request may have, after <see cref="NextAsync"/> gave null for it.</summary>
     public int? BadLength { get; private set; }
 
-    /// <summary>The next request, without its length; good until the next call. Null when the client sends no more, or a length that no request may have.</summary>
+    /// <summary>
+    /// The next request, without its length; good until the next call. Null when the client sends no more, or a length that no request may have.
+    /// </summary>
     /// <exception cref="IOException">The client reset the connection.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<ReadOnlyMemory<byte>?> NextAsync(CancellationToken cancellationToken)

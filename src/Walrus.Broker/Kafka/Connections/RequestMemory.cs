@@ -3,7 +3,10 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Kafka.Connections;
 
-/// <summary>What a large request lies in: the connection holds it until the request is begun, and the engine until the batches in it are stored. Pooled memory, which grows while the request comes.</summary>
+/// <summary>
+/// What a large request lies in: the connection holds it until the request is begun, and the engine until the batches in it are stored. Pooled memory, which
+/// grows while the request comes.
+/// </summary>
 internal sealed class RequestMemory(int bytes) : IBatchMemory
 {
     private int _holders = 1;

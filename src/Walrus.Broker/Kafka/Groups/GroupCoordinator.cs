@@ -14,8 +14,8 @@ namespace Walrus.Broker.Kafka.Groups;
 internal delegate IKafkaAnswer? GroupDecision(GroupTable table, TimeSpan now, GroupEffects effects, object asker);
 
 /// <summary>
-/// Coordinates the groups of one partition while this node leads it: carries out what the table of groups decides. An answer leaves when everything that was decided before it is acknowledged; when one record
-/// is not, what the log says is unknown here, and the next coordinator reads it.
+/// Coordinates the groups of one partition while this node leads it: carries out what the table of groups decides. An answer leaves when everything that was
+/// decided before it is acknowledged; when one record is not, what the log says is unknown here, and the next coordinator reads it.
 /// </summary>
 internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
 {

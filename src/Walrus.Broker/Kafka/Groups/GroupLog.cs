@@ -6,7 +6,9 @@ using GroupTable = Walrus.Kafka.Groups.GroupTable;
 
 namespace Walrus.Broker.Kafka.Groups;
 
-/// <summary>The groups of one partition of <see cref="GroupTopic"/>, as its entries say them, and the requests that wait for one of them. For one caller at a time.</summary>
+/// <summary>
+/// The groups of one partition of <see cref="GroupTopic"/>, as its entries say them, and the requests that wait for one of them. For one caller at a time.
+/// </summary>
 internal sealed class GroupLog(bool isWhole, Func<GroupTable> newTable, Func<TimeSpan> now) : IPartitionState
 {
     private GroupTable? _pending;

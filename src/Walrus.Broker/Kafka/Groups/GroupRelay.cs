@@ -8,8 +8,8 @@ using Walrus.Peers;
 namespace Walrus.Broker.Kafka.Groups;
 
 /// <summary>
-/// Carries requests about groups to the node that coordinates them: so any node answers, and a client that comes to the wrong one need not look for the right one first. A request travels as the client sent it, behind
-/// the client's address; the answer comes back as the client gets it.
+/// Carries requests about groups to the node that coordinates them: so any node answers, and a client that comes to the wrong one need not look for the right
+/// one first. A request travels as the client sent it, behind the client's address; the answer comes back as the client gets it.
 /// </summary>
 internal sealed class GroupRelay(TimeProvider time) : IPeerRequestHandler
 {
@@ -51,7 +51,9 @@ internal sealed class GroupRelay(TimeProvider time) : IPeerRequestHandler
         }
     }
 
-    /// <summary>What another node answers to <paramref name="request"/>, which stands in the place of the client's and has its version; null when there is no answer.</summary>
+    /// <summary>
+    /// What another node answers to <paramref name="request"/>, which stands in the place of the client's and has its version; null when there is no answer.
+    /// </summary>
     public async ValueTask<TAnswer?> AskAsync<TAnswer>(NodeId node, KafkaCall call, IKafkaRequest request, ReadItem<TAnswer> read)
         where TAnswer : class
     {

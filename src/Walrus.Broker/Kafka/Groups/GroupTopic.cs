@@ -4,7 +4,9 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Kafka.Groups;
 
-/// <summary>The internal topic in which coordinators write what their groups are and where they have come to. Made when a client first asks for a coordinator.</summary>
+/// <summary>
+/// The internal topic in which coordinators write what their groups are and where they have come to. Made when a client first asks for a coordinator.
+/// </summary>
 internal static class GroupTopic
 {
     /// <summary>How many partitions it is made with. Afterwards the topic itself says how many it has.</summary>
@@ -16,6 +18,9 @@ internal static class GroupTopic
     /// <summary>As for cursors: acknowledged by a quorum, in segments that are loaded quickly, and nothing goes by age or size.</summary>
     public static TopicConfiguration Configuration => CursorTopic.Configuration;
 
-    /// <summary>The partition whose leader coordinates a group: CRC-32C of its name in UTF-8, modulo <paramref name="partitions"/>. Fixed for ever, because its records lie there.</summary>
+    /// <summary>
+    /// The partition whose leader coordinates a group: CRC-32C of its name in UTF-8, modulo <paramref name="partitions"/>. Fixed for ever, because its records
+    /// lie there.
+    /// </summary>
     public static PartitionNumber PartitionOf(string group, int partitions) => new((int)(Crc32C.Compute(Encoding.UTF8.GetBytes(group)) % (uint)partitions));
 }

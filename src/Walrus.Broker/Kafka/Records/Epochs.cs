@@ -10,7 +10,8 @@ internal static class Epochs
     public static int NumberOf(SegmentMetadata segment) => segment.LeaderEpoch.Value - LeaderEpoch.First.Value;
 
     /// <summary>
-    /// Where an epoch ended: the newest one that is not above <paramref name="epoch"/>, with its end. Below all that are kept it is the start, to which the client goes back then. Null above all.
+    /// Where an epoch ended: the newest one that is not above <paramref name="epoch"/>, with its end. Below all that are kept it is the start, to which the
+    /// client goes back then. Null above all.
     /// </summary>
     /// <param name="partition">The chain of segments.</param>
     /// <param name="epoch">The epoch that is asked for.</param>
@@ -42,7 +43,8 @@ internal static class Epochs
     }
 
     /// <summary>
-    /// Whether a client may go on with the leader epoch that it knows. An older one is no fault: leadership rotates, and any node serves. A newer one, after this node has caught up, never was.
+    /// Whether a client may go on with the leader epoch that it knows. An older one is no fault: leadership rotates, and any node serves. A newer one, after
+    /// this node has caught up, never was.
     /// </summary>
     public static KafkaError Check(PartitionMetadata partition, int known) => known > NumberOf(partition.Last) ? KafkaError.UnknownLeaderEpoch : KafkaError.None;
 }

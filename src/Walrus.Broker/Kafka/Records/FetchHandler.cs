@@ -182,7 +182,8 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
         _bytes += read.Batches.Length;
         Offset from = new(asked.Offset);
 
-        // The read may have waited for a segment that was not there before. With an older epoch the consumer would later take its entries for truncated, and go back.
+        // The read may have waited for a segment that was not there before. With an older epoch the consumer would later take its entries for truncated, and go
+        // back.
         PartitionMetadata chain = context.View.State.FindPartition(id) ?? before;
         RecordBatches.WriteLeaderEpoch(MemoryMarshal.AsMemory(read.Batches).Span, Epochs.NumberOf(chain.At(from) ?? chain.Last));
         return new FetchedPartition(asked.Partition, KafkaError.None)
@@ -193,7 +194,9 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
         };
     }
 
-    /// <summary>How far a partition goes at least that has an entry at <paramref name="from"/>. The batches are empty when the answer had no room for them.</summary>
+    /// <summary>
+    /// How far a partition goes at least that has an entry at <paramref name="from"/>. The batches are empty when the answer had no room for them.
+    /// </summary>
     private static Offset LeastEnd(Offset from, ReadOnlyMemory<byte> batches) =>
         !batches.IsEmpty && RecordBatches.TryMeasure(batches.Span, out (Offset First, Offset Next) range, out _) ? range.Next : from.Next;
 

@@ -70,7 +70,9 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
             : new FoundOffset(asked.Partition, KafkaError.None);
     }
 
-    /// <summary>The first of the entries with the largest time: halves the times that may be it, for the search goes by the first entry that is not older.</summary>
+    /// <summary>
+    /// The first of the entries with the largest time: halves the times that may be it, for the search goes by the first entry that is not older.
+    /// </summary>
     private async ValueTask<(Offset Offset, EntryTimestamp Time)?> FindNewestAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         (Offset Offset, EntryTimestamp Time)? best = await context.Data.Reader.FindTimeAsync(partition, new EntryTimestamp(0), cancellationToken);

@@ -22,7 +22,9 @@ internal sealed class ProduceHandler(KafkaContext context, BatchIntake intake) :
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.Produce];
 
-    /// <summary>Everything is handed over before the first wait, so the request's memory is free then, and batches of one connection keep their order.</summary>
+    /// <summary>
+    /// Everything is handed over before the first wait, so the request's memory is free then, and batches of one connection keep their order.
+    /// </summary>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
         ProduceRequest request = (ProduceRequest)call.Fields;
@@ -113,7 +115,9 @@ internal sealed class ProduceHandler(KafkaContext context, BatchIntake intake) :
     private static Task<ProducedPartition> Refuse(ProducePartition partition, KafkaError error, string? reason = null) =>
         Task.FromResult(new ProducedPartition(partition.Partition, error) { Reason = reason });
 
-    /// <summary>What the client does next depends on the number: it repeats what was not stored, and what may have been, and a producer's repeats are recognised.</summary>
+    /// <summary>
+    /// What the client does next depends on the number: it repeats what was not stored, and what may have been, and a producer's repeats are recognised.
+    /// </summary>
     private static KafkaError ErrorOf(RouteFate fate) => fate switch
     {
         RouteFate.Unavailable => KafkaError.NotEnoughReplicas,

@@ -87,7 +87,9 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
     private MetadataTopic Describe(TopicMetadata topic, int rights) => new(
         KafkaError.None, topic.Name.Value, topic.Uuid.Value, topic.IsInternal, [.. topic.Partitions.Select((partition, number) => Describe(number, partition.Last))], rights);
 
-    /// <summary>Any node takes and gives everything, so a partition whose leader is gone for a moment is named with another node: no client stands still for it.</summary>
+    /// <summary>
+    /// Any node takes and gives everything, so a partition whose leader is gone for a moment is named with another node: no client stands still for it.
+    /// </summary>
     private MetadataPartition Describe(int number, SegmentMetadata open)
     {
         int[] replicas = [.. open.Replicas.Nodes.Select(Brokers.IdOf)];

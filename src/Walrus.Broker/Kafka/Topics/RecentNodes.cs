@@ -3,8 +3,9 @@ using System.Collections.Concurrent;
 namespace Walrus.Broker.Kafka.Topics;
 
 /// <summary>
-/// Which nodes Kafka's clients are told of: those that answer, and those that have only just fallen silent. A client gives up all that it has with a broker that is not in the list any more, and librdkafka stands still for a
-/// second then; one that merely does not answer costs it nothing, because its partitions are named with another node. Thread-safe.
+/// Which nodes Kafka's clients are told of: those that answer, and those that have only just fallen silent. A client gives up all that it has with a broker
+/// that is not in the list any more, and librdkafka stands still for a second then; one that merely does not answer costs it nothing, because its partitions
+/// are named with another node. Thread-safe.
 /// </summary>
 internal sealed class RecentNodes(TimeProvider time)
 {

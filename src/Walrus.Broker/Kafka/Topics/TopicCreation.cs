@@ -171,7 +171,9 @@ internal sealed class TopicCreation(KafkaContext context, TopicPlacer placer)
         };
     }
 
-    /// <summary>Places partitions where a client wants them, the first node of each as its leader. Null when one of them is not there, or some have more than others.</summary>
+    /// <summary>
+    /// Places partitions where a client wants them, the first node of each as its leader. Null when one of them is not there, or some have more than others.
+    /// </summary>
     private ImmutableArray<SegmentAssignment>? Assign(IReadOnlyList<IReadOnlyList<int>> nodes)
     {
         ImmutableArray<SegmentAssignment>.Builder places = ImmutableArray.CreateBuilder<SegmentAssignment>(nodes.Count);

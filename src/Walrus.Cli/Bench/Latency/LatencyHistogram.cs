@@ -3,8 +3,9 @@ using System.Numerics;
 namespace Walrus.Cli.Bench.Latency;
 
 /// <summary>
-/// How often each latency came, in buckets of fixed relative width: a power of two is cut into 2^bits equal parts (the idea of HdrHistogram). Of fixed size; recording is one atomic addition and allocates
-/// nothing. What it says is never below what was recorded, and above it by less than 2^-bits of it. Thread-safe; a reader sees what was recorded before it looked.
+/// How often each latency came, in buckets of fixed relative width: a power of two is cut into 2^bits equal parts (the idea of HdrHistogram). Of fixed size;
+/// recording is one atomic addition and allocates nothing. What it says is never below what was recorded, and above it by less than 2^-bits of it. Thread-safe;
+/// a reader sees what was recorded before it looked.
 /// </summary>
 internal sealed class LatencyHistogram
 {

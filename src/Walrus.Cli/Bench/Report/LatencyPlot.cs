@@ -4,7 +4,10 @@ using Walrus.Cli.Bench.Run;
 
 namespace Walrus.Cli.Bench.Report;
 
-/// <summary>A report's latencies as an SVG picture: over the percentile on a scale of nines, and over time; latencies on a logarithmic scale. Pure; needs nothing but a browser.</summary>
+/// <summary>
+/// A report's latencies as an SVG picture: over the percentile on a scale of nines, and over time; latencies on a logarithmic scale. Pure; needs nothing but a
+/// browser.
+/// </summary>
 internal static class LatencyPlot
 {
     private const int Width = 900;

@@ -21,7 +21,10 @@ internal readonly struct PlotScale
     /// <summary>An axis on which equal differences are equally far apart.</summary>
     public static PlotScale Linear(double low, double high, double from, double to) => new(low, high, from, to, isLogarithmic: false);
 
-    /// <summary>An axis on which equal ratios are equally far apart, from the power of ten at or below <paramref name="least"/> to the one at or above <paramref name="most"/>; both above zero.</summary>
+    /// <summary>
+    /// An axis on which equal ratios are equally far apart, from the power of ten at or below <paramref name="least"/> to the one at or above
+    /// <paramref name="most"/>; both above zero.
+    /// </summary>
     public static PlotScale Logarithmic(double least, double most, double from, double to)
     {
         var low = Math.Floor(Math.Log10(least));

@@ -111,7 +111,9 @@ internal sealed class BenchLoad
         }
     }
 
-    /// <summary>One operation after another that takes; what finds nothing does not count. Ends when nothing is left, unless something may still come.</summary>
+    /// <summary>
+    /// One operation after another that takes; what finds nothing does not count. Ends when nothing is left, unless something may still come.
+    /// </summary>
     private async Task TakeAsync(WalrusClient client, int lane, CancellationToken stop)
     {
         // Mixed: the rate is that of the entries put.

@@ -7,7 +7,10 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>One benchmark from its topics to its report. Ctrl-C once ends the measurement, which is then reported all the same, and topics are deleted; twice, nothing is waited for any more.</summary>
+/// <summary>
+/// One benchmark from its topics to its report. Ctrl-C once ends the measurement, which is then reported all the same, and topics are deleted; twice, nothing
+/// is waited for any more.
+/// </summary>
 internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool isQuiet) : IDisposable
 {
     private readonly CancellationTokenSource _leave = new();

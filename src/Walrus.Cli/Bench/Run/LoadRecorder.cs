@@ -39,7 +39,8 @@ internal sealed class LoadRecorder
     public long Failures => Volatile.Read(ref _failures);
 
     /// <summary>
-    /// An operation has been answered, now. Its latency counts when it was to begin within the measured time, however late the answer is; its entries count when the answer came within it.
+    /// An operation has been answered, now. Its latency counts when it was to begin within the measured time, however late the answer is; its entries count
+    /// when the answer came within it.
     /// </summary>
     /// <param name="intended">When it was to begin; when it did, in a closed loop.</param>
     /// <param name="entries">How many it moved.</param>

@@ -3,8 +3,9 @@ using Walrus.Cli.Bench.Latency;
 namespace Walrus.Cli.Bench.Run;
 
 /// <summary>
-/// Says to each lane when its next operation is to begin: at once in a closed loop, by the schedule in an open one, in which lanes take the numbers as they become free. When none is free in time the operation
-/// begins late, and its latency counts from when it was to begin: what a user with that request would have waited. Thread-safe.
+/// Says to each lane when its next operation is to begin: at once in a closed loop, by the schedule in an open one, in which lanes take the numbers as they
+/// become free. When none is free in time the operation begins late, and its latency counts from when it was to begin: what a user with that request would have
+/// waited. Thread-safe.
 /// </summary>
 internal sealed class Pace
 {

@@ -4,7 +4,10 @@ using System.Globalization;
 
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>An entry of a benchmark: 19 digits that say when it was to be sent, on this process's clock, and filling. One for each lane, written over for each operation.</summary>
+/// <summary>
+/// An entry of a benchmark: 19 digits that say when it was to be sent, on this process's clock, and filling. One for each lane, written over for each
+/// operation.
+/// </summary>
 internal sealed class StampedEntry
 {
     private const int Digits = 19;

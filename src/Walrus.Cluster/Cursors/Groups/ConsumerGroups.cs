@@ -6,8 +6,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The consumer groups of the cluster, from any node: calls go to the group's owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/> while no owner
-/// accepts them. A call that hands out entries for good and may have been carried out is never sent again; all others are retried.
+/// The consumer groups of the cluster, from any node: calls go to the group's owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/>
+/// while no owner accepts them. A call that hands out entries for good and may have been carried out is never sent again; all others are retried.
 /// </summary>
 /// <remarks>
 /// An entry is with one consumer at a time until its time has passed; when the owner changes, what consumers have is handed out again, and
@@ -41,7 +41,10 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         services.OnRequest(ClusterChannels.Groups, GroupService.Kind, Service).OnRequest(ClusterChannels.Groups, GroupService.EndWaits, Service);
     }
 
-    /// <summary>The next entries of a group, handed out for good: their move is acknowledged before this completes. A group that is not there begins at the topic's start.</summary>
+    /// <summary>
+    /// The next entries of a group, handed out for good: their move is acknowledged before this completes. A group that is not there begins at the topic's
+    /// start.
+    /// </summary>
     /// <param name="topic">Whose entries.</param>
     /// <param name="group">The group.</param>
     /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
@@ -52,8 +55,8 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         CallAsync(new GroupQuestion(GroupVerb.Take, new GroupKey(topic, group)) { EntriesMax = entriesMax, Wait = wait }, cancellationToken);
 
     /// <summary>
-    /// The next entries of a group, for this consumer to acknowledge within <paramref name="visibility"/>; what is not acknowledged then is handed out again, before entries that were not handed out
-    /// yet. A group that is not there begins at the topic's start.
+    /// The next entries of a group, for this consumer to acknowledge within <paramref name="visibility"/>; what is not acknowledged then is handed out again,
+    /// before entries that were not handed out yet. A group that is not there begins at the topic's start.
     /// </summary>
     /// <param name="topic">Whose entries.</param>
     /// <param name="group">The group.</param>
@@ -67,7 +70,10 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         new GroupQuestion(GroupVerb.Receive, new GroupKey(topic, group)) { EntriesMax = entriesMax, Visibility = visibility, Wait = wait },
         cancellationToken);
 
-    /// <summary>Entries are done with, for good once this completes. An entry that was handed out again meanwhile is its new consumer's: its receipt is late, and nothing was done with it.</summary>
+    /// <summary>
+    /// Entries are done with, for good once this completes. An entry that was handed out again meanwhile is its new consumer's: its receipt is late, and
+    /// nothing was done with it.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. It may have been done.</exception>
     public ValueTask<GroupSettlement> AcknowledgeAsync(TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
         SettleAsync(new GroupQuestion(GroupVerb.Acknowledge, new GroupKey(topic, group)) { Receipts = receipts }, cancellationToken);
@@ -85,14 +91,16 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         cancellationToken);
 
     /// <summary>
-    /// Puts a group at <paramref name="position"/> of a partition, forwards or back, and forgets what consumers have of it. The caller has seen that the committed end is not below. Makes the group
-    /// when it is not there.
+    /// Puts a group at <paramref name="position"/> of a partition, forwards or back, and forgets what consumers have of it. The caller has seen that the
+    /// committed end is not below. Makes the group when it is not there.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. It may have been done.</exception>
     public ValueTask<GroupAnswer> SeekAsync(PartitionId partition, CursorName group, Offset position, CancellationToken cancellationToken) =>
         CallAsync(new GroupQuestion(GroupVerb.Place, new GroupKey(partition.Topic, group)) { Partition = partition.Number, Position = position }, cancellationToken);
 
-    /// <summary>Puts a group where it was in another cluster: as <see cref="SeekAsync"/>, and the entries of <paramref name="done"/> are never handed out.</summary>
+    /// <summary>
+    /// Puts a group where it was in another cluster: as <see cref="SeekAsync"/>, and the entries of <paramref name="done"/> are never handed out.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. It may be done in part.</exception>
     public async ValueTask<GroupAnswer> ResumeAsync(PartitionId partition, CursorName group, Offset position, ImmutableArray<OffsetRange> done, CancellationToken cancellationToken)
     {
@@ -135,8 +143,8 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     }
 
     /// <summary>
-    /// Before this node stops: consumers that wait here get what there is, or nothing, as if their time were over, and from here on none waits. Goes on until <paramref name="cancellationToken"/> is cancelled,
-    /// which is how it ends; to be cancelled when no consumer is left.
+    /// Before this node stops: consumers that wait here get what there is, or nothing, as if their time were over, and from here on none waits. Goes on until
+    /// <paramref name="cancellationToken"/> is cancelled, which is how it ends; to be cancelled when no consumer is left.
     /// </summary>
     public Task EndWaitsAsync(CancellationToken cancellationToken) => _waits.EndAsync(cancellationToken);
 

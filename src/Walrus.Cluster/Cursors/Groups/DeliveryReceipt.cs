@@ -11,7 +11,9 @@ public readonly record struct DeliveryReceipt(PartitionNumber Partition, Offset 
     private const char Separator = '.';
     private const int Parts = 5;
 
-    /// <summary>Five decimal numbers with dots between them, opaque to clients. The topic is named, because another one may have its name when the receipt comes back.</summary>
+    /// <summary>
+    /// Five decimal numbers with dots between them, opaque to clients. The topic is named, because another one may have its name when the receipt comes back.
+    /// </summary>
     public string ToText(TopicId topic) =>
         string.Create(CultureInfo.InvariantCulture, $"{topic.Value}.{Partition.Value}.{Offset.Value}.{Stamp.Segment.Value}.{Stamp.Number}");
 

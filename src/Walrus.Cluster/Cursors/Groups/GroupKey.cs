@@ -1,6 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>A consumer group: its name among the groups of one topic. All its partitions have one owner, so that a consumer needs to be told to ask one node only.</summary>
+/// <summary>
+/// A consumer group: its name among the groups of one topic. All its partitions have one owner, so that a consumer needs to be told to ask one node only.
+/// </summary>
 /// <param name="Topic">Whose entries it shares out.</param>
 /// <param name="Name">Its name. Groups and cursors do not know each other, whatever they are called.</param>
 internal readonly record struct GroupKey(TopicId Topic, CursorName Name) : IPeopleNamed
@@ -13,7 +15,8 @@ internal readonly record struct GroupKey(TopicId Topic, CursorName Name) : IPeop
 }
 
 /// <summary>
-/// Where calls to a group keep their order while they wait for its owner. Those for entries are apart: a partition that cannot be read sends them back, and nothing else is to wait for that.
+/// Where calls to a group keep their order while they wait for its owner. Those for entries are apart: a partition that cannot be read sends them back, and
+/// nothing else is to wait for that.
 /// </summary>
 /// <param name="Key">The group.</param>
 /// <param name="IsForEntries">See <see cref="GroupQuestion.IsForEntries"/>.</param>

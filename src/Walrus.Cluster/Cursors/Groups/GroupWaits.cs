@@ -3,7 +3,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Bounds the waits of this node's consumers at other nodes, and ends all their waits before it stops. Only a group's owner can end one: a call that its caller gives up may have been given entries a moment before, for good.
+/// Bounds the waits of this node's consumers at other nodes, and ends all their waits before it stops. Only a group's owner can end one: a call that its caller
+/// gives up may have been given entries a moment before, for good.
 /// </summary>
 internal sealed class GroupWaits(OwnerRoute route)
 {

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// When something happened to a group, among all that ever did: a segment of the cursor topic, which one life of one node writes, and a number that this life counts up. Tells one handing out of an
-/// entry from the next one, and those before a change of place from those after it, over all owners.
+/// When something happened to a group, among all that ever did: a segment of the cursor topic, which one life of one node writes, and a number that this life
+/// counts up. Tells one handing out of an entry from the next one, and those before a change of place from those after it, over all owners.
 /// </summary>
 /// <param name="Segment">The segment that the owner wrote.</param>
 /// <param name="Number">What the owner had counted, from 1.</param>

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The cursors of one partition of the cursor topic, while this node may write its open segment. Thrown away when the lease goes, and when a move's outcome is unknown: then
-/// a new instance reloads the log.
+/// The cursors of one partition of the cursor topic, while this node may write its open segment. Thrown away when the lease goes, and when a move's outcome is
+/// unknown: then a new instance reloads the log.
 /// </summary>
 internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
 {
@@ -218,9 +218,9 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     }
 
     /// <summary>
-    /// What this remembers, for the owner of the next segment, if that is this node and everything in this segment is in it: every entry up to <paramref name="end"/> is ours
-    /// and acknowledged. From then on nothing holds here any more, and no turn begins; waiting calls are ended by <see cref="Dispose"/>, which is left to the caller because
-    /// it may hold a lock, and which adds what consumers have. Null when the log has to be read.
+    /// What this remembers, for the owner of the next segment, if that is this node and everything in this segment is in it: every entry up to
+    /// <paramref name="end"/> is ours and acknowledged. From then on nothing holds here any more, and no turn begins; waiting calls are ended by
+    /// <see cref="Dispose"/>, which is left to the caller because it may hold a lock, and which adds what consumers have. Null when the log has to be read.
     /// </summary>
     public CursorTable? TryHandOn(Offset end)
     {

@@ -12,7 +12,9 @@ internal sealed class CursorTurns(TimeProvider time)
     /// <summary>Completes when every move so far has ended and its calls are answered. Set by the serving loop alone.</summary>
     public Task Answered { get; set; } = Task.CompletedTask;
 
-    /// <summary>Takes a call in; false when this is closed. <paramref name="begins"/> is true when the caller has to serve from now on, because no loop is running.</summary>
+    /// <summary>
+    /// Takes a call in; false when this is closed. <paramref name="begins"/> is true when the caller has to serve from now on, because no loop is running.
+    /// </summary>
     public bool TryAdd(CursorTurn turn, out bool begins)
     {
         begins = false;

@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A cursor that is in use at its owner: calls in order of arrival, entries read ahead. A turn's place is decided, and its move appended, without waiting for the moves before it;
-/// answers come once the move is acknowledged, in order.
+/// A cursor that is in use at its owner: calls in order of arrival, entries read ahead. A turn's place is decided, and its move appended, without waiting for
+/// the moves before it; answers come once the move is acknowledged, in order.
 /// </summary>
 internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
 {

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What the cursors and groups of one owner have read ahead, as a part of what the node's have. The owner gives it all back when it is over: its idle cursors are never
-/// visited again.
+/// What the cursors and groups of one owner have read ahead, as a part of what the node's have. The owner gives it all back when it is over: its idle cursors
+/// are never visited again.
 /// </summary>
 internal sealed class ReadAheadShare(ReadAheadBudget node) : IDisposable
 {

@@ -3,9 +3,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads partitions of a topic for a cursor or a group. A slow partition, usually one whose replicas do not answer, does not hold up the others: its read continues in the
-/// background, and the next call finds the result. A partition that does answer, only late, is waited for longer from then on; otherwise its end would never be seen. Not
-/// thread-safe.
+/// Reads partitions of a topic for a cursor or a group. A slow partition, usually one whose replicas do not answer, does not hold up the others: its read
+/// continues in the background, and the next call finds the result. A partition that does answer, only late, is waited for longer from then on; otherwise its
+/// end would never be seen. Not thread-safe.
 /// </summary>
 internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areLent)
 {

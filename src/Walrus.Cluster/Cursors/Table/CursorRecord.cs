@@ -39,5 +39,7 @@ internal readonly record struct CursorKey(PartitionId Partition, CursorName Name
 /// <summary>Where a cursor is.</summary>
 /// <param name="Key">Which.</param>
 /// <param name="Position">The next offset that it hands out.</param>
-/// <param name="Newest">The last segment that its partition had when it came there, see <see cref="PartitionMetadata.CutBelow"/>; 0 when it was not recorded.</param>
+/// <param name="Newest">
+/// The last segment that its partition had when it came there, see <see cref="PartitionMetadata.CutBelow"/>; 0 when it was not recorded.
+/// </param>
 internal readonly record struct CursorPosition(CursorKey Key, Offset Position, SegmentNumber Newest = default);

@@ -9,7 +9,10 @@ internal static class CursorSnapshot
     private const int PositionBytes = 32; // Numbers and lengths beside the name, at most.
     private const int RangeBytes = 8; // Two short numbers, about.
 
-    /// <summary>Begin, pieces of about <paramref name="pieceBytes"/> bytes, end, in the order in which they are to be written. Each item of a group counts as a cursor does.</summary>
+    /// <summary>
+    /// Begin, pieces of about <paramref name="pieceBytes"/> bytes, end, in the order in which they are to be written. Each item of a group counts as a cursor
+    /// does.
+    /// </summary>
     public static IEnumerable<CursorRecord> Records(
         SegmentNumber segment, long snapshot, IReadOnlyCollection<CursorPosition> cursors, IReadOnlyCollection<GroupItem> groups, int pieceBytes)
     {

@@ -2,7 +2,9 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Answers of a cursor's owner, docs/formats/cursors.md: fields of fixed size, then an entry's value or a reason. Keys and headers of entries are not sent.</summary>
+/// <summary>
+/// Answers of a cursor's owner, docs/formats/cursors.md: fields of fixed size, then an entry's value or a reason. Keys and headers of entries are not sent.
+/// </summary>
 internal static class CursorAnswerCodec
 {
     private const byte Version = 1;

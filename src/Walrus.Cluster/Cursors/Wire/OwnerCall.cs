@@ -3,7 +3,9 @@ namespace Walrus.Cluster;
 /// <summary>What calls to owners work with.</summary>
 internal sealed record OwnerRoute(IClusterView View, CursorHost Host, INodeCalls Calls, TimeProvider Time, CursorLog Log, CancellationToken Stopping);
 
-/// <summary>A call to a cursor or a group on its way to the owner: the leader of the open segment of its partition of the cursor topic, this node or another.</summary>
+/// <summary>
+/// A call to a cursor or a group on its way to the owner: the leader of the open segment of its partition of the cursor topic, this node or another.
+/// </summary>
 internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestion question, CancellationToken cancellation) : RoutedCall
     where TQuestion : IOwnerQuestion
     where TAnswer : IOwnerAnswer<TAnswer>

@@ -21,8 +21,8 @@ public sealed record FoundCluster(ClusterId Cluster, ClusterConfiguration Config
 public sealed record SetClusterConfiguration(ConfigurationVersion Expected, ClusterConfiguration Configuration) : MetadataCommand;
 
 /// <summary>
-/// From here on the cluster may hold what <see cref="Level"/> added. Never goes back, so the proposer must make sure that every node knows the level: one that does not stops
-/// when it comes to this command.
+/// From here on the cluster may hold what <see cref="Level"/> added. Never goes back, so the proposer must make sure that every node knows the level: one that
+/// does not stops when it comes to this command.
 /// </summary>
 /// <param name="Level">The new level; one that is in force already, or a lower one, is already so.</param>
 /// <param name="Seed">A random number, see <see cref="ClusterMetadata.Seed"/>.</param>
@@ -34,8 +34,8 @@ public sealed record RaiseLevel(FormatLevel Level, Guid Seed) : MetadataCommand;
 public sealed record ChangeAccess(long Expected, ImmutableArray<AccessChange> Changes) : MetadataCommand;
 
 /// <summary>
-/// Reserves <see cref="Count"/> unique producer ids; <see cref="MetadataResult.Count"/> of the answer is the first. Every commit reserves new ones: a retry wastes ids, of
-/// which there are enough.
+/// Reserves <see cref="Count"/> unique producer ids; <see cref="MetadataResult.Count"/> of the answer is the first. Every commit reserves new ones: a retry
+/// wastes ids, of which there are enough.
 /// </summary>
 /// <param name="Count">1 to <see cref="Limits.ProducerIdBlock"/>.</param>
 public sealed record ReserveProducers(int Count) : MetadataCommand;

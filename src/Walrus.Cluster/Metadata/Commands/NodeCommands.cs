@@ -1,9 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Registers the identity and addresses of a starting node. A new one becomes <see cref="NodeStatus.Joining"/>, a known one keeps its status, unless its store was lost: then
-/// it is <see cref="NodeStatus.Joining"/> again. An incarnation below the registered one is refused, and so is the registered one with other particulars: addresses change
-/// with a new start only.
+/// Registers the identity and addresses of a starting node. A new one becomes <see cref="NodeStatus.Joining"/>, a known one keeps its status, unless its store
+/// was lost: then it is <see cref="NodeStatus.Joining"/> again. An incarnation below the registered one is refused, and so is the registered one with other
+/// particulars: addresses change with a new start only.
 /// </summary>
 public sealed record RegisterNode : MetadataCommand
 {
@@ -17,8 +17,8 @@ public sealed record RegisterNode : MetadataCommand
     public required StoreId Store { get; init; }
 
     /// <summary>
-    /// True when the proposer has established that the registered data directory is gone and this one takes its place. The incarnation must still be higher than the
-    /// registered one, which a refusal tells.
+    /// True when the proposer has established that the registered data directory is gone and this one takes its place. The incarnation must still be higher
+    /// than the registered one, which a refusal tells.
     /// </summary>
     public bool ReplacesStore { get; init; }
 
@@ -46,5 +46,7 @@ public sealed record DrainNode(NodeId Node, bool IsDraining) : MetadataCommand;
 
 /// <summary>A node leaves for ever.</summary>
 /// <param name="Node">The node. Its id is never taken back, so a retry needs to name nothing else.</param>
-/// <param name="IsForced">True removes it even though segments need it: they stay under-replicated until repair, or are lost where it had the only copy.</param>
+/// <param name="IsForced">
+/// True removes it even though segments need it: they stay under-replicated until repair, or are lost where it had the only copy.
+/// </param>
 public sealed record RemoveNode(NodeId Node, bool IsForced) : MetadataCommand;

@@ -6,8 +6,8 @@ namespace Walrus.Cluster;
 public abstract record SegmentCommand(PartitionId Partition, SegmentNumber Segment) : MetadataCommand;
 
 /// <summary>
-/// Failover, step 1: from here on the leader and every earlier coordinator are fenced (docs/cluster.md, "Failover"). The segment gets a new epoch, which the coordinator
-/// shows to the replicas. A segment that is being sealed already can be taken over by naming its present epoch.
+/// Failover, step 1: from here on the leader and every earlier coordinator are fenced (docs/cluster.md, "Failover"). The segment gets a new epoch, which the
+/// coordinator shows to the replicas. A segment that is being sealed already can be taken over by naming its present epoch.
 /// </summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The segment.</param>
@@ -37,8 +37,8 @@ public sealed record CompleteSeal(PartitionId Partition, SegmentNumber Segment, 
 }
 
 /// <summary>
-/// The other end of a seal: a segment of which the only copy never held an entry is not sealed, but goes on with the next life of the node that led it. So a restart of a broker that has nothing to do leaves
-/// nothing behind. Its coordinator proposes it in its epoch.
+/// The other end of a seal: a segment of which the only copy never held an entry is not sealed, but goes on with the next life of the node that led it. So a
+/// restart of a broker that has nothing to do leaves nothing behind. Its coordinator proposes it in its epoch.
 /// </summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The segment.</param>
@@ -60,12 +60,12 @@ public sealed record SetReplicas(PartitionId Partition, SegmentNumber Segment, R
 public sealed record TrimSegments(PartitionId Partition, SegmentNumber Through) : MetadataCommand;
 
 /// <summary>
-/// Gives up what partitions have below an exact place, also inside a segment, the open one too. The one door for that: a partition that is gone, or begins there or later already, is left as it is. Only after this may
-/// a node delete the data.
+/// Gives up what partitions have below an exact place, also inside a segment, the open one too. The one door for that: a partition that is gone, or begins
+/// there or later already, is left as it is. Only after this may a node delete the data.
 /// </summary>
 /// <param name="Starts">
-/// The new starts, each partition once, in ascending order; 1 to <see cref="Limits.StartsAtOnceMax"/>. The proposer must make sure that each is at most what readers see as
-/// the end.
+/// The new starts, each partition once, in ascending order; 1 to <see cref="Limits.StartsAtOnceMax"/>. The proposer must make sure that each is at most what
+/// readers see as the end.
 /// </param>
 public sealed record AdvanceStarts(ImmutableArray<PartitionStart> Starts) : MetadataCommand;
 
@@ -73,8 +73,8 @@ public sealed record AdvanceStarts(ImmutableArray<PartitionStart> Starts) : Meta
 public readonly record struct PartitionStart(PartitionId Partition, Offset Start);
 
 /// <summary>
-/// From here on the open segment may hold entries of producers whose retries are recognised, and what was known of them at its base is on an ack quorum of its replicas: the
-/// leader of a later segment has to ask for it (docs/decisions/0010-producer-state.md). Only its leader may propose this.
+/// From here on the open segment may hold entries of producers whose retries are recognised, and what was known of them at its base is on an ack quorum of its
+/// replicas: the leader of a later segment has to ask for it (docs/decisions/0010-producer-state.md). Only its leader may propose this.
 /// </summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The open segment.</param>

@@ -11,7 +11,9 @@ public sealed record CreateTopic : MetadataCommand
     /// <summary>Its name; internal ones are for the platform, which clients are refused before they come here.</summary>
     public required TopicName Name { get; init; }
 
-    /// <summary>Random, chosen by the proposer: <see cref="TopicUuid.Of(Guid)"/>. None leaves it to the cluster's seed, and at the first level there is none.</summary>
+    /// <summary>
+    /// Random, chosen by the proposer: <see cref="TopicUuid.Of(Guid)"/>. None leaves it to the cluster's seed, and at the first level there is none.
+    /// </summary>
     public TopicUuid Uuid { get; init; }
 
     /// <summary>Leader and replicas of the first segment of each partition, by number; their count is the number of partitions.</summary>

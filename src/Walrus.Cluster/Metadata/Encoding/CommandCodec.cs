@@ -17,7 +17,9 @@ public static partial class CommandCodec
     /// <summary>A later version that began with level 1.</summary>
     private const byte Third = 3;
 
-    /// <summary>The bytes to propose, in the oldest version that holds all of the command; <see cref="CommandLevels"/> knows whether the cluster may have it.</summary>
+    /// <summary>
+    /// The bytes to propose, in the oldest version that holds all of the command; <see cref="CommandLevels"/> knows whether the cluster may have it.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">A number is negative or above <see cref="Limits.MetadataNumberMax"/>.</exception>
     public static byte[] Encode(MetadataCommand command)
     {

@@ -1,6 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>Says which commands a level allows: the one place that does. A command is written in the oldest version that holds all of it, so what it holds decides.</summary>
+/// <summary>
+/// Says which commands a level allows: the one place that does. A command is written in the oldest version that holds all of it, so what it holds decides.
+/// </summary>
 public static class CommandLevels
 {
     private static readonly FormatLevel One = new(1);
@@ -11,7 +13,8 @@ public static class CommandLevels
         : FormatLevel.First;
 
     /// <summary>
-    /// <paramref name="command"/> as a cluster at <paramref name="level"/> may have it: without facts that the level does not keep. Null when nothing is left of it, or when it brings a level that this build does not know.
+    /// <paramref name="command"/> as a cluster at <paramref name="level"/> may have it: without facts that the level does not keep. Null when nothing is left
+    /// of it, or when it brings a level that this build does not know.
     /// </summary>
     public static MetadataCommand? Fit(MetadataCommand command, FormatLevel level) =>
         Brings(command) > FormatLevel.Newest ? null : LevelOf(command) <= level ? command : WithoutFacts(command);

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Walrus.Cluster;
 
-/// <summary>Writes the fields of docs/formats/metadata.md; each call returns the writer. Each value has one form only, so equal things give equal bytes.</summary>
+/// <summary>
+/// Writes the fields of docs/formats/metadata.md; each call returns the writer. Each value has one form only, so equal things give equal bytes.
+/// </summary>
 internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
 {
     private const int NumberBytesMax = 9;

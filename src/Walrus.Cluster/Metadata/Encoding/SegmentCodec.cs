@@ -1,6 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>A segment in answers and snapshots of the first level. Its number and base are the reader's to know: in a chain they follow from what comes before.</summary>
+/// <summary>
+/// A segment in answers and snapshots of the first level. Its number and base are the reader's to know: in a chain they follow from what comes before.
+/// </summary>
 internal static class SegmentCodec
 {
     /// <summary>Stands in the byte of the status.</summary>

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A segment from level 1 on, in answers and snapshots. In a chain it is told by how it differs from the segment before, which keeps a record to some 20 bytes. Its number and base are the reader's to know, as with
-/// <see cref="SegmentCodec"/>.
+/// A segment from level 1 on, in answers and snapshots. In a chain it is told by how it differs from the segment before, which keeps a record to some 20 bytes.
+/// Its number and base are the reader's to know, as with <see cref="SegmentCodec"/>.
 /// </summary>
 internal static class SegmentRecordCodec
 {

@@ -72,7 +72,9 @@ public static class StepInvariants
         }
     }
 
-    /// <summary>A segment that never held anything has gone on with a later life of its only node, once or more often: what came of it since is another's.</summary>
+    /// <summary>
+    /// A segment that never held anything has gone on with a later life of its only node, once or more often: what came of it since is another's.
+    /// </summary>
     private static bool HasContinued(SegmentMetadata old, SegmentMetadata now) =>
         !old.IsSealed && now.LeaderEpoch > old.LeaderEpoch && now.Epoch > old.Epoch && now.Leader.Node == old.Leader.Node && now.Leader.Incarnation > old.Leader.Incarnation
         && old.Replicas.Count == 1 && now.Base == old.Base && now.Serial == old.Serial && !old.IsSequenced && (now.IsSealed || now.Replicas.Equals(old.Replicas));

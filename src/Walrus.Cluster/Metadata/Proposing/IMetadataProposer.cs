@@ -4,9 +4,9 @@ namespace Walrus.Cluster;
 public interface IMetadataProposer
 {
     /// <summary>
-    /// Proposes a command through the Raft leader, and waits until it is committed and applied <b>here</b>, so that <see cref="IClusterView.State"/> shows it; finds a new
-    /// leader by itself for as long as <paramref name="cancellationToken"/> lasts, which is the only bound of the wait. What ends as <see cref="ProposalFate.Unknown"/> is
-    /// not repeated: commands name what they expect, so the caller may propose again after a look at the state.
+    /// Proposes a command through the Raft leader, and waits until it is committed and applied <b>here</b>, so that <see cref="IClusterView.State"/> shows it;
+    /// finds a new leader by itself for as long as <paramref name="cancellationToken"/> lasts, which is the only bound of the wait. What ends as
+    /// <see cref="ProposalFate.Unknown"/> is not repeated: commands name what they expect, so the caller may propose again after a look at the state.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled: the command may still be applied.</exception>
     ValueTask<ProposalOutcome> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken);
@@ -18,7 +18,9 @@ public enum ProposalFate
     /// <summary>It was committed, and the machine answered; which may be a refusal.</summary>
     Applied = 0,
 
-    /// <summary>It had no effect and never will: this node stops, the command is too large, or the cluster's level does not allow it, which the result says then.</summary>
+    /// <summary>
+    /// It had no effect and never will: this node stops, the command is too large, or the cluster's level does not allow it, which the result says then.
+    /// </summary>
     Rejected = 1,
 
     /// <summary>It may or may not be applied, now or later.</summary>

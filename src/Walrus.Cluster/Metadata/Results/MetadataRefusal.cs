@@ -31,7 +31,8 @@ public enum MetadataRefusal
     InvalidValue = 8,
 
     /// <summary>
-    /// The cluster may not hold this before its level is raised. Said to the proposer on its own node, and never to another one: the first level's builds do not know this refusal.
+    /// The cluster may not hold this before its level is raised. Said to the proposer on its own node, and never to another one: the first level's builds do
+    /// not know this refusal.
     /// </summary>
     LevelTooLow = 9,
 
@@ -53,7 +54,9 @@ public enum MetadataRefusal
     /// <summary>The node has not caught up yet.</summary>
     NodeNotActive = 18,
 
-    /// <summary>A newer start of the node is registered, or the same one with other particulars; <see cref="MetadataResult.Node"/> has its incarnation.</summary>
+    /// <summary>
+    /// A newer start of the node is registered, or the same one with other particulars; <see cref="MetadataResult.Node"/> has its incarnation.
+    /// </summary>
     StaleIncarnation = 19,
 
     /// <summary>Another data directory is registered under this id: two nodes have been given one id, or a node lost its directory.</summary>
@@ -95,7 +98,9 @@ public enum MetadataRefusal
     /// <summary>The segment was given up.</summary>
     SegmentTrimmed = 49,
 
-    /// <summary>The segment is sealed, otherwise than asked; <see cref="MetadataResult.Segment"/> says how, <see cref="MetadataResult.Open"/> what follows.</summary>
+    /// <summary>
+    /// The segment is sealed, otherwise than asked; <see cref="MetadataResult.Segment"/> says how, <see cref="MetadataResult.Open"/> what follows.
+    /// </summary>
     SegmentSealed = 50,
 
     /// <summary>The segment is not sealed.</summary>

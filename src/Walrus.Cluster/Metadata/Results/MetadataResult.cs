@@ -13,7 +13,9 @@ public enum MetadataOutcome
     Refused = 2,
 }
 
-/// <summary>The answer to a command, the same on every node. Beside the outcome it holds what the proposer needs to go on; what does not apply is empty.</summary>
+/// <summary>
+/// The answer to a command, the same on every node. Beside the outcome it holds what the proposer needs to go on; what does not apply is empty.
+/// </summary>
 public sealed record MetadataResult(MetadataOutcome Outcome)
 {
     /// <summary>Why nothing changed.</summary>

@@ -25,7 +25,9 @@ public sealed record ClusterMetadata
     /// <summary>What the cluster may hold. Never goes back.</summary>
     public FormatLevel Level { get; init; }
 
-    /// <summary>A random number that came with the level: from it all nodes work out the same ids for what was made without one. Zero at the first level.</summary>
+    /// <summary>
+    /// A random number that came with the level: from it all nodes work out the same ids for what was made without one. Zero at the first level.
+    /// </summary>
     public Guid Seed { get; init; }
 
     /// <summary>What holds for the whole cluster.</summary>
@@ -74,7 +76,8 @@ public sealed record ClusterMetadata
     public NodeMetadata? FindNode(NodeId id) => Nodes.GetValueOrDefault(id);
 
     /// <summary>
-    /// What holds for <paramref name="topic"/>. Internal topics have <see cref="Limits.ReplicationFactorDefault"/> copies at least: all others rest on them, also those that have more than the cluster's default.
+    /// What holds for <paramref name="topic"/>. Internal topics have <see cref="Limits.ReplicationFactorDefault"/> copies at least: all others rest on them,
+    /// also those that have more than the cluster's default.
     /// </summary>
     public TopicSettings SettingsOf(TopicMetadata topic)
     {

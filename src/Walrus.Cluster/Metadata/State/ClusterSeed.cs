@@ -11,14 +11,17 @@ internal static class ClusterSeed
     /// <summary>Stands in place of a topic's id, which is never 0.</summary>
     private const long ForProducers = 0;
 
-    /// <summary>Producer ids begin between this and twice this: far above those that clusters of the first level gave out, and as many are left above.</summary>
+    /// <summary>
+    /// Producer ids begin between this and twice this: far above those that clusters of the first level gave out, and as many are left above.
+    /// </summary>
     private const long ProducersFrom = 1L << 58;
 
     /// <summary>The id of a topic that was made without one.</summary>
     public static TopicUuid UuidOf(Guid seed, TopicId topic) => TopicUuid.Of(new Guid(Draw(seed, topic.Value), bigEndian: true));
 
     /// <summary>
-    /// The first producer id of a cluster. A client may outlive its cluster and go on with its id in the next one: were both to begin at 1, entries of one producer would be taken for repeats of the other's.
+    /// The first producer id of a cluster. A client may outlive its cluster and go on with its id in the next one: were both to begin at 1, entries of one
+    /// producer would be taken for repeats of the other's.
     /// </summary>
     public static ProducerId FirstProducer(Guid seed) => new(ProducersFrom | (BinaryPrimitives.ReadInt64BigEndian(Draw(seed, ForProducers)) & (ProducersFrom - 1)));
 

@@ -3,7 +3,8 @@ using System.Collections.Frozen;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Settings of a topic by the names that clients of other protocols have for them. The cluster keeps and shows them; it goes by <see cref="CleanupPolicy"/> alone. Equal when they say the same.
+/// Settings of a topic by the names that clients of other protocols have for them. The cluster keeps and shows them; it goes by <see cref="CleanupPolicy"/>
+/// alone. Equal when they say the same.
 /// </summary>
 public sealed record KeptSettings
 {

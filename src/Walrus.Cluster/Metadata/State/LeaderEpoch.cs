@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Walrus.Cluster;
 
-/// <summary>Counts a partition's leaders as Kafka's clients see them (KIP-320): never goes back along the chain. At the first level it is the segment's number.</summary>
+/// <summary>
+/// Counts a partition's leaders as Kafka's clients see them (KIP-320): never goes back along the chain. At the first level it is the segment's number.
+/// </summary>
 public readonly record struct LeaderEpoch(int Value) : IComparable<LeaderEpoch>
 {
     /// <summary>That of a partition's first segment.</summary>

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// How new a state of the metadata is: the log index of the last command that it includes, 0 before the first. The log holds entries that are no commands, so a state may be
-/// as new as a later index: to wait for an index, ask the log how far it is applied.
+/// How new a state of the metadata is: the log index of the last command that it includes, 0 before the first. The log holds entries that are no commands, so a
+/// state may be as new as a later index: to wait for an index, ask the log how far it is applied.
 /// </summary>
 public readonly record struct MetadataVersion(long Value) : IComparable<MetadataVersion>
 {

@@ -25,7 +25,9 @@ public sealed record NodeMetadata
     /// <summary>Its data directory.</summary>
     public required StoreId Store { get; init; }
 
-    /// <summary>Which of the stores that it has had <see cref="Store"/> is, from 0: one more each time that one was lost and an empty one took its place.</summary>
+    /// <summary>
+    /// Which of the stores that it has had <see cref="Store"/> is, from 0: one more each time that one was lost and an empty one took its place.
+    /// </summary>
     public long StoreNumber { get; init; }
 
     /// <summary>Its newest registered start.</summary>
@@ -51,7 +53,9 @@ public sealed record NodeMetadata
         name.Length is > 0 and <= Limits.NodeNameCharsMax && !name.AsSpan().ContainsAnyExceptInRange('!', '~');
 }
 
-/// <summary>A node from one start to the next: what leads a segment, and what coordinates a seal. A restarted node is another life and inherits neither.</summary>
+/// <summary>
+/// A node from one start to the next: what leads a segment, and what coordinates a seal. A restarted node is another life and inherits neither.
+/// </summary>
 public readonly record struct NodeLife(NodeId Node, Incarnation Incarnation)
 {
     /// <summary>No node.</summary>
@@ -64,7 +68,9 @@ public readonly record struct NodeLife(NodeId Node, Incarnation Incarnation)
     public override string ToString() => $"{Node}.{Incarnation}";
 }
 
-/// <summary>Names a node's data directory: made once, when the directory is. Tells a restarted node from another one that was given its id by mistake.</summary>
+/// <summary>
+/// Names a node's data directory: made once, when the directory is. Tells a restarted node from another one that was given its id by mistake.
+/// </summary>
 public readonly record struct StoreId(Guid Value)
 {
     /// <summary>Hexadecimal digits with hyphens.</summary>

@@ -11,7 +11,10 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// <summary>The one segment that is open or sealing.</summary>
     public SegmentMetadata Last => Segments[^1];
 
-    /// <summary>How far behind the base of <see cref="First"/> the partition begins: 0 unless a segment is given up in part, or is still there for <see cref="Witness"/>'s sake.</summary>
+    /// <summary>
+    /// How far behind the base of <see cref="First"/> the partition begins: 0 unless a segment is given up in part, or is still there for
+    /// <see cref="Witness"/>'s sake.
+    /// </summary>
     public long Trimmed { get; init; }
 
     /// <summary>The first offset that the cluster still has. Never goes back.</summary>
@@ -24,12 +27,14 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
         return index >= 0 && index < Segments.Count ? Segments[index] : null;
     }
 
-    /// <summary>The last sealed segment with idempotent writes: the leader of the next one asks its replicas for the producer state. Null when there is none.</summary>
+    /// <summary>
+    /// The last sealed segment with idempotent writes: the leader of the next one asks its replicas for the producer state. Null when there is none.
+    /// </summary>
     internal SegmentMetadata? Witness => Segments.FindLast(static segment => segment is { IsSealed: true, IsSequenced: true });
 
     /// <summary>
-    /// This partition when everything below <paramref name="start"/> is given up, which must not lie below <see cref="Start"/>. Sealed segments that end there or before go as a whole; but the <see cref="Witness"/> stays
-    /// until the last segment is marked, and so has kept what it knew.
+    /// This partition when everything below <paramref name="start"/> is given up, which must not lie below <see cref="Start"/>. Sealed segments that end there
+    /// or before go as a whole; but the <see cref="Witness"/> stays until the last segment is marked, and so has kept what it knew.
     /// </summary>
     internal PartitionMetadata From(Offset start)
     {
@@ -50,9 +55,9 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     internal PartitionMetadata With(SegmentMetadata segment) => this with { Segments = Segments.SetItem(segment.Number.Value - First.Number.Value, segment) };
 
     /// <summary>
-    /// Detects truncation (as in KIP-320) for a consumer that reached <paramref name="place"/> while <paramref name="newest"/> was the last segment: the end of the entries
-    /// below it that still exist; null when all do, and when that segment is not known. A segment ends before entries that were already read when its only copy was lost; new
-    /// entries then reuse their offsets.
+    /// Detects truncation (as in KIP-320) for a consumer that reached <paramref name="place"/> while <paramref name="newest"/> was the last segment: the end of
+    /// the entries below it that still exist; null when all do, and when that segment is not known. A segment ends before entries that were already read when
+    /// its only copy was lost; new entries then reuse their offsets.
     /// </summary>
     public Offset? CutBelow(Offset place, SegmentNumber newest)
     {

@@ -1,6 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>What is known of a segment's content when it is sealed, beside where it ends. What is not known is null, never 0: so it is of segments that were sealed at the first level.</summary>
+/// <summary>
+/// What is known of a segment's content when it is sealed, beside where it ends. What is not known is null, never 0: so it is of segments that were sealed at
+/// the first level.
+/// </summary>
 public readonly record struct SegmentFacts
 {
     // One more than the value, so that nothing known is all zeros; there may be millions.

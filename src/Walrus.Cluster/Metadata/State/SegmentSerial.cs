@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Walrus.Cluster;
 
-/// <summary>A segment's own id in its cluster, from 1, in the order in which segments were opened; never given again, whatever becomes of the segment's place in a chain.</summary>
+/// <summary>
+/// A segment's own id in its cluster, from 1, in the order in which segments were opened; never given again, whatever becomes of the segment's place in a
+/// chain.
+/// </summary>
 public readonly record struct SegmentSerial(long Value) : IComparable<SegmentSerial>
 {
     /// <summary>None: segments of the first level have none.</summary>

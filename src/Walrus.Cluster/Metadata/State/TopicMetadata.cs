@@ -23,7 +23,10 @@ public sealed record TopicMetadata
     /// <summary>Its partitions by number, 1 to <see cref="Limits.TopicPartitionsMax"/>; there may come more.</summary>
     public required ImmutableArray<PartitionMetadata> Partitions { get; init; }
 
-    /// <summary>True for topics of the platform itself, such as <c>__walrus_cursors</c>: clients do not see them. Other names with two strokes may be those of Kafka's tools.</summary>
+    /// <summary>
+    /// True for topics of the platform itself, such as <c>__walrus_cursors</c>: clients do not see them. Other names with two strokes may be those of Kafka's
+    /// tools.
+    /// </summary>
     public bool IsInternal => Name.IsReserved;
 
     /// <summary>The partition of that number, or null.</summary>

@@ -3,7 +3,8 @@ using System.Buffers.Text;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Names a topic among those of all clusters: random, made with it, and never another's. Kafka's clients go by it (KIP-516), and take a topic of another cluster for the same one when both have one id.
+/// Names a topic among those of all clusters: random, made with it, and never another's. Kafka's clients go by it (KIP-516), and take a topic of another
+/// cluster for the same one when both have one id.
 /// </summary>
 public readonly record struct TopicUuid
 {
@@ -15,7 +16,9 @@ public readonly record struct TopicUuid
     /// <summary>The number; the bytes go as they are written out.</summary>
     public Guid Value { get; }
 
-    /// <summary>An id out of a random number. Two bits of it are fixed: so it is none of those that Kafka reserves (0 and 1), and its text does not begin with a hyphen.</summary>
+    /// <summary>
+    /// An id out of a random number. Two bits of it are fixed: so it is none of those that Kafka reserves (0 and 1), and its text does not begin with a hyphen.
+    /// </summary>
     public static TopicUuid Of(Guid random)
     {
         byte[] bytes = random.ToByteArray(bigEndian: true);

@@ -14,8 +14,8 @@ internal static class LevelTransition
     }
 
     /// <summary>
-    /// From level 1 on topics have an id among those of all clusters, and segments one of their own: those that are there get them in order. What else their records lack stays unknown. Producer ids go on at a random
-    /// place, above all that were given out.
+    /// From level 1 on topics have an id among those of all clusters, and segments one of their own: those that are there get them in order. What else their
+    /// records lack stays unknown. Producer ids go on at a random place, above all that were given out.
     /// </summary>
     public static ClusterMetadata Raise(ClusterMetadata state, FormatLevel level, Guid seed)
     {

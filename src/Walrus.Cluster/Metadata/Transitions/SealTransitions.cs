@@ -68,8 +68,8 @@ internal static class SealTransitions
     }
 
     /// <summary>
-    /// Of a segment with one copy only: what was acknowledged was on that one, which has promised that it has never had anything. The incarnation that led it has ended, so
-    /// there is no leader left to fence.
+    /// Of a segment with one copy only: what was acknowledged was on that one, which has promised that it has never had anything. The incarnation that led it
+    /// has ended, so there is no leader left to fence.
     /// </summary>
     public static MetadataTransition Continue(ClusterMetadata state, ContinueSegment command, PartitionMetadata partition, SegmentMetadata segment)
     {
@@ -107,7 +107,10 @@ internal static class SealTransitions
             new SegmentOpened(command.Partition, opened));
     }
 
-    /// <summary>Whether a segment that never held anything may go on with <paramref name="leader"/>: a later life of the node that led it and alone holds it. Not when producers may have been promised something of it.</summary>
+    /// <summary>
+    /// Whether a segment that never held anything may go on with <paramref name="leader"/>: a later life of the node that led it and alone holds it. Not when
+    /// producers may have been promised something of it.
+    /// </summary>
     public static bool MayContinue(SegmentMetadata segment, NodeLife leader) =>
         segment.Replicas.Count == 1 && leader.Node == segment.Leader.Node && leader.Incarnation > segment.Leader.Incarnation && !segment.IsSequenced
         && segment.Epoch.Value < Limits.MetadataNumberMax && segment.LeaderEpoch.Value < Limits.SegmentNumberMax;

@@ -108,7 +108,8 @@ internal static class TopicTransitions
         : assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
 
     /// <summary>
-    /// A restored topic skips as many ids as the last three bytes of its random id say. Readers and receipts of the old cluster name topics by this number, and must not take the restored one for theirs.
+    /// A restored topic skips as many ids as the last three bytes of its random id say. Readers and receipts of the old cluster name topics by this number, and
+    /// must not take the restored one for theirs.
     /// </summary>
     private static TopicId IdOf(ClusterMetadata state, CreateTopic command) => command.Starts.IsEmpty
         ? state.NextTopic

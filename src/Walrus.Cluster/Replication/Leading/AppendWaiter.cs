@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// One append on its way: first into the local log, then, if it is to be acknowledged by a quorum, until it is committed. Pooled: it goes back when its result is
-/// taken, which is once; one whose caller does not wait goes back when the local log has it.
+/// One append on its way: first into the local log, then, if it is to be acknowledged by a quorum, until it is committed. Pooled: it goes back when its result
+/// is taken, which is once; one whose caller does not wait goes back when the local log has it.
 /// </summary>
 internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
 {
@@ -61,8 +61,9 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     }
 
     /// <summary>
-    /// Completes the append. A caller that waited for a quorum resumes on the thread pool, because a follower's answer arrives on the link's thread, which must not be held
-    /// up. Other callers were already resumed by the local log on a suitable thread, and their continuation runs within this call; no lock may be held.
+    /// Completes the append. A caller that waited for a quorum resumes on the thread pool, because a follower's answer arrives on the link's thread, which must
+    /// not be held up. Other callers were already resumed by the local log on a suitable thread, and their continuation runs within this call; no lock may be
+    /// held.
     /// </summary>
     public void Complete(in AppendOutcome outcome)
     {

@@ -1,7 +1,8 @@
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// Tells when entries of an open segment have waited for too long for an ack quorum, from a look now and then: a time for each entry would cost every append. Pure; not thread-safe.
+/// Tells when entries of an open segment have waited for too long for an ack quorum, from a look now and then: a time for each entry would cost every append.
+/// Pure; not thread-safe.
 /// </summary>
 /// <param name="max">How long an entry may wait, give or take the time between two looks.</param>
 internal sealed class CommitPatience(TimeSpan max)

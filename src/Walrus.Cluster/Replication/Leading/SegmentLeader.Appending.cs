@@ -110,7 +110,9 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Lets an append in that is to be acknowledged as the topic's policy says, or as its sender says when that is sooner. Null, or why it was not let in.</summary>
+    /// <summary>
+    /// Lets an append in that is to be acknowledged as the topic's policy says, or as its sender says when that is sooner. Null, or why it was not let in.
+    /// </summary>
     private AppendOutcome? Enter(AckPolicy wanted, out AckPolicy policy, out bool isForQuorum)
     {
         policy = _policy < wanted ? _policy : wanted;

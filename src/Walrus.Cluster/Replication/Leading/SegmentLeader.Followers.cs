@@ -93,8 +93,8 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>
-    /// Time has passed. True when it matters to a follower, so that the next tick should come soon. What waits in vain for a quorum ends as unknown: it stays in the log, and is committed when the followers
-    /// are back. Nothing more is taken until then.
+    /// Time has passed. True when it matters to a follower, so that the next tick should come soon. What waits in vain for a quorum ends as unknown: it stays
+    /// in the log, and is committed when the followers are back. Nothing more is taken until then.
     /// </summary>
     public bool Tick()
     {

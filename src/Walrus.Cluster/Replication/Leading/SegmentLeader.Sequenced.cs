@@ -99,8 +99,8 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>
-    /// Only a confirmed leader may refuse: one that was replaced without knowing it lacks what the producer wrote since, and would reject its next batch as out of order,
-    /// which no retry fixes.
+    /// Only a confirmed leader may refuse: one that was replaced without knowing it lacks what the producer wrote since, and would reject its next batch as out
+    /// of order, which no retry fixes.
     /// </summary>
     private async ValueTask<AppendOutcome> RefuseAsync(AppendOutcome refusal)
     {

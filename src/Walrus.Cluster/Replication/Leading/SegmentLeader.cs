@@ -5,8 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// An open segment that this node leads: lets appends in, puts them into the log, and completes them when they are acknowledged. With one replica, or a policy that
-/// does not wait for a quorum, an append costs what the local one does. What the step machine decides is done here and by <see cref="FollowerLane"/>.
+/// An open segment that this node leads: lets appends in, puts them into the log, and completes them when they are acknowledged. With one replica, or a policy
+/// that does not wait for a quorum, an append costs what the local one does. What the step machine decides is done here and by <see cref="FollowerLane"/>.
 /// </summary>
 #pragma warning disable CA1001 // The source that ends the watch has no timer, is linked to nothing, and gives nothing back.
 internal sealed partial class SegmentLeader
@@ -124,8 +124,8 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>
-    /// The lease is over, or this copy is sealed: nothing is let in any more. What waits ends as unknown, but what is committed. The task completes when nothing is on its way
-    /// into the log.
+    /// The lease is over, or this copy is sealed: nothing is let in any more. What waits ends as unknown, but what is committed. The task completes when
+    /// nothing is on its way into the log.
     /// </summary>
     public Task EndAsync()
     {

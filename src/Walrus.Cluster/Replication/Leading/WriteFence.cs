@@ -1,8 +1,8 @@
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// The write fence: counts the appends of a segment that are under way, and lets no new one begin once it is closed. Closing waits for admitted appends, so that none lands
-/// after a length that is read afterwards. Appends take no lock.
+/// The write fence: counts the appends of a segment that are under way, and lets no new one begin once it is closed. Closing waits for admitted appends, so
+/// that none lands after a length that is read afterwards. Appends take no lock.
 /// </summary>
 internal sealed class WriteFence
 {

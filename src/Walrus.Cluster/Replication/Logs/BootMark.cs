@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// What the store remembers of its last start: whether acknowledged meant flushed, and in which run of the operating system that was. A node may vouch for what it
-/// acknowledged before if one of these holds: it was flushed; the store was closed cleanly; the system has not restarted. (docs/formats/replication.md)
+/// What the store remembers of its last start: whether acknowledged meant flushed, and in which run of the operating system that was. A node may vouch for what
+/// it acknowledged before if one of these holds: it was flushed; the store was closed cleanly; the system has not restarted. (docs/formats/replication.md)
 /// </summary>
 /// <param name="IsEach">Whether each append was flushed before it was acknowledged.</param>
 /// <param name="BootId">The run of the operating system; empty when unknown.</param>
@@ -21,7 +21,8 @@ internal sealed record BootMark(bool IsEach, string BootId)
         new(fsync.IsEach, bootId.Length > Limits.BootIdCharsMax ? bootId[..Limits.BootIdCharsMax] : bootId);
 
     /// <summary>
-    /// Whether what was acknowledged under <paramref name="before"/> is there for certain. Null, when no copies were ever kept or the mark is unknown, vouches for nothing.
+    /// Whether what was acknowledged under <paramref name="before"/> is there for certain. Null, when no copies were ever kept or the mark is unknown, vouches
+    /// for nothing.
     /// </summary>
     public static bool Vouches(BootMark? before, bool wasClean, string bootId) =>
         before is not null && (before.IsEach || wasClean || (before.BootId.Length > 0 && string.Equals(before.BootId, bootId, StringComparison.Ordinal)));

@@ -15,7 +15,9 @@ internal enum CopyNoteKind : byte
     Continued = 3,
 }
 
-/// <summary>What must be known of a copy of an unsealed segment after a restart: one entry of <see cref="SegmentNames.Promises"/> (docs/formats/replication.md).</summary>
+/// <summary>
+/// What must be known of a copy of an unsealed segment after a restart: one entry of <see cref="SegmentNames.Promises"/> (docs/formats/replication.md).
+/// </summary>
 /// <param name="Kind">What it says.</param>
 /// <param name="Segment">Of which segment.</param>
 /// <param name="Epoch">Promised to the coordinator with this epoch; 0 for a doubt.</param>

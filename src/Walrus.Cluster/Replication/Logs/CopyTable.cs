@@ -82,8 +82,8 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     }
 
     /// <summary>
-    /// A copy that never held anything, and has promised so, takes entries of another leader: the promise is over, durably, before its log becomes visible. Returns the copy
-    /// as it is from here on; <paramref name="onLog"/> is called as with <see cref="Make"/>.
+    /// A copy that never held anything, and has promised so, takes entries of another leader: the promise is over, durably, before its log becomes visible.
+    /// Returns the copy as it is from here on; <paramref name="onLog"/> is called as with <see cref="Make"/>.
     /// </summary>
     public SegmentCopy Continue(SegmentCopy former, Action<SegmentCopy> onLog)
     {
@@ -129,7 +129,9 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         }
     }
 
-    /// <summary>Makes a copy that never vouches for its length; durable when this returns, the copy first: a doubt of a copy that is not there is forgotten.</summary>
+    /// <summary>
+    /// Makes a copy that never vouches for its length; durable when this returns, the copy first: a doubt of a copy that is not there is forgotten.
+    /// </summary>
     /// <exception cref="StorageException">It cannot be made.</exception>
     public async Task DoubtAsync(SegmentId id, Offset start, CancellationToken cancellationToken)
     {
@@ -228,7 +230,9 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         });
     }
 
-    /// <summary>The copy's log is over: <paramref name="log"/>, which holds all of it, has its place, and the damaged one is deleted. Durable when this returns.</summary>
+    /// <summary>
+    /// The copy's log is over: <paramref name="log"/>, which holds all of it, has its place, and the damaged one is deleted. Durable when this returns.
+    /// </summary>
     /// <exception cref="StorageException">It is not known whether the damaged one is deleted: the next start finds both, and keeps that.</exception>
     public async Task ReplaceAsync(SegmentCopy copy, PartitionLog log, CancellationToken cancellationToken)
     {
@@ -243,8 +247,8 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         (await parts.Engine.CreateTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), copy.Base, cancellationToken: cancellationToken)).Partitions[0];
 
     /// <summary>
-    /// A copy that the store has. Of two of one segment the earlier counts: the other was being made in its place, and was not whole, or the last step was not reached. It is made again if it is
-    /// still needed.
+    /// A copy that the store has. Of two of one segment the earlier counts: the other was being made in its place, and was not whole, or the last step was not
+    /// reached. It is made again if it is still needed.
     /// </summary>
     private void Take(SegmentId id, int replaced, PartitionLog log)
     {
@@ -293,7 +297,8 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     }
 
     /// <summary>
-    /// Only the last copy of a partition may be of an unsealed segment; of the others the metadata knows the length. One that was promised was flushed with the promise.
+    /// Only the last copy of a partition may be of an unsealed segment; of the others the metadata knows the length. One that was promised was flushed with the
+    /// promise.
     /// </summary>
     private async Task DoubtAsync(CancellationToken cancellationToken)
     {

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// The engine topics that hold segments: <c>__seg.&lt;topic id&gt;.&lt;partition&gt;.&lt;segment&gt;</c>, with <c>.&lt;n&gt;</c> behind it for the n-th copy that took the place of a damaged one.
+/// The engine topics that hold segments: <c>__seg.&lt;topic id&gt;.&lt;partition&gt;.&lt;segment&gt;</c>, with <c>.&lt;n&gt;</c> behind it for the n-th copy
+/// that took the place of a damaged one.
 /// </summary>
 internal static class SegmentNames
 {
@@ -17,7 +18,9 @@ internal static class SegmentNames
         ? new(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{segment.Partition.Topic}.{segment.Partition.Number}.{segment.Number}"))
         : new(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{segment.Partition.Topic}.{segment.Partition.Number}.{segment.Number}.{replaced}"));
 
-    /// <summary>The segment of a topic, and how often its copy was replaced; false for every other topic, and for a name that <see cref="Of"/> does not give.</summary>
+    /// <summary>
+    /// The segment of a topic, and how often its copy was replaced; false for every other topic, and for a name that <see cref="Of"/> does not give.
+    /// </summary>
     public static bool TryParse(TopicName name, out SegmentId segment, out int replaced)
     {
         segment = default;

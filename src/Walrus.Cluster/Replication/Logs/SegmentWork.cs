@@ -2,7 +2,9 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>What is done to logs beside everything else: made, cut, deleted. Tried again while the disk is full, or the store of topics; ends with the host.</summary>
+/// <summary>
+/// What is done to logs beside everything else: made, cut, deleted. Tried again while the disk is full, or the store of topics; ends with the host.
+/// </summary>
 internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, CancellationToken stop)
 {
     private readonly ChangeSignal _ended = new();

@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// Sends replication's messages, by a loop for each peer that begins when it is first needed: everything that has some takes turns, one message each, so that no busy or lagging segment starves the
-/// others. What waits is marks, not messages: the memory is that of one message and the link's own queue. Thread-safe.
+/// Sends replication's messages, by a loop for each peer that begins when it is first needed: everything that has some takes turns, one message each, so that
+/// no busy or lagging segment starves the others. What waits is marks, not messages: the memory is that of one message and the link's own queue. Thread-safe.
 /// </summary>
 internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, CancellationToken stop)
 {

@@ -3,7 +3,9 @@ namespace Walrus.Cluster.Replication;
 /// <summary>What a follower does with a message.</summary>
 internal enum TakeOutcome
 {
-    /// <summary>The entries are to be appended now, before any other message; <see cref="FollowerReplica.Stored"/> or <see cref="FollowerReplica.Failed"/> follows.</summary>
+    /// <summary>
+    /// The entries are to be appended now, before any other message; <see cref="FollowerReplica.Stored"/> or <see cref="FollowerReplica.Failed"/> follows.
+    /// </summary>
     Append = 0,
 
     /// <summary>Nothing is to be appended; the answer goes out.</summary>
@@ -23,7 +25,8 @@ internal enum TakeOutcome
 internal readonly record struct LeaderMessage(NodeLife From, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed);
 
 /// <summary>
-/// A follower's side of one segment (docs/cluster.md, "Replication"), pure: accepts its leader's batches in order unless it is fenced, and reports its end. Not thread-safe.
+/// A follower's side of one segment (docs/cluster.md, "Replication"), pure: accepts its leader's batches in order unless it is fenced, and reports its end. Not
+/// thread-safe.
 /// </summary>
 /// <param name="leader">The segment's.</param>
 /// <param name="epoch">The segment's.</param>

@@ -24,8 +24,8 @@ internal enum AnswerOutcome
 }
 
 /// <summary>
-/// The leader's side of one segment (docs/cluster.md, "Replication"), pure: each follower's progress, what to send next, and what is committed. Time comes in as a parameter,
-/// and the caller does the sending. Not thread-safe.
+/// The leader's side of one segment (docs/cluster.md, "Replication"), pure: each follower's progress, what to send next, and what is committed. Time comes in
+/// as a parameter, and the caller does the sending. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// Committed is the ack quorum's highest durable end among the replicas, the leader counting as one, and never goes back. A follower's word counts in the life
@@ -51,7 +51,10 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     /// <summary>Past the last entry that an ack quorum holds durably. Never goes back.</summary>
     public Offset Committed { get; private set; } = start;
 
-    /// <summary>Whether so many followers have no room that nothing more can be committed. What they were sent is sent again until one takes it, so that this ends by itself.</summary>
+    /// <summary>
+    /// Whether so many followers have no room that nothing more can be committed. What they were sent is sent again until one takes it, so that this ends by
+    /// itself.
+    /// </summary>
     public bool IsStuck
     {
         get

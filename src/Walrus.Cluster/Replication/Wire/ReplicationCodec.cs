@@ -3,8 +3,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// The bytes of replication's messages, the mirror of docs/formats/replication.md. Static, without allocation; reading checks every field against its bounds, so
-/// what comes out can be computed with.
+/// The bytes of replication's messages, the mirror of docs/formats/replication.md. Static, without allocation; reading checks every field against its bounds,
+/// so what comes out can be computed with.
 /// </summary>
 internal static class ReplicationCodec
 {
@@ -52,7 +52,9 @@ internal static class ReplicationCodec
         Write(into, message.Segment, (byte)answer.Fate, 0, [message.Epoch.Value, answer.Attempt, answer.Durable.Value, answer.Expected.Value, answer.Promised.Value]);
     }
 
-    /// <summary>Reads a leader's message; false when it is none. The batches are what lies behind <see cref="AppendBytes"/>; they are not looked into.</summary>
+    /// <summary>
+    /// Reads a leader's message; false when it is none. The batches are what lies behind <see cref="AppendBytes"/>; they are not looked into.
+    /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out AppendMessage message)
     {
         SpanReader from = new(bytes);

@@ -21,8 +21,8 @@ public static class MessageWriter
     };
 
     /// <summary>
-    /// Writes <paramref name="message"/> to the beginning of <paramref name="into"/>, which has room for <see cref="Bytes"/>; returns how many were written. Its indexes must be
-    /// those that a core gives: entries follow the previous one without gaps.
+    /// Writes <paramref name="message"/> to the beginning of <paramref name="into"/>, which has room for <see cref="Bytes"/>; returns how many were written.
+    /// Its indexes must be those that a core gives: entries follow the previous one without gaps.
     /// </summary>
     public static int Write(Message message, Span<byte> into)
     {

@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// The store's checkpoint has no room for another topic, cursor or sealed segment in a journal file of the configured size. Delete topics, or open the store with larger
-/// journal files.
+/// The store's checkpoint has no room for another topic, cursor or sealed segment in a journal file of the configured size. Delete topics, or open the store
+/// with larger journal files.
 /// </summary>
 public sealed class TooManyTopicsException(TopicName topic)
     : StorageException($"No room for topic '{topic}' or its cursor: the checkpoint would outgrow the journal file. Use larger journal files.")

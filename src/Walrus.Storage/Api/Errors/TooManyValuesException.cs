@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// The store has <see cref="Limits.ValuesMax"/> durable values, or its checkpoint, which holds all of them, has no room for this one in a journal file of the configured
-/// size. The value is unchanged. Remove others, or open the store with larger journal files.
+/// The store has <see cref="Limits.ValuesMax"/> durable values, or its checkpoint, which holds all of them, has no room for this one in a journal file of the
+/// configured size. The value is unchanged. Remove others, or open the store with larger journal files.
 /// </summary>
 public sealed class TooManyValuesException(ValueName name)
     : StorageException($"No room for value '{name}': there are {Limits.ValuesMax}, or the checkpoint would outgrow the journal file. Remove others, or use larger journal files.")

@@ -6,7 +6,9 @@ namespace Walrus.Storage.Files.Backends;
 /// </summary>
 internal interface IJournalFile : IDisposable
 {
-    /// <summary>Whether <see cref="Write"/> may find no room although the file has all its blocks: the file system writes what is overwritten to another place.</summary>
+    /// <summary>
+    /// Whether <see cref="Write"/> may find no room although the file has all its blocks: the file system writes what is overwritten to another place.
+    /// </summary>
     bool MayLackRoom => false;
 
     /// <summary>Where the file is, for messages.</summary>
@@ -16,8 +18,8 @@ internal interface IJournalFile : IDisposable
     long Length { get; }
 
     /// <summary>
-    /// Where the file's bytes lie in this process's memory, valid until disposed, when storing a byte there is writing it to the file; 0 when the file must be written by
-    /// <see cref="Write"/>. The caller must not store there after the disposal.
+    /// Where the file's bytes lie in this process's memory, valid until disposed, when storing a byte there is writing it to the file; 0 when the file must be
+    /// written by <see cref="Write"/>. The caller must not store there after the disposal.
     /// </summary>
     nint Memory => 0;
 
@@ -52,8 +54,8 @@ internal interface IJournalFile : IDisposable
     bool LinksFlush => false;
 
     /// <summary>
-    /// Writes, and makes durable this and all that was written before. On return it is; after a <see cref="FlushFailedException"/> that is unknown, and the file may not be
-    /// flushed again.
+    /// Writes, and makes durable this and all that was written before. On return it is; after a <see cref="FlushFailedException"/> that is unknown, and the
+    /// file may not be flushed again.
     /// </summary>
     void WriteAndFlush(long position, ReadOnlySpan<byte> bytes)
     {

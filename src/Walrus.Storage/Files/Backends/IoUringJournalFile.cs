@@ -23,7 +23,9 @@ internal sealed class IoUringJournalFile(MappedJournalFile file, SafeFileHandle 
     /// <inheritdoc/>
     public bool LinksFlush => true;
 
-    /// <summary>Takes over <paramref name="handle"/> and what was acquired of <paramref name="share"/>, also when it throws as <see cref="MappedJournalFile"/> does.</summary>
+    /// <summary>
+    /// Takes over <paramref name="handle"/> and what was acquired of <paramref name="share"/>, also when it throws as <see cref="MappedJournalFile"/> does.
+    /// </summary>
     public static IoUringJournalFile Open(SafeFileHandle handle, string path, long length, UringWriter writer, SharedUring share)
     {
         try

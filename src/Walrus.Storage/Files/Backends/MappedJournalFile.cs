@@ -7,7 +7,8 @@ namespace Walrus.Storage.Files.Backends;
 /// A journal file mapped once, for its whole life. A write is a copy into shared pages, which the kernel keeps when the process is killed;
 /// or, where a flush follows most writes, a pwrite to the same pages.
 /// The file must have all its blocks (<see cref="IFile.Allocate"/>): a copy into a hole of a full volume is a SIGBUS, not an exception.
-/// The same holds for a page that the disk can no longer read, which is why only what this process has just written is read through the map, and for a file that someone cuts short while it is mapped.
+/// The same holds for a page that the disk can no longer read, which is why only what this process has just written is read through the map, and for a file
+/// that someone cuts short while it is mapped.
 /// </summary>
 internal sealed unsafe class MappedJournalFile : IJournalFile
 {
@@ -21,8 +22,8 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     private readonly long _offset;
     private readonly OsFile? _writes;
 
-    // Says when the kernel writes pages. An open file of its own: the kernel reports a page that it could not write once to each, and the journal's flush must be one of
-    // those that hear of it.
+    // Says when the kernel writes pages. An open file of its own: the kernel reports a page that it could not write once to each, and the journal's flush must
+    // be one of those that hear of it.
     private readonly SafeFileHandle? _pages;
     private volatile bool _isOwn;
 
@@ -173,7 +174,9 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         }
     }
 
-    /// <summary>Keeps the pages mapped while a call copies: without it, a reader beside <see cref="MappedJournalFile.Dispose"/> would end the process.</summary>
+    /// <summary>
+    /// Keeps the pages mapped while a call copies: without it, a reader beside <see cref="MappedJournalFile.Dispose"/> would end the process.
+    /// </summary>
     private readonly ref struct Lease
     {
         private readonly SafeMemoryMappedViewHandle _held;

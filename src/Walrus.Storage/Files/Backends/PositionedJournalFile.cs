@@ -5,7 +5,9 @@ internal sealed class PositionedJournalFile : IJournalFile
 {
     private readonly IFile _file;
 
-    /// <summary>Takes <paramref name="file"/> over, also when it throws <see cref="StoreCorruptException"/> because the length is not <paramref name="length"/>.</summary>
+    /// <summary>
+    /// Takes <paramref name="file"/> over, also when it throws <see cref="StoreCorruptException"/> because the length is not <paramref name="length"/>.
+    /// </summary>
     public PositionedJournalFile(IFile file, long length)
     {
         _file = file;

@@ -26,7 +26,9 @@ internal sealed class UringWriter : IDisposable
     /// <summary>Bytes of the longest submission.</summary>
     public static int BytesMax => Limits.JournalStageBytes;
 
-    /// <summary>Makes one; see <see cref="UringRing.TryCreate"/>. <paramref name="mayRegister"/> false goes on as if the kernel held no buffer for us.</summary>
+    /// <summary>
+    /// Makes one; see <see cref="UringRing.TryCreate"/>. <paramref name="mayRegister"/> false goes on as if the kernel held no buffer for us.
+    /// </summary>
     public static bool TryCreate(bool mayRegister, [NotNullWhen(true)] out UringWriter? writer, out string refusal)
     {
         writer = UringRing.TryCreate(out UringRing? ring, out refusal) ? new UringWriter(ring, mayRegister) : null;

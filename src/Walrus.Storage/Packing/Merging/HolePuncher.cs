@@ -5,8 +5,8 @@ using Walrus.Storage.Packs;
 namespace Walrus.Storage.Packing.Merging;
 
 /// <summary>
-/// Gives the blocks of dead runs back to the volume while their pack is kept for what is alive in it. A dead run is never read again, so its zeros meet no checksum.
-/// Remembers what it did; after a restart it does it again, which changes nothing.
+/// Gives the blocks of dead runs back to the volume while their pack is kept for what is alive in it. A dead run is never read again, so its zeros meet no
+/// checksum. Remembers what it did; after a restart it does it again, which changes nothing.
 /// </summary>
 internal sealed class HolePuncher(IFileSystem files, MergeBounds bounds)
 {

@@ -4,8 +4,8 @@ namespace Walrus.Storage.Packing.Merging;
 
 /// <summary>
 /// Which packs to replace next. Pure. Wholly dead packs go first, since that frees space for nothing; then packs that are mostly dead are
-/// written again without what is dead; then neighbours of about one size are merged, so that a topic's history lies in long runs and, when there are many, the number
-/// of packs grows with the logarithm of the data. Only neighbours: a partition's runs in them then follow one another.
+/// written again without what is dead; then neighbours of about one size are merged, so that a topic's history lies in long runs and, when there are many, the
+/// number of packs grows with the logarithm of the data. Only neighbours: a partition's runs in them then follow one another.
 /// </summary>
 internal static class MergePlan
 {

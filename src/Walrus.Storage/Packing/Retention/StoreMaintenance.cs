@@ -208,8 +208,8 @@ internal sealed class StoreMaintenance : IDisposable
         }
         catch (StorageException fault) when (!IsFinal(fault))
         {
-            // A full disk, or damage in a pack: appends and reads go on, and a read of the damaged place fails. What can not be read is not merged again; anything else is
-            // tried again, but not with each pack that is published.
+            // A full disk, or damage in a pack: appends and reads go on, and a read of the damaged place fails. What can not be read is not merged again;
+            // anything else is tried again, but not with each pack that is published.
             _context.Log.TendingFailed(fault.Message);
             PackReader? unreadable = next.Find(pack => PathOf(fault) is { } path && (pack.Path == path || pack.BatchesPath == path));
             if (unreadable is not null)

@@ -8,7 +8,8 @@ public sealed partial class Cursor
     private static readonly Offset Furthest = new(long.MaxValue);
 
     /// <summary>
-    /// Held while reading entries to claim. Entries are read under it and outside of <see cref="_gate"/>, which the committer takes: no append may wait for a disk read.
+    /// Held while reading entries to claim. Entries are read under it and outside of <see cref="_gate"/>, which the committer takes: no append may wait for a
+    /// disk read.
     /// </summary>
     private readonly Lock _readGate = new();
     private readonly Lock _gate = new();

@@ -70,8 +70,8 @@ public sealed partial class Cursor
 
     /// <summary>
     /// The entry at the position, or null when none is visible. With <paramref name="checkpoint"/> the cursor moves past the entry; under
-    /// <see cref="ConsistencyMode.AtMostOnce"/> the move is as durable as the fsync schedule says before this completes, so no crash repeats the entry. Without it, the
-    /// cursor stays (a peek).
+    /// <see cref="ConsistencyMode.AtMostOnce"/> the move is as durable as the fsync schedule says before this completes, so no crash repeats the entry. Without
+    /// it, the cursor stays (a peek).
     /// </summary>
     /// <remarks>
     /// Under <see cref="ConsistencyMode.AtMostOnce"/> the entry is claimed before this returns its task: calls made one after another get
@@ -92,9 +92,10 @@ public sealed partial class Cursor
         checkpoint ? Take<EntryRead, Entry>(new EntryRead(_log, _visibility)) : Peek();
 
     /// <summary>
-    /// Entries from the position on, of <paramref name="bytesMax"/> bytes of keys and values in all, and one at least when one is visible. They are borrowed: the caller
-    /// disposes the result. With <paramref name="checkpoint"/> the cursor moves past all of them, as for <see cref="ReadNextAsync"/>; under
-    /// <see cref="ConsistencyMode.AtLeastOnce"/> a batch has no more entries than a crash may repeat. Never null: nothing to read is <see cref="ReadOutcome.EndOfLog"/>.
+    /// Entries from the position on, of <paramref name="bytesMax"/> bytes of keys and values in all, and one at least when one is visible. They are borrowed:
+    /// the caller disposes the result. With <paramref name="checkpoint"/> the cursor moves past all of them, as for <see cref="ReadNextAsync"/>; under
+    /// <see cref="ConsistencyMode.AtLeastOnce"/> a batch has no more entries than a crash may repeat. Never null: nothing to read is
+    /// <see cref="ReadOutcome.EndOfLog"/>.
     /// </summary>
     /// <remarks>Entries of one append are stored as one batch, which is read whole: a budget far below its size reads it again for each part.</remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="bytesMax"/> is negative.</exception>
@@ -126,8 +127,8 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Yields every entry from the position on, moving the cursor as <see cref="ReadNextAsync"/> does. Ends only by cancellation or with the engine's error. An entry whose
-    /// move was pending at cancellation is still yielded, so none is lost between cursor and reader.
+    /// Yields every entry from the position on, moving the cursor as <see cref="ReadNextAsync"/> does. Ends only by cancellation or with the engine's error. An
+    /// entry whose move was pending at cancellation is still yielded, so none is lost between cursor and reader.
     /// </summary>
     /// <exception cref="EngineClosedException">The engine was disposed meanwhile.</exception>
     /// <exception cref="StorageException">A move was not recorded, or an entry could not be read.</exception>

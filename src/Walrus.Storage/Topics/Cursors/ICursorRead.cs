@@ -4,7 +4,10 @@ namespace Walrus.Storage.Topics.Cursors;
 internal interface ICursorRead<T>
     where T : class
 {
-    /// <summary>What is visible from <paramref name="at"/> on, the next entry at least, and otherwise up to <paramref name="until"/> (exclusive, beyond <paramref name="at"/>); null for nothing.</summary>
+    /// <summary>
+    /// What is visible from <paramref name="at"/> on, the next entry at least, and otherwise up to <paramref name="until"/> (exclusive, beyond
+    /// <paramref name="at"/>); null for nothing.
+    /// </summary>
     T? Read(Offset at, Offset until);
 
     /// <summary>The offset after what was read.</summary>

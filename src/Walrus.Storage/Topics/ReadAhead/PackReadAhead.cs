@@ -4,8 +4,9 @@ namespace Walrus.Storage.Topics.ReadAhead;
 
 /// <summary>
 /// Finds readers that go through packs in order, and has the kernel read on before they ask: packs are written past the page cache, so their
-/// first reader meets a cold file. Does nothing where the kernel reads far enough by itself: measured, that is better, as it brings in larger pages. What is in the page cache already costs one short system call for each half of a window. Remembers <see cref="Limits.ReadAheadStreams"/> readers, whatever the number of partitions; what it
-/// asks for lies in the page cache, which the kernel takes back when it wants to. Thread-safe.
+/// first reader meets a cold file. Does nothing where the kernel reads far enough by itself: measured, that is better, as it brings in larger pages. What is in
+/// the page cache already costs one short system call for each half of a window. Remembers <see cref="Limits.ReadAheadStreams"/> readers, whatever the number
+/// of partitions; what it asks for lies in the page cache, which the kernel takes back when it wants to. Thread-safe.
 /// </summary>
 internal sealed class PackReadAhead(bool isWanted)
 {
@@ -81,7 +82,8 @@ internal sealed class PackReadAhead(bool isWanted)
     }
 
     /// <summary>
-    /// One reader: where it will go on, how much beyond was asked for, and when it was seen. Keyed by pack id, so that a removed pack and its table are not kept in memory.
+    /// One reader: where it will go on, how much beyond was asked for, and when it was seen. Keyed by pack id, so that a removed pack and its table are not
+    /// kept in memory.
     /// </summary>
     private readonly record struct Stream(PackId Pack, long Next, long AheadBytes, long Used)
     {
@@ -89,7 +91,9 @@ internal sealed class PackReadAhead(bool isWanted)
     }
 }
 
-/// <summary>What to ask the kernel for: bytes <paramref name="From"/> to <paramref name="To"/> beyond the reader's place; nothing when they are equal.</summary>
+/// <summary>
+/// What to ask the kernel for: bytes <paramref name="From"/> to <paramref name="To"/> beyond the reader's place; nothing when they are equal.
+/// </summary>
 internal readonly record struct ReadAheadStep(long From, long To);
 
 /// <summary>How much of what a sequential reader will want next to ask for after each read. Pure.</summary>

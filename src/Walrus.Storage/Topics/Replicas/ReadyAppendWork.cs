@@ -12,7 +12,9 @@ internal sealed class ReadyAppendWork(EngineContext context) : PooledAppend<Appe
     private ReadyBatch _batch;
     private Offset _first;
 
-    /// <summary>Takes a batch of <paramref name="recordBytes"/> as a padded record, which the budget has granted. Copies it unless its memory is reference-counted.</summary>
+    /// <summary>
+    /// Takes a batch of <paramref name="recordBytes"/> as a padded record, which the budget has granted. Copies it unless its memory is reference-counted.
+    /// </summary>
     public void Take(PartitionLog log, in ReadyBatch batch, int recordBytes)
     {
         Begin(log, recordBytes);

@@ -3,9 +3,9 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics.Times;
 
 /// <summary>
-/// The store's own clock, by which entries grow old: it goes on where the store last stood, by what the machine's clock has moved since, and by elapsed time while the store
-/// is open. Setting the machine's clock changes no entry's age. Only where that clock has moved by more than a day since the newest entry, it is doubted for an hour, in
-/// which nothing goes by age, and asked again at the end.
+/// The store's own clock, by which entries grow old: it goes on where the store last stood, by what the machine's clock has moved since, and by elapsed time
+/// while the store is open. Setting the machine's clock changes no entry's age. Only where that clock has moved by more than a day since the newest entry, it
+/// is doubted for an hour, in which nothing goes by age, and asked again at the end.
 /// </summary>
 internal sealed class StoreClock
 {
@@ -50,7 +50,8 @@ internal sealed class StoreClock
     private long Elapsed => (long)_time.GetElapsedTime(_opened).TotalMilliseconds;
 
     /// <summary>
-    /// Ends the doubt when its time is over. What the machine's clock says then is believed. When that is less than before, the store's clock is set back, and the result says to when: nothing was stored later.
+    /// Ends the doubt when its time is over. What the machine's clock says then is believed. When that is less than before, the store's clock is set back, and
+    /// the result says to when: nothing was stored later.
     /// </summary>
     public long? Settle()
     {

@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics.Times;
 
 /// <summary>
-/// When a partition's entries were stored: few spans, finer the younger they are. Entries before the first span have no recorded time; they existed when that span began.
-/// Immutable.
+/// When a partition's entries were stored: few spans, finer the younger they are. Entries before the first span have no recorded time; they existed when that
+/// span began. Immutable.
 /// </summary>
 internal sealed class StoredTimes
 {
@@ -20,7 +20,10 @@ internal sealed class StoredTimes
     /// <summary>Puts together what a checkpoint said.</summary>
     public static StoredTimes Of(IEnumerable<StoredSpan> spans) => new([.. spans]);
 
-    /// <summary>Entries from <paramref name="from"/> on are stored from <paramref name="time"/> on. Those of before that are about as old as one another are told apart no more.</summary>
+    /// <summary>
+    /// Entries from <paramref name="from"/> on are stored from <paramref name="time"/> on. Those of before that are about as old as one another are told apart
+    /// no more.
+    /// </summary>
     public StoredTimes With(Offset from, long time)
     {
         int kept = _spans.Length;
@@ -88,7 +91,9 @@ internal sealed class StoredTimes
         return ReferenceEquals(spans, _spans) ? this : new StoredTimes(spans);
     }
 
-    /// <summary>From which offset on entries were stored after <paramref name="time"/>, or may have been; null when none was. Looks only at what is known.</summary>
+    /// <summary>
+    /// From which offset on entries were stored after <paramref name="time"/>, or may have been; null when none was. Looks only at what is known.
+    /// </summary>
     public Offset? FirstAfter(long time)
     {
         int index = Array.FindIndex(_spans, span => span.End > time);

@@ -3,7 +3,10 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics.Times;
 
-/// <summary>Writes down when entries are stored: before a batch, if the partition's last such record is older than <see cref="Limits.StoredTimeStep"/>. Under the committer's role.</summary>
+/// <summary>
+/// Writes down when entries are stored: before a batch, if the partition's last such record is older than <see cref="Limits.StoredTimeStep"/>. Under the
+/// committer's role.
+/// </summary>
 internal sealed class TimeMarks(StoreClock clock)
 {
     /// <summary>Bytes of one record.</summary>
@@ -11,7 +14,9 @@ internal sealed class TimeMarks(StoreClock clock)
 
     public StoreClock Clock => clock;
 
-    /// <summary>What a partition begins with that has no entries: whatever comes was stored since the store was opened. It is written down when that is no longer exact.</summary>
+    /// <summary>
+    /// What a partition begins with that has no entries: whatever comes was stored since the store was opened. It is written down when that is no longer exact.
+    /// </summary>
     public StoredTimes Began { get; } = StoredTimes.None.With(Offset.Zero, clock.Now);
 
     /// <summary>When that was.</summary>
@@ -20,14 +25,19 @@ internal sealed class TimeMarks(StoreClock clock)
     /// <summary>What to reserve beside the next batch of the partition.</summary>
     public int BytesDue(PartitionIndex index) => index.IsTimeDue(clock.Machine) ? RecordBytes : 0;
 
-    /// <summary>The partition's next batch begins at <paramref name="from"/> and is stored now. <see cref="BytesDue"/> said that this is to be written down, and it was reserved.</summary>
+    /// <summary>
+    /// The partition's next batch begins at <paramref name="from"/> and is stored now. <see cref="BytesDue"/> said that this is to be written down, and it was
+    /// reserved.
+    /// </summary>
     public void Mark(JournalWriter writer, PartitionIndex index, Offset from)
     {
         Write(writer, index, from, clock.Now);
         index.TimedAt = clock.Machine;
     }
 
-    /// <summary>The partition's next batch begins at <paramref name="from"/>, and is a copy of what was stored so long ago. <see cref="RecordBytes"/> were reserved.</summary>
+    /// <summary>
+    /// The partition's next batch begins at <paramref name="from"/>, and is a copy of what was stored so long ago. <see cref="RecordBytes"/> were reserved.
+    /// </summary>
     public void Mark(JournalWriter writer, PartitionIndex index, Offset from, TimeSpan age)
     {
         Write(writer, index, from, clock.Now - (long)age.TotalMilliseconds);

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The end of a call to a group. From an owner, <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried. Dispose one with entries when their values are no
-/// longer used; otherwise they are left to the collector.
+/// The end of a call to a group. From an owner, <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried. Dispose one
+/// with entries when their values are no longer used; otherwise they are left to the collector.
 /// </summary>
 /// <param name="Fate">How it ended; empty when there was nothing to hand out, or no group to describe.</param>
 /// <param name="Reason">Which node failed and why, as text; null when done or empty.</param>

@@ -7,8 +7,8 @@ namespace Walrus.Cluster;
 internal readonly record struct FoundEntry(ReadFate Fate, Entry? Entry, Offset Start, string? Reason);
 
 /// <summary>
-/// Finds the entries that a group hands out: keeps the result of one read of a partition until its last entry was found. Values are borrowed: the caller says where it holds
-/// them. Not thread-safe.
+/// Finds the entries that a group hands out: keeps the result of one read of a partition until its last entry was found. Values are borrowed: the caller says
+/// where it holds them. Not thread-safe.
 /// </summary>
 internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
 {
@@ -52,7 +52,10 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
             : new FoundEntry(ReadFate.Unavailable, null, read.Start, $"a read of partition {partition} at {at} returned no usable entry");
     }
 
-    /// <summary>The entry at <paramref name="at"/>, or the next one if that offset has none, when finding it takes no reading; <paramref name="holds"/> then holds its value.</summary>
+    /// <summary>
+    /// The entry at <paramref name="at"/>, or the next one if that offset has none, when finding it takes no reading; <paramref name="holds"/> then holds its
+    /// value.
+    /// </summary>
     public bool TryTake(PartitionNumber partition, Offset at, ValueHolds holds, [NotNullWhen(true)] out Entry? entry)
     {
         entry = null;

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What a group writes to the log, and what is answered once that is acknowledged: in order, so that nothing is told that rests on something that may still fail. Taken in under the lock of the group and
-/// carried out without it, because an append runs what others do next. Thread-safe.
+/// What a group writes to the log, and what is answered once that is acknowledged: in order, so that nothing is told that rests on something that may still
+/// fail. Taken in under the lock of the group and carried out without it, because an append runs what others do next. Thread-safe.
 /// </summary>
 internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
 {
@@ -25,7 +25,10 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
         }
     }
 
-    /// <summary>Writes a record, and answers <paramref name="turn"/> when it holds. As long as the log does not take it, it is tried again; when the owner is one no longer, nothing was done.</summary>
+    /// <summary>
+    /// Writes a record, and answers <paramref name="turn"/> when it holds. As long as the log does not take it, it is tried again; when the owner is one no
+    /// longer, nothing was done.
+    /// </summary>
     public void Write(CursorRecord record, GroupTurn? turn, GroupAnswer answer) => Add(new Move(record, turn, answer));
 
     /// <summary>Answers when everything before holds.</summary>
@@ -133,8 +136,8 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     }
 
     /// <summary>
-    /// A move without a record is answered as it is, provided the moves before it hold. A move that was not written does not hold, although the group already counts it as
-    /// done: a repeated acknowledgement must not be confirmed by it.
+    /// A move without a record is answered as it is, provided the moves before it hold. A move that was not written does not hold, although the group already
+    /// counts it as done: a repeated acknowledgement must not be confirmed by it.
     /// </summary>
     private async Task AnswerAsync(Move move, Task before)
     {

@@ -78,7 +78,10 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         }
     }
 
-    /// <summary>The group in use; null when the owner is one no longer. One that closes is swept out under the lock, or its owner is over: the next look does not find it again.</summary>
+    /// <summary>
+    /// The group in use; null when the owner is one no longer. One that closes is swept out under the lock, or its owner is over: the next look does not find
+    /// it again.
+    /// </summary>
     private LiveGroup? Find(GroupKey key)
     {
         lock (_gate)

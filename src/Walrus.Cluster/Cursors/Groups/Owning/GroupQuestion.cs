@@ -72,7 +72,8 @@ internal sealed record GroupQuestion(GroupVerb Verb, GroupKey Key) : IOwnerQuest
     public bool OnlyAsks => Verb is GroupVerb.Describe or GroupVerb.List;
 
     /// <summary>
-    /// True when doing it twice is as good as once: what a lost answer handed out comes back by itself. But a group that is put somewhere, or forgotten, for a second time loses what was acknowledged since.
+    /// True when doing it twice is as good as once: what a lost answer handed out comes back by itself. But a group that is put somewhere, or forgotten, for a
+    /// second time loses what was acknowledged since.
     /// </summary>
     public bool IsRepeatable => Verb is not (GroupVerb.Take or GroupVerb.Place or GroupVerb.Drop);
 

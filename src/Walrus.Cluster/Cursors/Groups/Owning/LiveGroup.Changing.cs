@@ -158,7 +158,10 @@ internal sealed partial class LiveGroup
         _moves.Answer(turn, GroupAnswer.Done with { Late = late.ToImmutable() });
     }
 
-    /// <summary>The caller may know of a newer segment than this node does; what is noted of the place would be an older one, and it would look cut (<see cref="Renew"/>).</summary>
+    /// <summary>
+    /// The caller may know of a newer segment than this node does; what is noted of the place would be an older one, and it would look cut
+    /// (<see cref="Renew"/>).
+    /// </summary>
     private async Task<bool> IsUnknownAsync(PartitionNumber partition, Offset position) =>
         position > Offset.Zero && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Fate == ReadFate.AtEnd;
 

@@ -176,7 +176,9 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>After each read: true when the partition was cut below what the group had come to. Then it goes on where that ended, and is looked at again.</summary>
+    /// <summary>
+    /// After each read: true when the partition was cut below what the group had come to. Then it goes on where that ended, and is looked at again.
+    /// </summary>
     private bool GoesBack(PartitionNumber partition)
     {
         lock (_gate)
@@ -207,8 +209,8 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// What is on its way in a partition, under the lock. What the group comes to is of no newer segment than <paramref name="state"/> has, which is noted, unless the partition was cut below what the group had come to:
-    /// see <see cref="PartitionMetadata.CutBelow"/>.
+    /// What is on its way in a partition, under the lock. What the group comes to is of no newer segment than <paramref name="state"/> has, which is noted,
+    /// unless the partition was cut below what the group had come to: see <see cref="PartitionMetadata.CutBelow"/>.
     /// </summary>
     private Deliveries Renew(ClusterMetadata state, PartitionNumber partition, out (Offset End, SegmentNumber Newest)? cut)
     {

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A group that is in use at its owner. Consumers that want entries take turns, in order of arrival, and wait together when there are none; what they say about entries that they have is
-/// done at once. Nothing is told before the records that it rests on are acknowledged.
+/// A group that is in use at its owner. Consumers that want entries take turns, in order of arrival, and wait together when there are none; what they say about
+/// entries that they have is done at once. Nothing is told before the records that it rests on are acknowledged.
 /// </summary>
 internal sealed partial class LiveGroup
 {
@@ -86,7 +86,9 @@ internal sealed partial class LiveGroup
         return true;
     }
 
-    /// <summary>Clients of <paramref name="node"/> wait no longer: the next pass of the serving loop tells them what there is, or that there is nothing.</summary>
+    /// <summary>
+    /// Clients of <paramref name="node"/> wait no longer: the next pass of the serving loop tells them what there is, or that there is nothing.
+    /// </summary>
     public void EndWaits(NodeId node)
     {
         lock (_gate)
@@ -100,7 +102,9 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>True when it has been idle for a while and nothing is in flight, or its topic was deleted: then it takes nothing any more. What it has read goes sooner.</summary>
+    /// <summary>
+    /// True when it has been idle for a while and nothing is in flight, or its topic was deleted: then it takes nothing any more. What it has read goes sooner.
+    /// </summary>
     public bool TryRetire()
     {
         lock (_gate)
@@ -141,8 +145,9 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// After <see cref="Retire"/>: what the log says of the group, and what consumers have, for this node's owner of the next segment. Null when consumers have nothing. Calls that were not confirmed are asked
-    /// again there: what they were to get is free, and what they acknowledge stays with their consumers meanwhile.
+    /// After <see cref="Retire"/>: what the log says of the group, and what consumers have, for this node's owner of the next segment. Null when consumers have
+    /// nothing. Calls that were not confirmed are asked again there: what they were to get is free, and what they acknowledge stays with their consumers
+    /// meanwhile.
     /// </summary>
     public GroupDeliveries? HandOn()
     {
@@ -197,7 +202,9 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>The first waiting call; null when there is none, and then the serving loop ends. <paramref name="woken"/> completes at the next event from now on.</summary>
+    /// <summary>
+    /// The first waiting call; null when there is none, and then the serving loop ends. <paramref name="woken"/> completes at the next event from now on.
+    /// </summary>
     private GroupTurn? Begin(out Task woken)
     {
         lock (_gate)

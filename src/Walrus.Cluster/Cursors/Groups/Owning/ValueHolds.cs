@@ -1,6 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>The references that keep the values of an answer's entries valid. Filled by one thread, then disposed by the answer's receiver, any number of times.</summary>
+/// <summary>
+/// The references that keep the values of an answer's entries valid. Filled by one thread, then disposed by the answer's receiver, any number of times.
+/// </summary>
 internal sealed class ValueHolds : IDisposable
 {
     private List<PooledValues>? _held = [];

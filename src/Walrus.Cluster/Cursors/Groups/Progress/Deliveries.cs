@@ -129,7 +129,10 @@ internal sealed class Deliveries
         return IsAvailable(at) && (from == at || !_returned.ContainsKey(at));
     }
 
-    /// <summary>Gives an available entry to a consumer until <paramref name="until"/>, and says how often it was handed out by now. Of those not handed out before, the first goes first.</summary>
+    /// <summary>
+    /// Gives an available entry to a consumer until <paramref name="until"/>, and says how often it was handed out by now. Of those not handed out before, the
+    /// first goes first.
+    /// </summary>
     public int HandOut(Offset at, HandOutStamp stamp, TimeSpan until)
     {
         if (!_returned.Remove(at, out int before))
@@ -141,7 +144,10 @@ internal sealed class Deliveries
         return before + 1;
     }
 
-    /// <summary>Takes over what consumers have and what came back from this node's owner of the segment before. After a seek that the log does not have, nothing of it holds.</summary>
+    /// <summary>
+    /// Takes over what consumers have and what came back from this node's owner of the segment before. After a seek that the log does not have, nothing of it
+    /// holds.
+    /// </summary>
     public void Inherit(Deliveries before)
     {
         if (before.Era != Era)

@@ -29,6 +29,8 @@ internal sealed record GroupState(HandOutStamp Created)
 /// <param name="Acked">What it has done with.</param>
 internal sealed record GroupProgress(HandOutStamp Era, AckedOffsets Acked)
 {
-    /// <summary>The last segment that the partition had when it came so far, see <see cref="PartitionMetadata.CutBelow"/>; 0 when it was not recorded.</summary>
+    /// <summary>
+    /// The last segment that the partition had when it came so far, see <see cref="PartitionMetadata.CutBelow"/>; 0 when it was not recorded.
+    /// </summary>
     public SegmentNumber Newest { get; set; }
 }
