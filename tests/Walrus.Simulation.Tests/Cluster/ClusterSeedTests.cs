@@ -39,13 +39,14 @@ public sealed class ClusterSeedTests
         (report.HandedOut / count).ShouldBeGreaterThan(20);
     }
 
-    /// <summary>Seeds beyond the first ones that have found a fault of the product; the README of the simulation has their stories.</summary>
+    /// <summary>Seeds beyond the first ones that have found a fault; the README of the simulation has their stories.</summary>
     [Theory]
     [InlineData(16_090)]
     [InlineData(30_119)]
     [InlineData(33_735)]
     [InlineData(52_053)]
     [InlineData(223_573)]
+    [InlineData(1_029_459)]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");
 

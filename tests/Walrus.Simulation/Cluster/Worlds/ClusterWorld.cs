@@ -264,6 +264,7 @@ internal sealed class ClusterWorld : IDisposable
         await HealAsync();
         await clients.StopAsync();
         await (groups?.StopAsync() ?? Task.CompletedTask);
+        await faults.ChangesEnded;
         await new ClusterEnding(this, clients, groups).DemandAsync();
     }
 

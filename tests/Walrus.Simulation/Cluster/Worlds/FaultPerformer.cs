@@ -7,6 +7,9 @@ internal sealed class FaultPerformer(ClusterWorld world, DiskFaults disks, SimSc
     private readonly MetadataPerformer _changes = new(world);
     private bool _isStopped;
 
+    /// <inheritdoc cref="MetadataPerformer.Ended"/>
+    public Task ChangesEnded => _changes.Ended;
+
     public void Start()
     {
         foreach (Fault fault in world.Plan.Faults)

@@ -5,7 +5,12 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>What an operator changes while the cluster is at work. Nobody tries again when no answer comes: it may have been done.</summary>
 internal sealed class MetadataPerformer(ClusterWorld world)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private readonly List<Task> _proposals = [];
+
+    /// <summary>Completes when no proposal is under way. A node repeats one until the metadata has a leader, which may be well after the network has healed.</summary>
+    public Task Ended => Task.WhenAll(_proposals);
 
     public void Begin(Fault change, SimNode node)
     {
@@ -31,6 +36,6 @@ internal sealed class MetadataPerformer(ClusterWorld world)
     private void Propose(SimNode node, MetadataCommand command)
     {
         world.Note($"node {node.Number} proposes {command}");
-        _ = node.AskAsync(each => each.Proposer.ProposeAsync(command, CancellationToken.None), world.Clock, Patience);
+        _proposals.Add(node.AskAsync(each => each.Proposer.ProposeAsync(command, CancellationToken.None), world.Clock, Patience));
     }
 }
