@@ -10,6 +10,7 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
 
     private int _sequence;
     private int _sequenceOfId;
+    private Offset _acknowledgedAt;
     private ProducerId? _id;
 
     public async Task RunAsync(Func<bool> isStopped)
@@ -56,13 +57,14 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
                             world.Oracle.Entries.Acknowledge(partition, end.Value.Offset + i, values[i]);
                         }
 
+                        _acknowledgedAt = end.Value.Offset;
                         return;
                     case null or RouteFate.Unavailable or RouteFate.Unknown:
                         break;
                     case RouteFate.Failed when world.Plan.Disks.AreDisksStruck:
                         break; // The leader's disk: whether it is there shows when it is sent again.
-                    case RouteFate.UnknownProducer when world.Plan.Disks.IsAnythingTrimmed:
-                        _id = null; // Retention has given up all that it wrote, and with it who it was (decision 0010): it goes on as somebody else.
+                    case RouteFate.UnknownProducer when world.Oracle.Metadata.Newest.FindPartition(partition)!.First.Base > _acknowledgedAt:
+                        _id = null; // All that it wrote is in trimmed segments, and its state went with them (decision 0010): it goes on under a new id.
                         _sequenceOfId = _sequence;
                         return;
                     default:
