@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Walrus.Broker.Access;
+using Walrus.Broker.Kafka.Records;
 using Walrus.Kafka;
 using Walrus.Storage;
 
@@ -22,6 +23,9 @@ internal readonly record struct KafkaCall(RequestHeader Header, object Fields, C
 
     /// <summary>What the bytes lie in, if batches of them may be held there until they are stored.</summary>
     public IBatchMemory? Memory { get; init; }
+
+    /// <summary>What the connection has produced and is not acknowledged; null for a request without a connection.</summary>
+    public OpenBatches? OpenBatches { get; init; }
 
     /// <summary>Another node has sent it here: it is not sent on.</summary>
     public bool IsRelayed { get; init; }

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Access;
 using Walrus.Kafka;
 using Walrus.Broker.Connections;
+using Walrus.Broker.Kafka.Records;
 
 namespace Walrus.Broker.Kafka.Connections;
 
@@ -18,6 +19,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
 
     private readonly Channel<Pending> _pending = Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
     private readonly AnswerBuffer _answers = new();
+    private readonly OpenBatches _openBatches = new();
     private readonly KafkaRequestReader _requests;
     private readonly Stream _output;
     private readonly KafkaConnectionServices _services;
@@ -138,7 +140,8 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
 
         long startedAt = _services.Time.GetTimestamp();
-        Task<KafkaReply> reply = _services.Requests.HandleAsync(new KafkaCall(header, fields!, _client, _left.Token, _hurry.Token) { Frame = body, Memory = _requests.Memory, Session = _session }).AsTask();
+        KafkaCall call = new(header, fields!, _client, _left.Token, _hurry.Token) { Frame = body, Memory = _requests.Memory, Session = _session, OpenBatches = _openBatches };
+        Task<KafkaReply> reply = _services.Requests.HandleAsync(call).AsTask();
         Pending pending = new(header, reply, startedAt, isBare, heldBack);
         Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : reply; // What a consumer does not take is in memory once, however much it asks for.
         _begun = _begun.IsCompleted ? ended : Task.WhenAll(_begun, ended);

@@ -100,16 +100,31 @@ internal sealed class ProduceHandler(KafkaContext context, BatchIntake intake) :
             });
         }
 
-        BatchAppend append = new(taken.Batch with { Memory = call.Memory }, request.Acks == AcksAll ? AckPolicy.Quorum : AckPolicy.Leader) { TakesUnknownProducers = true };
-        return EndAsync(partition.Partition, chain.Start, rules.AppendTime?.UnixMilliseconds ?? -1, context.Data.Router.AppendAsync(topic.PartitionId(partition.Partition), append));
+        BatchAppend append = new(taken.Batch with { Memory = call.Memory }, request.Acks == AcksAll ? AckPolicy.Quorum : AckPolicy.Leader);
+        return AppendAsync(topic.PartitionId(partition.Partition), append, call.OpenBatches, chain.Start, rules.AppendTime?.UnixMilliseconds ?? -1);
     }
 
-    private static async Task<ProducedPartition> EndAsync(int partition, Offset start, long appendTime, ValueTask<RoutedAppend> append)
+    private async Task<ProducedPartition> AppendAsync(PartitionId partition, BatchAppend append, OpenBatches? open, Offset start, long appendTime)
     {
-        RoutedAppend end = await append;
-        return end.Fate == RouteFate.Acknowledged
-            ? new ProducedPartition(partition, KafkaError.None) { BaseOffset = end.Offset.Value, LogStart = start.Value, AppendTime = appendTime }
-            : new ProducedPartition(partition, ErrorOf(end.Fate)) { Reason = end.Reason };
+        (ProducerStamp? stamp, int count) = (append.Batch.Producer, append.Batch.Count);
+        bool followsOpen = stamp is not null && open?.Add(partition, stamp.Value, count) == true;
+        RoutedAppend end = await context.Data.Router.AppendAsync(partition, append with { TakesUnknownProducers = !followsOpen });
+        if (end.Fate == RouteFate.OutOfOrder && followsOpen)
+        {
+            end = new RoutedAppend(RouteFate.Unavailable, default, "the batch before it is not stored yet");
+        }
+
+        if (end.Fate != RouteFate.Acknowledged)
+        {
+            return new ProducedPartition(partition.Number.Value, ErrorOf(end.Fate)) { Reason = end.Reason };
+        }
+
+        if (stamp is not null)
+        {
+            open?.Acknowledge(partition, stamp.Value, count);
+        }
+
+        return new ProducedPartition(partition.Number.Value, KafkaError.None) { BaseOffset = end.Offset.Value, LogStart = start.Value, AppendTime = appendTime };
     }
 
     private static Task<ProducedPartition> Refuse(ProducePartition partition, KafkaError error, string? reason = null) =>

@@ -13,6 +13,14 @@ internal static class KafkaRequests
         (await line.ReceivePartitionsAsync())[0].Number("error").ShouldBe(0);
     }
 
+    /// <summary>Sends one entry as an idempotent producer, and gives what the answer says of the partition.</summary>
+    public static async Task<JsonNode> ProduceAsync(this KafkaLine line, string topic, int partition, long producer, int sequence)
+    {
+        JsonObject batch = new() { ["records"] = new JsonArray(new JsonObject { ["v"] = "entry" }), ["producer"] = producer, ["epoch"] = 0, ["sequence"] = sequence };
+        await line.SendAsync("Produce", 9, new JsonObject { ["acks"] = -1, ["timeout"] = 30_000, ["topics"] = Topics(topic, new JsonObject { ["index"] = partition, ["records"] = batch }) });
+        return (await line.ReceivePartitionsAsync())[0];
+    }
+
     /// <summary>Sends a Fetch that waits until there is something.</summary>
     public static Task SendFetchAsync(this KafkaLine line, string topic, int bytesMax, params IEnumerable<(int Partition, long Offset)> places) => line.SendAsync("Fetch", 11, new JsonObject
     {
