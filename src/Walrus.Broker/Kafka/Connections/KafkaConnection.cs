@@ -20,6 +20,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private readonly Channel<Pending> _pending = Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
     private readonly AnswerBuffer _answers = new();
     private readonly OpenBatches _openBatches = new();
+    private readonly GivenPlaces _givenPlaces = new();
     private readonly KafkaRequestReader _requests;
     private readonly Stream _output;
     private readonly KafkaConnectionServices _services;
@@ -140,7 +141,14 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
 
         long startedAt = _services.Time.GetTimestamp();
-        KafkaCall call = new(header, fields!, _client, _left.Token, _hurry.Token) { Frame = body, Memory = _requests.Memory, Session = _session, OpenBatches = _openBatches };
+        KafkaCall call = new(header, fields!, _client, _left.Token, _hurry.Token)
+        {
+            Frame = body,
+            Memory = _requests.Memory,
+            Session = _session,
+            OpenBatches = _openBatches,
+            GivenPlaces = _givenPlaces,
+        };
         Task<KafkaReply> reply = _services.Requests.HandleAsync(call).AsTask();
         Pending pending = new(header, reply, startedAt, isBare, heldBack);
         Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : reply; // What a consumer does not take is in memory once, however much it asks for.

@@ -16,7 +16,7 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields is ListOffsetsRequest list
         ? new ListOffsetsAnswer(await EachAsync(list.Topics, (topic, query) => FindAsync(topic, query, call)))
-        : new OffsetForLeaderEpochAnswer(await EachAsync(((OffsetForLeaderEpochRequest)call.Fields).Topics, (topic, query) => FindEndAsync(topic, query, call.Left))));
+        : new OffsetForLeaderEpochAnswer(await EachAsync(((OffsetForLeaderEpochRequest)call.Fields).Topics, (topic, query) => FindEndAsync(topic, query, call))));
 
     private async Task<TopicItems<TAnswer>[]> EachAsync<TQuery, TAnswer>(IReadOnlyList<TopicItems<TQuery>> topics, Func<TopicMetadata?, TQuery, Task<TAnswer>> answer)
     {
@@ -93,7 +93,7 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
         return best;
     }
 
-    private async Task<EpochEnd> FindEndAsync(TopicMetadata? topic, EpochQuery query, CancellationToken cancellationToken)
+    private async Task<EpochEnd> FindEndAsync(TopicMetadata? topic, EpochQuery query, KafkaCall call)
     {
         if (topic?.Find(new PartitionNumber(query.Partition)) is null)
         {
@@ -101,7 +101,8 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
         }
 
         // First, because "no such epoch" makes a consumer give up its position, and this node may have missed a rollover.
-        if (await context.FindEndAsync(topic.PartitionId(query.Partition), cancellationToken) is not var (chain, end))
+        PartitionId partition = topic.PartitionId(query.Partition);
+        if (await context.FindEndAsync(partition, call.Left) is not var (chain, end))
         {
             return new EpochEnd(query.Partition, KafkaError.LeaderNotAvailable);
         }
@@ -111,8 +112,14 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
             return new EpochEnd(query.Partition, stale);
         }
 
-        return Epochs.FindEnd(chain, query.Epoch, end) is { } found
-            ? new EpochEnd(query.Partition, KafkaError.None, found.Epoch, found.End.Value)
-            : new EpochEnd(query.Partition, KafkaError.None);
+        if (Epochs.FindEnd(chain, query.Epoch, end) is not { } found)
+        {
+            return new EpochEnd(query.Partition, KafkaError.None);
+        }
+
+        // Clients answer "fenced" by asking again, from where they are then.
+        return call.GivenPlaces?.TakeOvertaking(partition, found.End) == true
+            ? new EpochEnd(query.Partition, KafkaError.FencedLeaderEpoch)
+            : new EpochEnd(query.Partition, KafkaError.None, found.Epoch, found.End.Value);
     }
 }

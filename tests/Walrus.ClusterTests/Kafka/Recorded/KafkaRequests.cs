@@ -30,6 +30,13 @@ internal static class KafkaRequests
         ["topics"] = Topics(topic, [.. places.Select(place => new JsonObject { ["index"] = place.Partition, ["offset"] = place.Offset, ["maxBytes"] = bytesMax })]),
     });
 
+    /// <summary>Asks where a leader epoch ended, and gives what the answer says of the partition.</summary>
+    public static async Task<JsonNode> FindEpochEndAsync(this KafkaLine line, string topic, int partition, int epoch)
+    {
+        await line.SendAsync("OffsetForLeaderEpoch", 4, new JsonObject { ["topics"] = Topics(topic, new JsonObject { ["index"] = partition, ["currentEpoch"] = -1, ["epoch"] = epoch }) });
+        return (await line.ReceivePartitionsAsync())[0];
+    }
+
     /// <summary>What the next answer says of each partition.</summary>
     public static async Task<JsonNode[]> ReceivePartitionsAsync(this KafkaLine line) => [.. (await line.ReceiveAsync())["topics"]![0]!["partitions"]!.AsArray().OfType<JsonNode>()];
 

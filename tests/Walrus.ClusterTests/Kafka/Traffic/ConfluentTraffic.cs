@@ -63,8 +63,8 @@ internal sealed class ConfluentTraffic : KafkaTraffic
 
     private void Produce(string servers, string topic)
     {
-        using IProducer<long, long> producer = new ProducerBuilder<long, long>(new ProducerConfig { BootstrapServers = servers, EnableIdempotence = true })
-            .SetLogHandler((_, line) => Note(line))
+        using IProducer<long, long> producer = new ProducerBuilder<long, long>(new ProducerConfig { BootstrapServers = servers, EnableIdempotence = true, Debug = "eos" })
+            .SetLogHandler((_, line) => NoteOfProducer(line))
             .Build();
         TimeSpan due = Now;
         for (long number = 0; !_produced.Token.WaitHandle.WaitOne(TimeSpan.FromTicks(Math.Max(0, (due - Now).Ticks))); number++, due += Period)
@@ -102,6 +102,16 @@ internal sealed class ConfluentTraffic : KafkaTraffic
         {
             ConsumeResult<long, long> entry = consumer.Consume(_consumed.Token);
             Ledger.Read(entry.Partition.Value, entry.Offset.Value, entry.Message.Key, TimeSpan.FromTicks(entry.Message.Value), Now);
+        }
+    }
+
+    /// <summary>A new epoch stores twice whatever is in doubt at that moment, which is seldom anything: so the epoch itself is the fault.</summary>
+    private void NoteOfProducer(LogMessage line)
+    {
+        Note(line);
+        if (line.Message.Contains("bumped epoch", StringComparison.Ordinal))
+        {
+            Ledger.Fail($"the producer had to begin a new epoch: {line.Message}");
         }
     }
 
