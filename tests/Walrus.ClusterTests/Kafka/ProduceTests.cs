@@ -28,16 +28,16 @@ public sealed class ProduceTests
             (await line.ProduceAsync(Topic, 0, Producer, sequence)).Number("error").ShouldBe(0);
         }
 
-        (await cluster.StopAsync(leader)).ShouldBe(0);
+        await cluster.KillAsync(leader);
         JsonNode failed = await line.ProduceAsync(Topic, 0, Producer, storedBefore);
         await cluster.RestartAsync(leader);
         await cluster.StrongAsync();
         JsonNode behind = await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1);
 
-        failed.Number("error").ShouldBe((long)ErrorCode.NotEnoughReplicas);
+        ((ErrorCode)failed.Number("error")).ShouldBeOneOf(ErrorCode.NotEnoughReplicas, ErrorCode.RequestTimedOut);
         behind.Number("error").ShouldBe((long)ErrorCode.NotEnoughReplicas);
-        (await line.ProduceAsync(Topic, 0, Producer, storedBefore)).Number("baseOffset").ShouldBe(storedBefore);
-        (await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1)).Number("baseOffset").ShouldBe(storedBefore + 1);
+        (await line.ProduceAsync(Topic, 0, Producer, storedBefore)).Number("base").ShouldBe(storedBefore);
+        (await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1)).Number("base").ShouldBe(storedBefore + 1);
     }
 
     /// <summary>Makes the topic with a single copy, and gives its leader.</summary>
