@@ -74,7 +74,7 @@ public sealed class GroupTests
         }
 
         await cluster.StrongAsync();
-        await using Writing writing = Writing.Start(cluster, Topic, [[1, 2, 3], [2, 3, 1]], partitions: 2);
+        await using Writing writing = Writing.Start(cluster, Topic, [[1], [2], [3]], partitions: 2);
         DeliveryLedger ledger = new();
         foreach (int victim in cluster.Running)
         {
@@ -82,6 +82,7 @@ public sealed class GroupTests
             await using WalrusClient hoarder = cluster[victim].Connect();
             (await GroupWorker.ReceiveAsync(cluster, hoarder, writing.History, (Topic, Group), "hoarder", TimeSpan.FromSeconds(1))).ShouldNotBeEmpty();
             int[] others = [.. cluster.Running.Where(node => node != victim)];
+            int[] served = [.. others.Select(static node => node - 1)]; // The victim's writer is refused until the cut heals.
             foreach (int other in others)
             {
                 roads.Cut(victim, other);
@@ -90,10 +91,10 @@ public sealed class GroupTests
 
             using CancellationTokenSource stop = new();
             Task working = Task.WhenAll(others.Select(node => Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, Group), node, ledger) { Node = node }.RunAsync(stop.Token))));
-            await MovesOnAsync(cluster, writing, ledger);
+            await MovesOnAsync(cluster, writing, ledger, served);
             Task hoarding = Task.Run(() => HoardAsync(cluster, hoarder, writing.History, stop.Token));
-            await MovesOnAsync(cluster, writing, ledger);
-            await MovesOnAsync(cluster, writing, ledger);
+            await MovesOnAsync(cluster, writing, ledger, served);
+            await MovesOnAsync(cluster, writing, ledger, served);
             await stop.CancelAsync();
             roads.Heal();
             await working;
@@ -121,11 +122,11 @@ public sealed class GroupTests
         }
     }
 
-    /// <summary>Entries are written and acknowledged.</summary>
-    private static async Task MovesOnAsync(TestCluster cluster, Writing writing, DeliveryLedger ledger)
+    /// <summary>Entries are written, by <paramref name="writers"/> or else by all, and acknowledged.</summary>
+    private static async Task MovesOnAsync(TestCluster cluster, Writing writing, DeliveryLedger ledger, params int[] writers)
     {
         int before = ledger.Count;
-        await writing.MoreAsync(10);
+        await writing.MoreAsync(10, writers);
         await Eventually.SoAsync(() => Task.FromResult(ledger.Count >= before + 10), $"more than {before} entries are acknowledged", () => cluster.Logs);
     }
 
