@@ -27,8 +27,8 @@ internal readonly record struct KafkaCall(RequestHeader Header, object Fields, C
     /// <summary>What the connection has produced and is not acknowledged; null for a request without a connection.</summary>
     public OpenBatches? OpenBatches { get; init; }
 
-    /// <summary>What the connection has fetched last; null for a request without a connection.</summary>
-    public GivenPlaces? GivenPlaces { get; init; }
+    /// <summary>What the connection was refused of epochs; null for a request without a connection.</summary>
+    public EpochQuestions? EpochQuestions { get; init; }
 
     /// <summary>Another node has sent it here: it is not sent on.</summary>
     public bool IsRelayed { get; init; }

@@ -66,28 +66,24 @@ public sealed class FetchTests
         batches.ShouldAllBe(batch => batch!.Number("leaderEpoch") == epoch);
     }
 
-    /// <summary>librdkafka compares the answer with where it is by then, and would go back to the end of the epoch that it asked for.</summary>
+    /// <summary>A Fetch may overtake the question. librdkafka compares the answer with where it is by then, and would go back.</summary>
     [Fact]
-    public async Task EndOfAnEpoch_AskedBehindAFetchThatGaveTheNext_IsRefusedOnce()
+    public async Task EndOfAnEpoch_WithEntriesBehindIt_IsRefusedToAConsumerOnce()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { SegmentEntries = 1 });
         await CreateAsync(cluster, replicas: 1);
         using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
         await line.ProduceAsync(Topic, 0);
         await cluster[1].FindLogAsync(logged => logged.Contains("rolled over at 1 ", StringComparison.Ordinal));
+        JsonNode withNothingBehind = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 0);
         await line.ProduceAsync(Topic, 0);
 
-        await line.SendFetchAsync(Topic, Plenty, (0, 0));
-        await line.ReceivePartitionsAsync();
-        JsonNode behindItsOwn = await line.FindEpochEndAsync(Topic, 0, epoch: 0);
-        await line.SendFetchAsync(Topic, Plenty, (0, 1));
-        await line.ReceivePartitionsAsync();
-        JsonNode overtaken = await line.FindEpochEndAsync(Topic, 0, epoch: 0);
-        JsonNode again = await line.FindEpochEndAsync(Topic, 0, epoch: 0);
+        JsonNode ofATool = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: -1);
+        JsonNode first = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 1);
+        JsonNode second = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 1);
 
-        (behindItsOwn.Number("error"), behindItsOwn.Number("end")).ShouldBe((0, 1));
-        overtaken.Number("error").ShouldBe((long)ErrorCode.FencedLeaderEpoch);
-        (again.Number("error"), again.Number("end")).ShouldBe((0, 1));
+        first.Number("error").ShouldBe((long)ErrorCode.FencedLeaderEpoch);
+        new[] { withNothingBehind, ofATool, second }.ShouldAllBe(answer => answer.Number("error") == 0 && answer.Number("end") == 1);
     }
 
     /// <summary>Makes the topic and gives its partitions' leaders.</summary>

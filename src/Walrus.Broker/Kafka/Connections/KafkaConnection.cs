@@ -20,7 +20,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private readonly Channel<Pending> _pending = Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
     private readonly AnswerBuffer _answers = new();
     private readonly OpenBatches _openBatches = new();
-    private readonly GivenPlaces _givenPlaces = new();
+    private readonly EpochQuestions _epochQuestions = new();
     private readonly KafkaRequestReader _requests;
     private readonly Stream _output;
     private readonly KafkaConnectionServices _services;
@@ -147,7 +147,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             Memory = _requests.Memory,
             Session = _session,
             OpenBatches = _openBatches,
-            GivenPlaces = _givenPlaces,
+            EpochQuestions = _epochQuestions,
         };
         Task<KafkaReply> reply = _services.Requests.HandleAsync(call).AsTask();
         Pending pending = new(header, reply, startedAt, isBare, heldBack);

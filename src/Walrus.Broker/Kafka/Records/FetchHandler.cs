@@ -26,7 +26,7 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
         long began = context.Time.GetTimestamp();
         while (true)
         {
-            FetchRun run = new(context, request, call.GivenPlaces, areStored: call.Header.Version >= ZstdFrom);
+            FetchRun run = new(context, request, areStored: call.Header.Version >= ZstdFrom);
             await run.ReadAsync(call.Left);
             TimeSpan left = request.WaitMax - context.Time.GetElapsedTime(began);
             if (run.IsEnough || left <= TimeSpan.Zero || call.Hurry.IsCancellationRequested)
@@ -58,9 +58,8 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
 /// <summary>One look at all partitions of a Fetch. Holds what it has read until it is disposed.</summary>
 /// <param name="context">Where it reads.</param>
 /// <param name="request">What is wanted.</param>
-/// <param name="given">Learns from where entries are given.</param>
 /// <param name="areStored">The client knows all codecs: batches stay compressed as their producers did it.</param>
-internal sealed class FetchRun(KafkaContext context, FetchRequest request, GivenPlaces? given, bool areStored) : IDisposable
+internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool areStored) : IDisposable
 {
     private readonly List<PooledValues> _lent = [];
     private readonly List<(PartitionId, Offset)> _waiting = [];
@@ -182,7 +181,6 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, Given
 
         _bytes += read.Batches.Length;
         Offset from = new(asked.Offset);
-        given?.Note(id, from);
 
         // The read may have waited for a segment that was not there before. With an older epoch the consumer would later take its entries for truncated, and go
         // back.

@@ -117,8 +117,8 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
             return new EpochEnd(query.Partition, KafkaError.None);
         }
 
-        // Clients answer "fenced" by asking again, from where they are then.
-        return call.GivenPlaces?.TakeOvertaking(partition, found.End) == true
+        // Consumers name the current epoch, and answer "fenced" by asking again. A Fetch can only have overtaken the question with entries behind that end.
+        return query.CurrentEpoch >= 0 && found.End < end && call.EpochQuestions?.Refuse(partition, query.Epoch, Epochs.NumberOf(chain.Last)) == true
             ? new EpochEnd(query.Partition, KafkaError.FencedLeaderEpoch)
             : new EpochEnd(query.Partition, KafkaError.None, found.Epoch, found.End.Value);
     }

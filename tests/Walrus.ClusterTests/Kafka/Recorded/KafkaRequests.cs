@@ -31,9 +31,9 @@ internal static class KafkaRequests
     });
 
     /// <summary>Asks where a leader epoch ended, and gives what the answer says of the partition.</summary>
-    public static async Task<JsonNode> FindEpochEndAsync(this KafkaLine line, string topic, int partition, int epoch)
+    public static async Task<JsonNode> FindEpochEndAsync(this KafkaLine line, string topic, int partition, int epoch, int currentEpoch)
     {
-        await line.SendAsync("OffsetForLeaderEpoch", 4, new JsonObject { ["topics"] = Topics(topic, new JsonObject { ["index"] = partition, ["currentEpoch"] = -1, ["epoch"] = epoch }) });
+        await line.SendAsync("OffsetForLeaderEpoch", 4, new JsonObject { ["topics"] = Topics(topic, new JsonObject { ["index"] = partition, ["currentEpoch"] = currentEpoch, ["epoch"] = epoch }) });
         return (await line.ReceivePartitionsAsync())[0];
     }
 
