@@ -240,22 +240,26 @@ public sealed class DirectAppendTests
         int bound = (int)(Limits.UnflushedBytesMax / value.Length);
         int done = 0;
         gate.Hold();
-        var writer = new Thread(() =>
+        Thread? writer = null;
+        Task writing = Task.Factory.StartNew(Write, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await gate.WaitForFlushAsync();
+
+        // What was written before the flush that now hangs began is not counted any more. When a busy thread pool has begun none, the append that crosses the bound
+        // flushes, and is not done.
+        SpinWait.SpinUntil(() => Volatile.Read(ref done) >= bound - 1 && writer!.ThreadState.HasFlag(ThreadState.WaitSleepJoin), TestStore.Patience).ShouldBeTrue();
+        Volatile.Read(ref done).ShouldBeLessThanOrEqualTo(2 * bound);
+        gate.Release();
+        await writing.Within();
+        done.ShouldBe(4 * bound);
+
+        void Write()
         {
+            writer = Thread.CurrentThread;
             for (int i = 0; i < 4 * bound; i++)
             {
                 _ = log.Append(value);
                 Volatile.Write(ref done, i + 1);
             }
-        });
-        writer.Start();
-        await gate.WaitForFlushAsync();
-
-        // What was written before the flush that now hangs began is not counted any more.
-        SpinWait.SpinUntil(() => Volatile.Read(ref done) >= bound && writer.ThreadState.HasFlag(ThreadState.WaitSleepJoin), TestStore.Patience).ShouldBeTrue();
-        Volatile.Read(ref done).ShouldBeLessThanOrEqualTo(2 * bound);
-        gate.Release();
-        writer.Join(TestStore.Patience).ShouldBeTrue();
-        done.ShouldBe(4 * bound);
+        }
     }
 }
