@@ -154,6 +154,9 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
     [LoggerMessage(2222, LogLevel.Warning, "Segment {Segment} cannot be sealed, and its partition takes no entries, until there is room on the disk of node {Node}, whose copy has to be completed: trim or delete topics, or enlarge the volume")]
     private static partial void LogLacksRoom(ILogger logger, SegmentId segment, NodeId node);
 
+    [LoggerMessage(2228, LogLevel.Warning, "Too few replicas of segment {Segment} answer to keep it safely; it is copied to node {Node} before its partition goes on")]
+    public partial void SpareAdded(SegmentId segment, NodeId node);
+
     [LoggerMessage(2224, LogLevel.Warning, "Node {Node} does not answer; {What}")]
     private static partial void LogSilent(ILogger logger, NodeId node, string what);
 

@@ -14,7 +14,6 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     public SegmentAssignment? Next(PartitionId partition, SegmentMetadata current)
     {
         ClusterMetadata state = view.State;
-        int factor = (state.FindTopic(partition.Topic) is { } topic ? state.SettingsOf(topic) : state.Configuration.TopicDefaults).ReplicationFactor;
         lock (_gate)
         {
             if (_facts is null || time.GetElapsedTime(_counted) >= Limits.PlacementFactsAge)
@@ -23,11 +22,27 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
                 _counted = time.GetTimestamp();
             }
 
-            SegmentAssignment? next = SegmentPlacement.AfterFailover(_facts, current, factor);
+            SegmentAssignment? next = SegmentPlacement.AfterFailover(_facts, current, Factor(state, partition));
             _facts = next is null ? null : _facts.Without(current).With(next);
             return next;
         }
     }
+
+    /// <summary>
+    /// Whether half of the segment's replicas are fewer copies than its topic promises: it was opened on an even number of nodes while others were away. Nodes
+    /// of the first level cannot be spares.
+    /// </summary>
+    public bool NeedsAckQuorum(PartitionId partition, ReplicaSet replicas)
+    {
+        ClusterMetadata state = view.State;
+        int wanted = Math.Min(Factor(state, partition), state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive));
+        return state.Level > FormatLevel.First && replicas.SealQuorum < replicas.AckQuorum && replicas.Count < wanted;
+    }
+
+    /// <summary>A node outside <paramref name="replicas"/> that answers and has room: the same for each attempt, so that a long copy goes on.</summary>
+    public NodeId? Spare(ReplicaSet replicas) => PlacementFacts.Uncounted(view.State, view.CanLead, view.IsFull).Candidates
+        .Where(candidate => !candidate.IsFull && !replicas.Contains(candidate.Life.Node))
+        .Min(candidate => (NodeId?)candidate.Life.Node);
 
     /// <summary>Counts anew before the next placement: some node is another one, answers or does not any more.</summary>
     public void Forget()
@@ -37,4 +52,7 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
             _facts = null;
         }
     }
+
+    private static int Factor(ClusterMetadata state, PartitionId partition) =>
+        (state.FindTopic(partition.Topic) is { } topic ? state.SettingsOf(topic) : state.Configuration.TopicDefaults).ReplicationFactor;
 }

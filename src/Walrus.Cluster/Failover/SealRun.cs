@@ -24,7 +24,7 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         {
             isDone = await BeginAsync(wanted, either.Token) is { } sealing
                 && await FindEndAsync(wanted, sealing, either.Token) is { } end
-                && (await ContinueAsync(wanted, sealing, end, start, either.Token) || await CompleteAsync(wanted, sealing, end.Offset, start, either.Token));
+                && (await ContinueAsync(wanted, sealing, end, start, either.Token) || await CompleteAsync(wanted, sealing, end, start, either.Token));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -68,7 +68,10 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         }
 
         long start = time.GetTimestamp();
-        SealCoordinator coordinator = new(segment.Replicas, segment.Epoch, TimeSpan.Zero, IsRemoved);
+        SealCoordinator coordinator = new(segment.Replicas, segment.Epoch, TimeSpan.Zero, IsRemoved)
+        {
+            NeedsAckQuorum = placement.NeedsAckQuorum(wanted.Partition, segment.Replicas),
+        };
         Channel<Action<SealCoordinator, TimeSpan>> inputs =
             Channel.CreateUnbounded<Action<SealCoordinator, TimeSpan>>(new UnboundedChannelOptions { SingleReader = true });
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -80,6 +83,12 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         {
             while (true)
             {
+                if (coordinator.WantsSpare && placement.Spare(segment.Replicas) is { } spare)
+                {
+                    log.SpareAdded(wanted.Id, spare);
+                    coordinator.AddSpare(spare, time.GetElapsedTime(start));
+                }
+
                 foreach (SealEffect effect in coordinator.TakeEffects())
                 {
                     if (effect is GiveUp reason)
@@ -94,7 +103,7 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
                             log.Doubtful(wanted.Id, left);
                         }
 
-                        return coordinator.End is { } end ? new FoundEnd(end, coordinator.IsCertain) : null;
+                        return coordinator.End is { } end ? new FoundEnd(end, coordinator.IsCertain, coordinator.Spare) : null;
                     }
 
                     performing.RemoveAll(static task => task.IsCompletedSuccessfully);
@@ -190,19 +199,19 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
     }
 
     /// <summary>Step 4: true when it is sealed at that end, by this proposal or an earlier one of this coordinator.</summary>
-    private async ValueTask<bool> CompleteAsync(SegmentToSeal wanted, SegmentMetadata segment, Offset end, long start, CancellationToken cancellationToken)
+    private async ValueTask<bool> CompleteAsync(SegmentToSeal wanted, SegmentMetadata segment, FoundEnd end, long start, CancellationToken cancellationToken)
     {
         CompleteSeal? described = null;
         while (true)
         {
             if (placement.Next(wanted.Partition, segment) is { } next)
             {
-                CompleteSeal command = new(wanted.Partition, segment.Number, segment.Epoch, segment.Coordinator, end, next);
+                CompleteSeal command = new(wanted.Partition, segment.Number, segment.Epoch, segment.Coordinator, end.Offset, next) { Spare = end.Spare };
                 described ??= await _contents.DescribeAsync(command, cancellationToken);
                 ProposalOutcome outcome = await proposer.ProposeAsync(described with { Next = next }, cancellationToken);
                 if (outcome.IsSuccess)
                 {
-                    log.Completed(wanted, segment, end, outcome.Result?.Open, time.GetElapsedTime(start));
+                    log.Completed(wanted, segment, end.Offset, outcome.Result?.Open, time.GetElapsedTime(start));
                     return true;
                 }
 
@@ -230,5 +239,6 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
     /// <summary>Where a segment ends.</summary>
     /// <param name="Offset">After its last entry.</param>
     /// <param name="IsCertain">Whether no replica has ever had more.</param>
-    private readonly record struct FoundEnd(Offset Offset, bool IsCertain);
+    /// <param name="Spare">A node outside the replicas that has all of it.</param>
+    private readonly record struct FoundEnd(Offset Offset, bool IsCertain, NodeId? Spare = null);
 }

@@ -95,7 +95,7 @@ public sealed partial class SegmentHost
 
     /// <inheritdoc/>
     public async ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) =>
-        FindCopy(segment) is { } copy
+        (FindCopy(segment) ?? MakeSpare(segment)) is { } copy
             ? await copy.Sealing.RunAsync(() => SealAsync(copy, epoch, cancellationToken)).WaitAsync(cancellationToken)
             : new SealAnswer(SealFate.NotSealing, Offset.Zero, new SegmentEpoch(0));
 

@@ -38,6 +38,19 @@ public sealed partial class SegmentHost
         return new CopyAges(end, log.Statistics.Bytes, Offset.Min(log.FindWithin(bytesKept), end), [.. log.AgesOf(log.Start, end)]);
     }
 
+    /// <summary>An empty copy for a coordinator that has too few replicas to complete; null unless the segment is being sealed without this node.</summary>
+    private SegmentCopy? MakeSpare(SegmentId segment)
+    {
+        if (Volatile.Read(ref _running) is not { } running || !IsOfThisLife(Volatile.Read(ref _known))
+            || FindSegment(segment) is not { Status: SegmentStatus.Sealing } sealing || sealing.Replicas.Contains(_own.Node))
+        {
+            return null;
+        }
+
+        KeepDuringCopy(segment); // The seal may be learnt at this very moment, before there is a copy to delete.
+        return running.Copies.Make(segment, sealing.Base, static _ => { });
+    }
+
     private bool IsKept(SegmentCopy copy) => _kept.ContainsKey(copy.Id) || (copy.WasLoaded && !_isFormerLifeOver);
 
     /// <summary>Called periodically: deletes unneeded copies once their time is over.</summary>

@@ -9,8 +9,10 @@ namespace Walrus.Cluster;
 /// members. So the longest of <see cref="ReplicaSet.SealQuorum"/> promised copies has it; more copies only make it longer. A replica that cannot vouch is none of them.</para>
 /// <para>Why the copies suffice: the whole segment is on <see cref="ReplicaSet.AckQuorum"/> replicas before the end is proposed. Where the number of replicas is even,
 /// the seal quorum is smaller, and it may be that no more answer: after <see cref="Limits.SealCopiesPatience"/> the seal quorum is enough. It survives the loss
-/// of any
-/// minority, since fewer than half are fewer than <see cref="ReplicaSet.SealQuorum"/>.</para>
+/// of any minority, since fewer than half are fewer than <see cref="ReplicaSet.SealQuorum"/>.</para>
+/// <para>That does not suffice where the topic wants more copies than the segment has replicas (<see cref="NeedsAckQuorum"/>): the seal makes entries readable,
+/// and their retries acknowledged, that only the seal quorum may have. Then a copy that cannot vouch is completed, or one on a node outside the set, a spare.
+/// Neither has a say in where the segment ends.</para>
 /// <para>When too few can vouch (a power cut of all nodes under a schedule that flushes later), but every replica has promised and told what it holds, or belongs to a removed node, no replica is left that
 /// could know more: the longest of all counts (<see cref="IsDoubtful"/>). A copy that turned out unreadable is not among them: then an operator has to look.</para>
 /// </remarks>
@@ -21,6 +23,7 @@ internal sealed class SealCoordinator
     private readonly SealReplica[] _replicas;
     private readonly TimeSpan _begun;
     private readonly List<SealEffect> _effects = [];
+    private SealReplica? _spare;
     private TimeSpan? _enoughSince;
     private int _turn;
 
@@ -40,6 +43,15 @@ internal sealed class SealCoordinator
             replica.Remove();
         }
     }
+
+    /// <summary>Whether an ack quorum must have the whole segment, however long that takes.</summary>
+    public bool NeedsAckQuorum { get; init; }
+
+    /// <summary>True while the replicas have not sufficed in time, and no spare was added: see <see cref="AddSpare"/>.</summary>
+    public bool WantsSpare { get; private set; }
+
+    /// <summary>The spare, once it holds all up to the proposed <see cref="End"/>.</summary>
+    public NodeId? Spare => _spare?.Held >= End ? _spare!.Node : null;
 
     /// <summary>True when the end is what is left, and may be less than was acknowledged: fewer than a seal quorum could vouch.</summary>
     public bool IsDoubtful { get; private set; }
@@ -69,6 +81,18 @@ internal sealed class SealCoordinator
 
     /// <summary>Time has passed; the first call begins.</summary>
     public void Tick(TimeSpan now) => Decide(now);
+
+    /// <summary>A node outside the set may be given a copy. Once, when the coordinator <see cref="WantsSpare"/>.</summary>
+    public void AddSpare(NodeId node, TimeSpan now)
+    {
+        if (!WantsSpare || _set.Contains(node))
+        {
+            throw new InvalidOperationException($"Node {node} is a replica of the segment, or no spare is wanted.");
+        }
+
+        _spare = new SealReplica(node);
+        Decide(now);
+    }
 
     /// <summary>What a replica answered to <see cref="AskSeal"/>; null when it did not.</summary>
     public void Sealed(NodeId node, SealAnswer? answer, TimeSpan now)
@@ -125,6 +149,9 @@ internal sealed class SealCoordinator
             case { Fate: SealFate.MaybeTruncated } doubted:
                 replica.Lose(doubted.Promised == _epoch ? doubted.End : null);
                 break;
+            case { Fate: SealFate.Sealed } spare when spare.Promised == _epoch && replica == _spare && !isCompletion:
+                replica.Lose(spare.End); // It never followed the leader, so its length says nothing about the end.
+                break;
             case { Fate: SealFate.Sealed or SealFate.SealedAsLeft } promised when promised.Promised == _epoch:
                 replica.IsWhatIsLeft |= promised.Fate == SealFate.SealedAsLeft;
 
@@ -146,6 +173,7 @@ internal sealed class SealCoordinator
     private void Decide(TimeSpan now)
     {
         Wake = null;
+        WantsSpare = false;
         if (IsDone)
         {
             return;
@@ -167,9 +195,9 @@ internal sealed class SealCoordinator
             return;
         }
 
-        SealReplica[] known = [.. _replicas.Where(replica => Length(replica) is not null)];
-        Offset end = known.Max(replica => Length(replica)!.Value);
-        SealReplica[] holders = [.. known.Where(replica => Length(replica) == end)];
+        Offset end = _replicas.Max(Length)!.Value;
+        SealReplica[] known = [.. All.Where(replica => (NeedsAckQuorum ? replica.Held : Length(replica)) is not null)];
+        SealReplica[] holders = [.. known.Where(replica => replica.Held >= end)];
         TimeSpan copies = _enoughSince.Value + Limits.SealCopiesPatience;
         if (holders.Length >= Required(isLate: now >= copies))
         {
@@ -183,13 +211,16 @@ internal sealed class SealCoordinator
             WakeAt(copies);
         }
 
+        WantsSpare = NeedsAckQuorum && now >= copies && _spare is null;
         Copy(known, holders, end, now);
     }
+
+    private IEnumerable<SealReplica> All => _spare is null ? _replicas : _replicas.Append(_spare);
 
     /// <summary>Whole copies that there must be. Of a doubtful segment no more than there are replicas left.</summary>
     private int Required(bool isLate)
     {
-        int wanted = isLate ? _set.SealQuorum : _set.AckQuorum;
+        int wanted = isLate && !NeedsAckQuorum ? _set.SealQuorum : _set.AckQuorum;
         return IsDoubtful ? Math.Min(wanted, _replicas.Count(replica => !replica.IsRemoved)) : wanted;
     }
 
@@ -202,7 +233,7 @@ internal sealed class SealCoordinator
     /// <summary>Asks those that have said nothing yet, or nothing of use.</summary>
     private void Ask(TimeSpan now)
     {
-        foreach (SealReplica replica in _replicas)
+        foreach (SealReplica replica in All)
         {
             if (replica.End is not null || replica.MaybeTruncated || replica.IsBusy)
             {
@@ -223,7 +254,7 @@ internal sealed class SealCoordinator
     /// <summary>Completes as many short copies as an ack quorum lacks, those first that lack least.</summary>
     private void Copy(SealReplica[] known, SealReplica[] holders, Offset end, TimeSpan now)
     {
-        SealReplica[] behind = [.. known.Where(replica => Length(replica) < end).OrderByDescending(replica => Length(replica)!.Value)];
+        SealReplica[] behind = [.. known.Where(replica => replica.Held < end).OrderByDescending(replica => replica.Held)];
         int missing = _set.AckQuorum - holders.Length - behind.Count(replica => replica.IsBusy);
         foreach (SealReplica target in behind.Where(replica => !replica.IsBusy))
         {
@@ -240,7 +271,7 @@ internal sealed class SealCoordinator
             {
                 missing--;
                 target.Begin();
-                _effects.Add(new CopyPart(source.Node, target.Node, Length(target)!.Value, end));
+                _effects.Add(new CopyPart(source.Node, target.Node, target.Held!.Value, end));
             }
         }
     }
@@ -272,6 +303,6 @@ internal sealed class SealCoordinator
 
     private void WakeAt(TimeSpan time) => Wake = Wake is { } earlier && earlier <= time ? earlier : time;
 
-    private SealReplica Of(NodeId node) => Array.Find(_replicas, replica => replica.Node == node)
+    private SealReplica Of(NodeId node) => All.FirstOrDefault(replica => replica.Node == node)
         ?? throw new ArgumentException($"Node {node} is not a replica of the segment.", nameof(node));
 }

@@ -18,6 +18,9 @@ internal sealed class SealReplica(NodeId node)
     /// </summary>
     public Offset? Doubtful { get; private set; }
 
+    /// <summary>What it holds durably, whether it vouches for that or not.</summary>
+    public Offset? Held => End ?? Doubtful;
+
     /// <summary>Its <see cref="End"/> is what the fsync schedule has left of it, and may have been more.</summary>
     public bool IsWhatIsLeft { get; set; }
 

@@ -32,7 +32,8 @@ public interface ISegmentReplicas
     /// <summary>
     /// Seals the copy for <paramref name="epoch"/>: from here on it refuses appends of the leader and of coordinators with lower epochs, for ever. The promise
     /// and the length are one durable record before this answers. Asked again with the same epoch, the answer is the copy's length by then. Refused for an
-    /// epoch below one that was promised; unknown when this node cannot vouch for its copy, which must never look like a short one.
+    /// epoch below one that was promised; unknown when this node cannot vouch for its copy, which must never look like a short one. A node that is no
+    /// replica makes an empty copy: the coordinator wants it as a spare.
     /// </summary>
     /// <exception cref="StorageException">The promise could not be made durable.</exception>
     ValueTask<SealAnswer> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken);

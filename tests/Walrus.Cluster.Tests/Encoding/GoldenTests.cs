@@ -54,6 +54,7 @@ public sealed class GoldenTests
         ]),
         new ContinueSegment(Partition(7, 1), Segment(3), Epoch(5), Life(2, 300), Life(1, 2)),
         Create("logs", On(1, 2), On(1, 2)) with { Uuid = TopicUuid.Of(Seed), Starts = [new Offset(300), Offset.Zero] },
+        Complete(Partition(7, 1), 3, 5, Life(2, 300), 128, On(1, 2)) with { Spare = new NodeId(3) },
     ];
 
     private static Grant Write => new("shop", Grant.Any, ResourceKind.Topic, "orders", NamePattern.Prefix, Operation.Write, IsDenied: false);

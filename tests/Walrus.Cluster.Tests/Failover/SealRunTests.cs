@@ -86,6 +86,21 @@ public sealed class SealRunTests
         (chain.Segments.Count, chain.Last.Status, chain.Last.Leader).ShouldBe((segments, SegmentStatus.Open, Life(1, 2)));
     }
 
+    [Theory]
+    [InlineData(3, 3, 2, 1, true)]
+    [InlineData(5, 5, 4, 1, true)]
+    [InlineData(3, 2, 2, 1, false)] // The topic wants no more.
+    [InlineData(2, 3, 2, 1, false)] // There is no node for more.
+    [InlineData(5, 5, 3, 1, false)] // Its seal quorum is an ack quorum.
+    [InlineData(3, 3, 2, 0, false)] // Some nodes may not know spares.
+    public void NeedsAckQuorum_OfAnEvenSet_WhereTheTopicWantsMoreCopiesAndCanHaveThem(int nodes, int factor, int replicas, int level, bool needs)
+    {
+        Scene scene = Of(nodes, level);
+        scene.Does(Create("logs", On([.. Enumerable.Range(1, replicas)])) with { Configuration = new TopicConfiguration { ReplicationFactor = factor } });
+        SealPlacement placement = new(new FakeCluster(scene).ViewOf(1), new ManualTime());
+        placement.NeedsAckQuorum(Partition(1), scene.Chain(1).Last.Replicas).ShouldBe(needs);
+    }
+
     [Fact]
     public void Rest_AfterWhatNodesLedWasTakenOver_SaysItInALineForEach()
     {

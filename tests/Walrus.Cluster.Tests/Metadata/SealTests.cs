@@ -18,6 +18,21 @@ public sealed class SealTests
         events.ShouldBe([new SegmentSealed(Partition(1), chain.First, IsClean: true), new SegmentOpened(Partition(1), chain.Last)]);
     }
 
+    [Fact]
+    public void CompleteSeal_WithASpare_NamesItAmongTheReplicasOnlyAfterAFailover()
+    {
+        Scene scene = Of(3, level: 1);
+        scene.Does(Create("logs", On(1, 2)));
+        scene.Refuses(Complete(Partition(1), 1, 1, Life(1), 10, On(2, 3)) with { Spare = new NodeId(3) }, MetadataRefusal.InvalidValue);
+        scene.Does(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(2)));
+        CompleteSeal seal = Complete(Partition(1), 1, 2, Life(2), 10, On(2, 3));
+        scene.Refuses(seal with { Spare = new NodeId(1) }, MetadataRefusal.InvalidValue);
+        scene.Refuses(seal with { Spare = new NodeId(4) }, MetadataRefusal.UnknownNode);
+        scene.Does(seal with { Spare = new NodeId(3) });
+        scene.Chain(1).First.Replicas.ShouldBe(Nodes(1, 2, 3));
+        CommandLevels.Fit(seal with { Spare = new NodeId(3) }, FormatLevel.First).ShouldBeNull("left out, the copy would be deleted");
+    }
+
     /// <summary>Scenario 21: a rollover proposed twice rolls once.</summary>
     [Fact]
     public void CompleteSeal_Twice_RollsOnce()

@@ -133,6 +133,7 @@ internal sealed class CommandDraw(System.Random random)
         {
             Holes = Chance(10) ? random.Next(4) : 0,
             Facts = Chance(50) ? Facts() : SegmentFacts.Unknown,
+            Spare = Chance(10) ? new NodeId(random.Next(1, 6)) : null,
         };
     }
 

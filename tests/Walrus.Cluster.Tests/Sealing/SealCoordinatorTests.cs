@@ -28,6 +28,32 @@ public sealed class SealCoordinatorTests
     });
 
     [Fact]
+    public void Seal_HalfOfAnEvenSetAwayOrLostWhereAnAckQuorumIsNeeded_HasThatManyWholeCopies() => Seeds.Run(2_000, seed =>
+    {
+        System.Random random = new(seed);
+        SealScene scene = new(seed, 2 * random.Next(1, 4)) { NeedsAckQuorum = true };
+        scene.Write(random.Next(10, 60));
+        foreach (NodeId node in scene.Set.Nodes.OrderBy(_ => random.Next()).Take(scene.Set.Count / 2))
+        {
+            if (random.Next(3) == 0)
+            {
+                scene.Lose(node);
+            }
+            else
+            {
+                scene.TakeAway(node);
+            }
+        }
+
+        SealScene.Coordinator coordinator = scene.Begin(2);
+        Run(scene, random.Next(200));
+        scene.Calm();
+        Run(scene, StepsMax, () => coordinator.End is not null).ShouldBeTrue("nothing ends though a spare answers");
+        coordinator.End!.Value.Value.ShouldBeGreaterThanOrEqualTo(scene.Acknowledged);
+        scene.Holders(coordinator.End.Value).ShouldBeGreaterThanOrEqualTo(scene.Set.AckQuorum);
+    });
+
+    [Fact]
     public void Seal_ReplicasThatLostTheirData_AreNeverShortCopies() => Seeds.Run(2_000, seed =>
     {
         System.Random random = new(seed);
@@ -202,6 +228,48 @@ public sealed class SealCoordinatorTests
     }
 
     [Fact]
+    public void Sealed_ByHalfOfAnEvenSetThatNeedsAnAckQuorum_EndsOnlyWhenASpareHasItAll()
+    {
+        NodeId spare = new(3);
+        TimeSpan late = Limits.SealCopiesPatience;
+        SealCoordinator coordinator = HalfSealed(other: null);
+        coordinator.WantsSpare.ShouldBeFalse("the other replica may only be starting again");
+        coordinator.Tick(late);
+        (coordinator.IsDone, coordinator.WantsSpare).ShouldBe((false, true));
+        coordinator.AddSpare(spare, late);
+        coordinator.TakeEffects().ShouldContain(new AskSeal(spare));
+        coordinator.Sealed(spare, Promise(0), late);
+        coordinator.KnownLengths.ShouldBe(1, "the spare has no say in the end");
+        CopyPart part = coordinator.TakeEffects().ShouldHaveSingleItem().ShouldBeOfType<CopyPart>();
+        part.ShouldBe(new CopyPart(new NodeId(2), spare, Offset.Zero, new Offset(7)));
+        coordinator.Copied(part, Promise(7), late);
+        coordinator.TakeEffects().ShouldBe([new ProposeEnd(new Offset(7))]);
+        coordinator.Spare.ShouldBe(spare);
+    }
+
+    [Fact]
+    public void Sealed_ByAReplicaThatComesBackWhileTheSpareIsEmpty_NamesNoSpare()
+    {
+        TimeSpan late = Limits.SealCopiesPatience;
+        SealCoordinator coordinator = HalfSealed(other: null);
+        coordinator.Tick(late);
+        coordinator.AddSpare(new NodeId(3), late);
+        coordinator.Sealed(new NodeId(3), Promise(0), late);
+        coordinator.Sealed(new NodeId(1), Promise(7), late);
+        (coordinator.End, coordinator.Spare).ShouldBe((new Offset(7), null));
+    }
+
+    [Fact]
+    public void Sealed_ByAReplicaThatCannotVouchWhereAnAckQuorumIsNeeded_CompletesIt()
+    {
+        SealCoordinator coordinator = HalfSealed(new SealAnswer(SealFate.MaybeTruncated, new Offset(4), Scene.Epoch(2)));
+        CopyPart part = coordinator.TakeEffects().OfType<CopyPart>().ShouldHaveSingleItem();
+        part.ShouldBe(new CopyPart(new NodeId(2), new NodeId(1), new Offset(4), new Offset(7)));
+        coordinator.Copied(part, Promise(7), TimeSpan.Zero);
+        (coordinator.End, coordinator.Spare, coordinator.IsDoubtful).ShouldBe((new Offset(7), null, false));
+    }
+
+    [Fact]
     public void Sealed_WithThePromiseOfAnotherEpoch_IsNoLength()
     {
         SealCoordinator coordinator = new(Scene.Nodes(1), Scene.Epoch(3), TimeSpan.Zero);
@@ -210,6 +278,16 @@ public sealed class SealCoordinatorTests
         coordinator.Sealed(new NodeId(1), Promise(7), TimeSpan.Zero);
         coordinator.KnownLengths.ShouldBe(0);
         coordinator.Wake.ShouldBe(Limits.SealRetryMin);
+    }
+
+    /// <summary>Of nodes 1 and 2, which both have to hold it, node 2 has promised 7 entries.</summary>
+    private static SealCoordinator HalfSealed(SealAnswer? other)
+    {
+        SealCoordinator coordinator = new(Scene.Nodes(1, 2), Scene.Epoch(2), TimeSpan.Zero) { NeedsAckQuorum = true };
+        coordinator.Tick(TimeSpan.Zero);
+        coordinator.Sealed(new NodeId(1), other, TimeSpan.Zero);
+        coordinator.Sealed(new NodeId(2), Promise(7), TimeSpan.Zero);
+        return coordinator;
     }
 
     private static SealAnswer Promise(long end) => new(SealFate.Sealed, new Offset(end), Scene.Epoch(2));

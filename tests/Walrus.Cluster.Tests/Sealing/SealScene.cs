@@ -6,6 +6,10 @@ namespace Walrus.Cluster.Tests.Sealing;
 /// </summary>
 internal sealed class SealScene
 {
+    /// <summary>A node outside the set, which the leader sends nothing.</summary>
+    private static readonly NodeId Outsider = new(9);
+
+    private readonly Replica _spare = new();
     private readonly System.Random _random;
     private readonly ReplicaSet _set;
     private readonly Dictionary<NodeId, Replica> _replicas;
@@ -30,11 +34,14 @@ internal sealed class SealScene
 
     public ReplicaSet Set => _set;
 
+    /// <summary>Whether coordinators must get an ack quorum of copies, and are given a spare when they want one.</summary>
+    public bool NeedsAckQuorum { get; init; }
+
     /// <summary>What the metadata has taken as the end.</summary>
     public Offset? Committed => _committed;
 
     /// <summary>How many replicas hold everything up to an end.</summary>
-    public int Holders(Offset end) => _replicas.Values.Count(replica => replica.End >= end.Value);
+    public int Holders(Offset end) => _replicas.Values.Append(_spare).Count(replica => replica.End >= end.Value);
 
     /// <summary>The replica answers nothing from now on.</summary>
     public void TakeAway(NodeId node, bool isAway = true) => _replicas[node].IsAway = isAway;
@@ -65,7 +72,7 @@ internal sealed class SealScene
     public Coordinator Begin(int epoch, bool isWatched = true)
     {
         _isWatched = isWatched;
-        Coordinator coordinator = new(new SealCoordinator(_set, new SegmentEpoch(epoch), _now), new SegmentEpoch(epoch));
+        Coordinator coordinator = new(new SealCoordinator(_set, new SegmentEpoch(epoch), _now) { NeedsAckQuorum = NeedsAckQuorum }, new SegmentEpoch(epoch));
         _coordinators.Add(coordinator);
         coordinator.Machine.Tick(_now);
         return coordinator;
@@ -90,6 +97,11 @@ internal sealed class SealScene
             if (coordinator.Machine.Wake is { } wake && wake <= _now)
             {
                 coordinator.Machine.Tick(_now);
+            }
+
+            if (coordinator.Machine.WantsSpare)
+            {
+                coordinator.Machine.AddSpare(Outsider, _now);
             }
 
             coordinator.Collect();
@@ -162,6 +174,8 @@ internal sealed class SealScene
         ((Action<SealCoordinator, TimeSpan>)pending)(coordinator.Machine, _now);
     }
 
+    private Replica At(NodeId node) => node == Outsider ? _spare : _replicas[node];
+
     private static Action<SealCoordinator, TimeSpan> NoAnswer(SealEffect effect) => effect switch
     {
         AskSeal ask => (to, now) => to.Sealed(ask.Replica, null, now),
@@ -174,7 +188,7 @@ internal sealed class SealScene
         switch (effect)
         {
             case AskSeal ask:
-                Replica replica = _replicas[ask.Replica];
+                Replica replica = At(ask.Replica);
                 if (replica.IsAway)
                 {
                     return NoAnswer(effect);
@@ -183,7 +197,7 @@ internal sealed class SealScene
                 SealAnswer promise = replica.Seal(epoch);
                 return (to, now) => to.Sealed(ask.Replica, promise, now);
             case CopyPart part:
-                Replica source = _replicas[part.Source];
+                Replica source = At(part.Source);
                 if (source.IsAway)
                 {
                     return (to, now) => to.SourceFailed(part, isLost: false, now);
@@ -195,12 +209,12 @@ internal sealed class SealScene
                     return (to, now) => to.SourceFailed(part, isLost: true, now);
                 }
 
-                if (_replicas[part.Target].IsAway)
+                if (At(part.Target).IsAway)
                 {
                     return NoAnswer(effect);
                 }
 
-                SealAnswer answer = _replicas[part.Target].Complete(epoch, part.From.Value, next);
+                SealAnswer answer = At(part.Target).Complete(epoch, part.From.Value, next);
                 return (to, now) => to.Copied(part, answer, now);
             default:
                 throw new InvalidOperationException($"{effect} is not for performing.");

@@ -22,6 +22,7 @@ internal sealed class World : IAsyncDisposable
     private readonly List<Task> _clients = [];
     private readonly Lock _gate = new();
     private Task _clock = Task.CompletedTask;
+    private int _tries;
     private volatile bool _isOver;
 
     private World(WorldPlan plan) => _plan = plan;
@@ -47,9 +48,9 @@ internal sealed class World : IAsyncDisposable
     }
 
     /// <summary>Starts nodes 1 to <paramref name="nodes"/> and topics of one partition, each on <paramref name="copies"/> of them.</summary>
-    public static async Task<World> StartAsync(int seed, int nodes = 3, int topics = 2, AckPolicy acks = AckPolicy.Quorum, int copies = 3)
+    public static async Task<World> StartAsync(int seed, int nodes = 3, int topics = 2, AckPolicy acks = AckPolicy.Quorum, int copies = 3, int level = 0)
     {
-        Scene scene = Scene.Of(nodes);
+        Scene scene = Scene.Of(nodes, level);
         List<PartitionId> partitions = [];
         for (int topic = 0; topic < topics; topic++)
         {
@@ -333,7 +334,7 @@ internal sealed class World : IAsyncDisposable
     {
         long began = TimeProvider.System.GetTimestamp();
         RoutedAppend end;
-        for (int number = 0; (end = await AppendAsync(node, partition, $"{1_000 + node}:{number}")).Fate != RouteFate.Acknowledged; number++)
+        while ((end = await AppendAsync(node, partition, $"{1_000 + node}:{_tries++}")).Fate != RouteFate.Acknowledged)
         {
             (TimeProvider.System.GetElapsedTime(began) < Patience).ShouldBeTrue($"{partition} takes nothing through node {node}: {end}. {Describe(partition)}");
         }

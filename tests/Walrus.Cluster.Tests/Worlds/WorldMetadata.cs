@@ -14,6 +14,9 @@ internal sealed class WorldMetadata(Scene scene)
     /// <summary>What is so.</summary>
     public ClusterMetadata State { get; private set; } = scene.State;
 
+    /// <summary>Hears each command that is done, before any node learns of it.</summary>
+    public Action<MetadataCommand>? Done { get; set; }
+
     public MetadataResult Do(MetadataCommand command)
     {
         MetadataResult result;
@@ -22,6 +25,10 @@ internal sealed class WorldMetadata(Scene scene)
         {
             result = scene.Do(command);
             State = state = scene.State;
+            if (result.Outcome == MetadataOutcome.Done)
+            {
+                Done?.Invoke(command);
+            }
         }
 
         foreach (WorldView view in _views.Keys)

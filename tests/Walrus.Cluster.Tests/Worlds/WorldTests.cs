@@ -51,6 +51,37 @@ public sealed class WorldTests
         await world.EndAsync();
     }
 
+    /// <summary>Scenario 29: the seal makes the last entry readable, and a retry of it acknowledged, so two disks must have it by then.</summary>
+    [Fact]
+    public async Task Segment_OpenedOnTwoOfThreeNodesOfWhichOneIsLeft_IsOnTwoDisksWhenItIsSealed()
+    {
+        await using World world = await World.StartAsync(105, topics: 1, level: 1);
+        PartitionId partition = world.Partitions[0];
+        await world.CrashAsync(null, isProcessOnly: false, 1);
+        await world.TakenFromAsync(1, partition);
+        int leader = world.LeaderOf(partition);
+        await world.AppendUntilTakenAsync(leader, partition);
+        SegmentMetadata narrow = world.Metadata.State.FindPartition(partition)!.Last;
+        narrow.Replicas.ShouldBe(Scene.Nodes(2, 3));
+        SegmentId id = new(partition, narrow.Number);
+        (Offset End, ReplicaSet Replicas, Offset? AtSpare)? atSeal = null;
+        world.Metadata.Done = command =>
+        {
+            if (command is CompleteSeal seal && seal.Segment == id.Number)
+            {
+                atSeal = (seal.End, world.Metadata.State.FindPartition(partition)!.Find(id.Number)!.Replicas, world[1].Segments.Find(id)?.End);
+            }
+        };
+
+        await world.CrashAsync(null, isProcessOnly: false, leader);
+        await world.RestartAsync(1);
+        await world.TakenFromAsync(leader, partition);
+
+        await world.EndAsync();
+        atSeal.ShouldNotBeNull().End.ShouldBeGreaterThan(narrow.Base);
+        atSeal.Value.ShouldBe((atSeal.Value.End, Scene.Nodes(1, 2, 3), atSeal.Value.End));
+    }
+
     /// <summary>The judge sees a loss: what a leader acknowledges alone goes with it.</summary>
     [Fact]
     public async Task Leader_ThatAcknowledgesAloneAndIsCutOff_LosesAndIsFoundOut()
@@ -88,7 +119,7 @@ public sealed class WorldTests
     private static async Task RunAsync(int seed)
     {
         System.Random random = new(seed);
-        await using World world = await World.StartAsync(seed, nodes: seed % 3 == 0 ? 5 : 3);
+        await using World world = await World.StartAsync(seed, nodes: seed % 3 == 0 ? 5 : 3, level: seed % 2);
         StartClients(world);
         await world.SomeMoreAsync(20);
         for (int step = 0; step < Steps; step++)

@@ -34,6 +34,9 @@ public sealed record CompleteSeal(PartitionId Partition, SegmentNumber Segment, 
 
     /// <summary>What its replicas know of its content.</summary>
     public SegmentFacts Facts { get; init; }
+
+    /// <summary>A node outside the segment's replicas that the coordinator has given a whole copy. It is one of them from here on.</summary>
+    public NodeId? Spare { get; init; }
 }
 
 /// <summary>

@@ -73,7 +73,9 @@ public static partial class CommandCodec
         }
 
         complete = complete with { Holes = from.Number(), Facts = from.ReadFacts() };
-        return from.Checked(complete, complete is not { Holes: 0, Facts.IsUnknown: true }); // That is written in the first version.
+        return version == Third
+            ? complete with { Spare = new NodeId(from.Number()) }
+            : from.Checked(complete, complete is not { Holes: 0, Facts.IsUnknown: true }); // That is written in the first version.
     }
 
     private static AdvanceStarts ReadAdvance(ref MetadataReader from)

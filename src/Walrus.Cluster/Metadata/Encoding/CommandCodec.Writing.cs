@@ -65,13 +65,18 @@ public static partial class CommandCodec
 
     private static MetadataWriter WriteComplete(CompleteSeal complete, MetadataWriter into)
     {
-        byte version = complete is { Holes: 0, Facts.IsUnknown: true } ? First : Second;
+        byte version = complete.Spare is not null ? Third : complete is { Holes: 0, Facts.IsUnknown: true } ? First : Second;
         into.Begin(CommandKind.CompleteSeal, complete, version)
             .Number(complete.Epoch.Value)
             .Write(complete.Proposer)
             .Number(complete.End.Value)
             .Write(complete.Next);
-        return version == First ? into : into.Number(complete.Holes).Write(complete.Facts);
+        if (version > First)
+        {
+            into.Number(complete.Holes).Write(complete.Facts);
+        }
+
+        return complete.Spare is { } spare ? into.Number(spare.Value) : into;
     }
 
     private static MetadataWriter Begin(this MetadataWriter into, CommandKind kind, byte version = First) => into.Byte((byte)kind).Byte(version);

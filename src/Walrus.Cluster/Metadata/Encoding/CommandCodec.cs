@@ -57,8 +57,8 @@ public static partial class CommandCodec
 
     private static byte NewestOf(CommandKind kind) => kind switch
     {
-        CommandKind.CreateTopic => Third,
-        CommandKind.FoundCluster or CommandKind.CompleteSeal => Second,
+        CommandKind.CreateTopic or CommandKind.CompleteSeal => Third,
+        CommandKind.FoundCluster => Second,
         _ => First,
     };
 }

@@ -8,7 +8,7 @@ public static class CommandLevels
     private static readonly FormatLevel One = new(1);
 
     /// <summary>The level from which all nodes read <paramref name="command"/>.</summary>
-    public static FormatLevel LevelOf(MetadataCommand command) => command is AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment or CompleteSeal { Holes: > 0 } or CreateTopic { Starts.IsEmpty: false } || Keeps(command) || HasNewName(command) || WithoutFacts(command) is not null
+    public static FormatLevel LevelOf(MetadataCommand command) => command is AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment or CompleteSeal { Holes: > 0 } or CompleteSeal { Spare: not null } or CreateTopic { Starts.IsEmpty: false } || Keeps(command) || HasNewName(command) || WithoutFacts(command) is not null
         ? One
         : FormatLevel.First;
 
@@ -42,7 +42,7 @@ public static class CommandLevels
     private static MetadataCommand? WithoutFacts(MetadataCommand command) => command switch
     {
         CreateTopic { Starts.IsEmpty: true } create when create.Uuid != TopicUuid.None && !Keeps(create) && !HasNewName(create) => create with { Uuid = TopicUuid.None },
-        CompleteSeal { Holes: 0, Facts.IsUnknown: false } complete => complete with { Facts = SegmentFacts.Unknown },
+        CompleteSeal { Holes: 0, Spare: null, Facts.IsUnknown: false } complete => complete with { Facts = SegmentFacts.Unknown },
         _ => null,
     };
 }

@@ -96,7 +96,8 @@ public static class StepInvariants
             found.Add($"SealedCountsStable: {id} segment {old.Number}");
         }
 
-        if (!old.IsSealed && !now.Replicas.Equals(old.Replicas))
+        bool hasSpare = now.IsSealed && now.Replicas.Count == old.Replicas.Count + 1 && old.Replicas.Nodes.All(now.Replicas.Contains);
+        if (!old.IsSealed && !hasSpare && !now.Replicas.Equals(old.Replicas))
         {
             found.Add($"SingleWriterPerSegment: the replicas of {id} segment {old.Number} changed before it was sealed");
         }

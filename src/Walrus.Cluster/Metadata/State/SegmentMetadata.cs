@@ -31,7 +31,7 @@ public sealed record SegmentMetadata
     /// <summary>Its only writer. Never changes.</summary>
     public required NodeLife Leader { get; init; }
 
-    /// <summary>Where it lies: the nodes that hold it. Fixed until it is sealed; then repair may change it.</summary>
+    /// <summary>Where it lies: the nodes that hold it. Fixed until it is sealed; the seal may add a spare, and then repair may change it.</summary>
     public required ReplicaSet Replicas { get; init; }
 
     /// <summary>Open, sealing or sealed.</summary>

@@ -62,9 +62,10 @@ internal static class SealTransitions
             return Refuse(state, refusal, partition, segment);
         }
 
-        return AssignmentRules.Check(state, command.Next) is { } misfit
-            ? MetadataTransition.Unchanged(state, misfit with { Segment = segment, Open = partition.Last })
-            : Seal(state, command, partition, segment);
+        MetadataResult? misfit = AssignmentRules.Check(state, command.Next) ?? (command.Spare is { } spare ? AssignmentRules.CheckNode(state, spare) : null);
+        return misfit is null
+            ? Seal(state, command, partition, segment)
+            : MetadataTransition.Unchanged(state, misfit with { Segment = segment, Open = partition.Last });
     }
 
     /// <summary>
@@ -124,10 +125,15 @@ internal static class SealTransitions
             : isClean && command.Proposer != segment.Leader ? MetadataRefusal.NotTheLeader
             : !isClean && command.Proposer != segment.Coordinator ? MetadataRefusal.NotTheCoordinator
             : command.End < segment.Base ? MetadataRefusal.EndBeforeBase
+            : (isClean && command.Spare is not null) || Holders(segment, command) is null ? MetadataRefusal.InvalidValue
             : !isContent || command.End.Value > Limits.MetadataNumberMax || segment.Epoch.Value >= Limits.MetadataNumberMax ? MetadataRefusal.InvalidValue
             : !hasRoom ? MetadataRefusal.TooManySegments
             : MetadataRefusal.None;
     }
+
+    /// <summary>The replicas of the sealed segment; null when the spare is one already, or there would be too many.</summary>
+    private static ReplicaSet? Holders(SegmentMetadata segment, CompleteSeal command) =>
+        command.Spare is { } spare ? ReplicaSet.TryCreate([.. segment.Replicas.Nodes, spare]) : segment.Replicas;
 
     private static MetadataTransition Seal(ClusterMetadata state, CompleteSeal command, PartitionMetadata partition, SegmentMetadata segment)
     {
@@ -135,6 +141,7 @@ internal static class SealTransitions
         {
             Status = SegmentStatus.Sealed,
             SealedLength = command.End - segment.Base,
+            Replicas = Holders(segment, command)!,
             Holes = command.Holes,
             Facts = command.Facts,
             Coordinator = NodeLife.None,

@@ -49,7 +49,11 @@ internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Ma
             .Where(segment => segment.SealedEnd > segment.Base && segment.Replicas.Contains(node.Life.Node))
             .All(segment => node.Data.Segments.Find(new SegmentId(id, segment.Number))?.End == segment.SealedEnd);
 
-    /// <summary>Where so many nodes did not answer that a segment was opened on one alone, that one's disk is all there is.</summary>
+    /// <summary>
+    /// Where so many nodes did not answer that a segment was opened on one alone, that one's disk is all there is. So it may be with the end of a segment of two replicas
+    /// that was sealed at the first level, which has no spares, until repair has made a third copy.
+    /// </summary>
     private bool IsHeldByOthers(int node) => world.Oracle.Metadata.Newest.Partitions().All(item =>
-        item.Partition.Segments.All(segment => segment.Replicas.Count > 1 || !segment.Replicas.Contains(new NodeId(node))));
+        item.Partition.Segments.All(segment => !segment.Replicas.Contains(new NodeId(node))
+            || segment.Replicas.Count > (world.Plan.Level == FormatLevel.First && segment.Status != SegmentStatus.Open ? 2 : 1)));
 }

@@ -45,6 +45,7 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
                 Check(MetadataInvariants.Check(state));
                 Check(StepInvariants.Check(Newest, state));
                 retention.Look(Newest, state);
+                ClusterMetadata before = Newest;
                 Newest = state;
                 foreach (MetadataEvent item in events)
                 {
@@ -52,6 +53,10 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
                     if (item is ReplicasChanged move)
                     {
                         Moves.Enqueue(move);
+                    }
+                    else if (item is SegmentSealed { Segment: var done } seal && before.FindPartition(seal.Partition)?.Find(done.Number) is { } open && !open.Replicas.Equals(done.Replicas))
+                    {
+                        Moves.Enqueue(new ReplicasChanged(seal.Partition, done.Number, open.Replicas, done.Replicas)); // A spare.
                     }
                 }
             }
