@@ -236,6 +236,9 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         while (!Queue.IsOver)
         {
             await Queue.Ready.WaitAsync();
+
+            // Work that is ready to run goes first, so that its frames leave with this one: a send costs more than all else that a small frame does.
+            await Task.Yield();
             while (Queue.Take() is { } chunk)
             {
                 if (!await SendAsync(chunk))
