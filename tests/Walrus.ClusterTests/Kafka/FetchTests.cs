@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Confluent.Kafka;
-using Confluent.Kafka.Admin;
 using Walrus.Client;
 using Walrus.ClusterTests.Clusters;
 using Walrus.ClusterTests.Kafka.Recorded;
@@ -19,7 +18,7 @@ public sealed class FetchTests
     public async Task Fetch_ThatIsFullWhileNoLeaderCanTellTheEnd_DoesNotSayOutOfRange()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
-        int[] leaders = await CreateAsync(cluster, replicas: 3);
+        int[] leaders = await cluster.CreateKafkaTopicAsync(Topic, partitions: 6, replicas: 3);
         using KafkaLine line = await KafkaLine.ConnectAsync(cluster[leaders[0]].Client);
         await line.ProduceAsync(Topic, 0);
         await line.ProduceAsync(Topic, 1);
@@ -37,7 +36,7 @@ public sealed class FetchTests
     public async Task Fetch_ThatWaitedOverARollover_GivesEntriesWithTheEpochOfTheirSegment()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { SegmentEntries = Plenty });
-        int[] leaders = await CreateAsync(cluster, replicas: 1);
+        int[] leaders = await cluster.CreateKafkaTopicAsync(Topic, partitions: 6, replicas: 1);
         int other = Array.FindIndex(leaders, leader => leader != leaders[0]);
         using KafkaLine consumer = await KafkaLine.ConnectAsync(cluster[leaders[other]].Client);
         using KafkaLine producer = await KafkaLine.ConnectAsync(cluster[leaders[other]].Client);
@@ -71,7 +70,7 @@ public sealed class FetchTests
     public async Task EndOfAnEpoch_WithEntriesBehindIt_IsRefusedToAConsumerOnce()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { SegmentEntries = 1 });
-        await CreateAsync(cluster, replicas: 1);
+        await cluster.CreateKafkaTopicAsync(Topic, partitions: 6, replicas: 1);
         using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
         await line.ProduceAsync(Topic, 0);
         await cluster[1].FindLogAsync(logged => logged.Contains("rolled over at 1 ", StringComparison.Ordinal));
@@ -84,20 +83,5 @@ public sealed class FetchTests
 
         first.Number("error").ShouldBe((long)ErrorCode.FencedLeaderEpoch);
         new[] { withNothingBehind, ofATool, second }.ShouldAllBe(answer => answer.Number("error") == 0 && answer.Number("end") == 1);
-    }
-
-    /// <summary>Makes the topic and gives its partitions' leaders.</summary>
-    private static async Task<int[]> CreateAsync(TestCluster cluster, short replicas)
-    {
-        using IAdminClient admin = new AdminClientBuilder(new ClientConfig { BootstrapServers = cluster.ClientAddress(1) }).Build();
-        await admin.CreateTopicsAsync([new TopicSpecification { Name = Topic, NumPartitions = 6, ReplicationFactor = replicas }]);
-        int[] leaders = [];
-        foreach (int node in cluster.Running)
-        {
-            await using WalrusClient client = cluster[node].Connect();
-            leaders = [.. (await client.StateAsync(Topic)).Partitions.Select(partition => (int)partition.LeaderNode)];
-        }
-
-        return leaders;
     }
 }

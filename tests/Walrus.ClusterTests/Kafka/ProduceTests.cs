@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Confluent.Kafka;
-using Confluent.Kafka.Admin;
-using Walrus.Client;
 using Walrus.ClusterTests.Clusters;
 using Walrus.ClusterTests.Kafka.Recorded;
 
@@ -21,7 +19,7 @@ public sealed class ProduceTests
     public async Task Produce_BehindABatchThatFailed_IsToldToTryAgain_AndBothAreStoredInOrder(int storedBefore)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
-        int leader = await CreateAsync(cluster);
+        int leader = (await cluster.CreateKafkaTopicAsync(Topic, partitions: 1, replicas: 1))[0];
         using KafkaLine line = await KafkaLine.ConnectAsync(cluster[cluster.Running.First(node => node != leader)].Client);
         for (int sequence = 0; sequence < storedBefore; sequence++)
         {
@@ -38,20 +36,5 @@ public sealed class ProduceTests
         behind.Number("error").ShouldBe((long)ErrorCode.NotEnoughReplicas);
         (await line.ProduceAsync(Topic, 0, Producer, storedBefore)).Number("base").ShouldBe(storedBefore);
         (await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1)).Number("base").ShouldBe(storedBefore + 1);
-    }
-
-    /// <summary>Makes the topic with a single copy, and gives its leader.</summary>
-    private static async Task<int> CreateAsync(TestCluster cluster)
-    {
-        using IAdminClient admin = new AdminClientBuilder(new ClientConfig { BootstrapServers = cluster.ClientAddress(1) }).Build();
-        await admin.CreateTopicsAsync([new TopicSpecification { Name = Topic, NumPartitions = 1, ReplicationFactor = 1 }]);
-        int leader = 0;
-        foreach (int node in cluster.Running)
-        {
-            await using WalrusClient client = cluster[node].Connect();
-            leader = (int)(await client.StateAsync(Topic)).LeaderNode;
-        }
-
-        return leader;
     }
 }
