@@ -158,7 +158,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             Times = times,
             Consistency = options.Consistency,
             FlushesEach = options.Fsync.IsEach,
-            Direct = options.Fsync.IsEach ? null : new DirectAppend(committer, writer, flusher, new StageDrainer(writer, health), meter, new BatchBuilder(ArrayPool<byte>.Shared)),
+            Direct = options.Fsync.IsEach ? null : new DirectAppend(committer, writer, flusher, new StageDrainer(writer, health), meter, times, new BatchBuilder(ArrayPool<byte>.Shared)),
         };
         return new EngineParts(context, options, files, Encode(codecs, log, ring, writer)) { Stage = stage, Codecs = codecs, DirectoryLock = directoryLock };
     }

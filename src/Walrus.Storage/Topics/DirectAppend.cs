@@ -1,5 +1,6 @@
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
+using Walrus.Storage.Topics.Times;
 
 namespace Walrus.Storage.Topics;
 
@@ -9,7 +10,7 @@ namespace Walrus.Storage.Topics;
 /// deleted topic, a closed engine) is left to the queue, which deals with it.
 /// </summary>
 internal sealed class DirectAppend(
-    Committer committer, JournalWriter writer, Flusher flusher, StageDrainer drainer, StorageMeter meter, BatchBuilder builder)
+    Committer committer, JournalWriter writer, Flusher flusher, StageDrainer drainer, StorageMeter meter, TimeMarks times, BatchBuilder builder)
 {
     /// <summary>Appends one entry. False when it has to queue: nothing was done.</summary>
     /// <exception cref="StorageException">The write failed, and with it the engine.</exception>
@@ -24,17 +25,18 @@ internal sealed class DirectAppend(
 
         try
         {
-            if (!MayWrite(index, now, bytes))
+            if (!MayWrite(index, bytes))
             {
                 return false;
             }
 
+            int began = Begin(index, now);
             int at = writer.NextPosition;
             Span<byte> record = writer.Begin(bytes);
             SingleEntryBatch.Write(record, value, index.Next, now, PlaceFor(index));
             writer.EndRecord(bytes);
             result = new AppendResult(index.Next, 1, Durability.Kernel);
-            Finish(index, new BatchSlot(index.Next, 1, at, bytes, now));
+            Finish(index, new BatchSlot(index.Next, 1, at, bytes, now), began);
             return true;
         }
         catch (Exception fault)
@@ -59,7 +61,7 @@ internal sealed class DirectAppend(
 
         try
         {
-            if (!MayWrite(index, now, RecordFrame.Bytes + BatchHeader.Bytes + bytesMax))
+            if (!MayWrite(index, RecordFrame.Bytes + BatchHeader.Bytes + bytesMax))
             {
                 return false;
             }
@@ -67,7 +69,7 @@ internal sealed class DirectAppend(
             // The caller's memory may throw (a memory manager of its own): that is no failure of the engine.
             builder.Reset();
             entries.AddTo(builder, now);
-            result = Write(index);
+            result = Write(index, now);
             return true;
         }
         finally
@@ -90,14 +92,15 @@ internal sealed class DirectAppend(
         return false;
     }
 
-    private AppendResult Write(PartitionIndex index)
+    private AppendResult Write(PartitionIndex index, EntryTimestamp now)
     {
         try
         {
+            int began = Begin(index, now);
             Span<byte> record = builder.Finish(index.Next, writer.Current.Generation, index.Partition, writer.FlushedTo, writer.SaltHere);
             int at = writer.Append(record);
             var result = new AppendResult(index.Next, builder.Count, Durability.Kernel);
-            Finish(index, new BatchSlot(index.Next, builder.Count, at, record.Length, builder.MaxTimestamp));
+            Finish(index, new BatchSlot(index.Next, builder.Count, at, record.Length, builder.MaxTimestamp), began);
             return result;
         }
         catch (Exception fault)
@@ -106,14 +109,25 @@ internal sealed class DirectAppend(
         }
     }
 
-    /// <summary>When it is to be written down again when entries are stored, the queue does that, too.</summary>
-    private bool MayWrite(PartitionIndex index, EntryTimestamp now, int recordBytes) =>
-        !index.IsDeleted && !index.IsTimeDue(now) && flusher.UnflushedBytes <= writer.UnflushedBytesMax && writer.Fits(recordBytes);
+    private bool MayWrite(PartitionIndex index, int recordBytes) =>
+        !index.IsDeleted && flusher.UnflushedBytes <= writer.UnflushedBytesMax && writer.Fits(TimeMarks.RecordBytes + recordBytes);
+
+    /// <summary>Writes down when the batch is stored, if that is due. Gives the position at which the append began.</summary>
+    private int Begin(PartitionIndex index, EntryTimestamp now)
+    {
+        int began = writer.NextPosition;
+        if (index.IsTimeDue(now))
+        {
+            times.Mark(writer, index, index.Next);
+        }
+
+        return began;
+    }
 
     private RecordPlace PlaceFor(PartitionIndex index) => new(index.Partition, writer.Current.Generation, writer.FlushedTo, writer.SaltHere);
 
     /// <summary>The record is safe: readers may see it, and the journal's workers are woken when something is due.</summary>
-    private void Finish(PartitionIndex index, in BatchSlot slot)
+    private void Finish(PartitionIndex index, in BatchSlot slot, int began)
     {
         JournalFile file = writer.Current;
         writer.WriteOut();
@@ -126,7 +140,7 @@ internal sealed class DirectAppend(
         long unflushed = flusher.UnflushedBytes;
         long flushedFrom = writer.UnflushedBytesMax / 2;
         bool isFlushDue = unflushed > flushedFrom && unflushed - slot.RecordBytes <= flushedFrom;
-        if (isFlushDue || (file.End > writer.NextWantedFrom && slot.Position <= writer.NextWantedFrom))
+        if (isFlushDue || (file.End > writer.NextWantedFrom && began <= writer.NextWantedFrom))
         {
             committer.AfterGroup?.Invoke(false);
         }

@@ -29,6 +29,25 @@ public sealed class DirectAppendTests
         log.ShouldHold(count, 50);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Append_ADayAfterTheLastOne_HasItsOwnAgeAlsoAfterAKill(bool hasKey)
+    {
+        using TestStore store = new(PlaceKind.Simulated) { Fsync = FsyncSchedule.NoFsync };
+        (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
+        await using LogEngine held = engine;
+        _ = log.Append("old"u8);
+        store.Time.Stall(TimeSpan.FromDays(1));
+        _ = hasKey ? log.Append("key"u8, "young"u8) : log.Append("young"u8);
+
+        using TestStore killed = store.AfterKill();
+        killed.Time.Stall(TimeSpan.FromDays(1));
+        (LogEngine again, PartitionLog found) = await killed.OpenLogAsync();
+        await using LogEngine heldAgain = again;
+        found.AgesOf(Offset.Zero, found.End).Select(age => (age.From.Value, Math.Round(age.Age.TotalHours))).ShouldBe([(0, 24), (1, 0)]);
+    }
+
     /// <summary>Appends until one is done when its call returns. The committer may be on its way out of a group, or look whether there is one, and an append beside it queues, as it should.</summary>
     private static async Task<AppendResult> DoneAtOnceAsync(Func<ValueTask<AppendResult>> append)
     {
