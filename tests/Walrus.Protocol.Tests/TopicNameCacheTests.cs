@@ -18,12 +18,15 @@ public sealed class TopicNameCacheTests
         }
     }
 
-    [Fact]
-    public void TryGet_SameName_ReturnsTheSameString()
+    [Theory]
+    [InlineData("logs")]
+    [InlineData("тема")]
+    public void TryGet_SameName_ReturnsTheSameString(string name)
     {
         TopicNameCache names = new();
-        names.TryGet("logs"u8, out TopicName first);
-        names.TryGet("logs"u8, out TopicName second);
+        names.TryGet(Encoding.UTF8.GetBytes(name), out TopicName first);
+        names.TryGet(Encoding.UTF8.GetBytes(name), out TopicName second);
+        first.Value.ShouldBe(name);
         ReferenceEquals(first.Value, second.Value).ShouldBeTrue();
     }
 

@@ -10,9 +10,10 @@ internal sealed class PutQueue
 {
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<TopicName, Task> _last = new();
+    private volatile bool _isAnyLooking; // An empty dictionary takes all its locks to say that it is empty.
 
     /// <summary>True while that topic is being looked up.</summary>
-    public bool IsLooking(TopicName name) => !_last.IsEmpty && _last.ContainsKey(name);
+    public bool IsLooking(TopicName name) => _isAnyLooking && _last.ContainsKey(name);
 
     /// <summary>Looks, then begins with what is known by then, when all earlier requests have begun; completes with the end of what was begun.</summary>
     public async ValueTask<Reply> RunAsync(TopicName name, Func<ValueTask<TopicSearch>> look, Func<TopicSearch, ValueTask<Reply>> begin)
@@ -23,6 +24,7 @@ internal sealed class PutQueue
         {
             before = _last.GetValueOrDefault(name) ?? Task.CompletedTask;
             _last[name] = begun.Task;
+            _isAnyLooking = true;
         }
 
         ValueTask<Reply> append;
@@ -39,6 +41,7 @@ internal sealed class PutQueue
                 if (_last.GetValueOrDefault(name) == begun.Task)
                 {
                     _ = _last.TryRemove(name, out _);
+                    _isAnyLooking = !_last.IsEmpty;
                 }
             }
 

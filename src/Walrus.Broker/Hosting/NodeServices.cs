@@ -47,8 +47,11 @@ internal static class NodeServices
         services.AddSingleton(new WindowLimits { EntryBytesMax = options.FrameBytesMax });
         services.AddSingleton(provider => new FrameIdleWatch(provider.GetRequiredService<TimeProvider>(), options.FrameIdleMax));
         TokenDesk? tokens = options.Tokens is { } issued ? new TokenDesk(issued, issued.KeysFile is { } keys ? TokenKeys.Read(keys) : null) : null;
-        services.AddSingleton(provider => new Lazy<AccessDoor>(() => AccessDoor.Of(
-            () => provider.GetRequiredService<NodeCluster>().Part!.View.State, options.RecoversAccess, tokens, provider.GetRequiredService<ILoggerFactory>(), time)));
+        services.AddSingleton(provider => new Lazy<AccessDoor>(() =>
+        {
+            NodeCluster cluster = provider.GetRequiredService<NodeCluster>();
+            return AccessDoor.Of(() => cluster.Part!.View.State, options.RecoversAccess, tokens, provider.GetRequiredService<ILoggerFactory>(), time);
+        }));
         services.AddSingleton(provider => new Lazy<HttpLogin>(() => new HttpLogin(provider.GetRequiredService<Lazy<AccessDoor>>().Value, time)));
         services.AddSingleton(provider => new Lazy<ConnectionServices>(() => Shared(provider)));
         services.AddSingleton(provider => new Lazy<KafkaConnectionServices>(() => ForKafka(provider)));

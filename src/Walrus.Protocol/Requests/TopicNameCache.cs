@@ -12,15 +12,15 @@ public sealed class TopicNameCache
     // A power of two; a connection that uses more names than this makes one short string per miss, which is harmless.
     private const int Places = 64;
 
-    private readonly (byte[] Bytes, TopicName Name)[] _names = new (byte[], TopicName)[Places];
+    private readonly TopicName[] _names = new TopicName[Places];
 
     /// <summary>False when the bytes are no topic name (internal names are names).</summary>
     public bool TryGet(ReadOnlySpan<byte> bytes, out TopicName name)
     {
-        ref (byte[] Bytes, TopicName Name) place = ref _names[PlaceOf(bytes)];
-        if (bytes.SequenceEqual(place.Bytes) && !bytes.IsEmpty)
+        ref TopicName place = ref _names[PlaceOf(bytes)];
+        if (!bytes.IsEmpty && Spell(bytes, place.Value))
         {
-            name = place.Name;
+            name = place;
             return true;
         }
 
@@ -29,7 +29,7 @@ public sealed class TopicNameCache
             return false;
         }
 
-        place = (bytes.ToArray(), name);
+        place = name;
         return true;
     }
 
@@ -43,6 +43,15 @@ public sealed class TopicNameCache
         }
 
         return TopicName.TryParse(Encoding.UTF8.GetString(bytes), out name);
+    }
+
+    /// <summary>Only a name outside ASCII has more bytes than characters, and has to be encoded for the comparison.</summary>
+    private static bool Spell(ReadOnlySpan<byte> bytes, string name) => bytes.Length == name.Length ? Ascii.Equals(bytes, name) : SpellWide(bytes, name);
+
+    private static bool SpellWide(ReadOnlySpan<byte> bytes, string name)
+    {
+        Span<byte> encoded = stackalloc byte[Limits.NameCharsMax];
+        return Encoding.UTF8.TryGetBytes(name, encoded, out int count) && bytes.SequenceEqual(encoded[..count]);
     }
 
     private static int PlaceOf(ReadOnlySpan<byte> bytes)
