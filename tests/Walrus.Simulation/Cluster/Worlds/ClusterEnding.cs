@@ -60,6 +60,12 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
             }
         }
 
+        if (world.Plan.Disks.AreDisksStruck)
+        {
+            // A store whose packer met a flipped bit is read until its node is ended, so the node may have come back empty since the copies were whole.
+            await world.UntilAsync(() => world.AreAllUp && _copies.AreWhole(partition), "all copies to be whole again", Patience);
+        }
+
         _copies.Compare(partition, whole, first!);
         await clients.DrainAsync(partition, first!, Patience);
         await (groups?.DrainAsync(partition, first!.Start.Value, first.End.Value, Patience) ?? Task.CompletedTask);
