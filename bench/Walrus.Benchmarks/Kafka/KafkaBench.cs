@@ -17,7 +17,7 @@ internal static class KafkaBench
     private static readonly Load[] Loads =
     [
         new("one node, fsync 200ms", 1, "200ms", Leader, 100, 0.8, 0.12),
-        new("one node, fsync 200ms", 1, "200ms", Leader, 1_024, 0.2, 1.0),
+        new("one node, fsync 200ms", 1, "200ms", Leader, 1_024, 0.3, 1.0),
         new("one node, fsync each", 1, "each", Leader, 100, null, null),
         new("one node, fsync each", 1, "each", Leader, 1_024, 0.2, null),
         new("three nodes, acks=all, fsync 200ms", 3, "200ms", All, 100, 0.5, null),
