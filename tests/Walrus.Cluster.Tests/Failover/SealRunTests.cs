@@ -102,6 +102,15 @@ public sealed class SealRunTests
     }
 
     [Fact]
+    public void NeedsAckQuorum_WhileTheThirdNodeIsStillJoining_AlreadySo()
+    {
+        Scene scene = Of(2, level: 1);
+        scene.Does(Create("logs", On(1, 2)));
+        scene.Does(Register(3));
+        new SealPlacement(new FakeCluster(scene).ViewOf(1), new ManualTime()).NeedsAckQuorum(Partition(1), Nodes(1, 2)).ShouldBeTrue();
+    }
+
+    [Fact]
     public void Rest_AfterWhatNodesLedWasTakenOver_SaysItInALineForEach()
     {
         Scene scene = Of(3);
