@@ -50,6 +50,7 @@ public sealed class ClusterSeedTests
     [InlineData(1_054_631)]
     [InlineData(2_028_156)]
     [InlineData(4_011_053)]
+    [InlineData(4_050_081)]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");
 

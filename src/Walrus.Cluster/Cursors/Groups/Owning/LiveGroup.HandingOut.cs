@@ -221,8 +221,9 @@ internal sealed partial class LiveGroup
             return book;
         }
 
+        // A trim moves the group to the partition's start, which may lie in a newer segment than the one that is noted: that is no cut.
         SegmentNumber last = metadata.Last.Number;
-        if (metadata.CutBelow(book.Reached, book.Newest) is { } end)
+        if (book.Reached > metadata.Start && metadata.CutBelow(book.Reached, book.Newest) is { } end)
         {
             cut = (end, last);
         }
