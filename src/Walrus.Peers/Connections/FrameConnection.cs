@@ -241,10 +241,13 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
             await Task.Yield();
             while (Queue.Take() is { } chunk)
             {
+                (int frames, int bytes) = (chunk.Frames, chunk.Bytes);
                 if (!await SendAsync(chunk))
                 {
                     return LinkEndReason.PeerClosed;
                 }
+
+                context.Meter.Sent(lane, frames, bytes); // Only now: a frame that counts as sent is out of the queue, and holds back no ping.
             }
         }
 
@@ -267,7 +270,6 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
                 Volatile.Write(ref _sentAt, context.Time.GetTimestamp());
             }
 
-            context.Meter.Sent(lane, chunk.Frames, chunk.Bytes);
             return true;
         }
         finally
