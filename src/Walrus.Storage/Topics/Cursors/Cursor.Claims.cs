@@ -2,9 +2,14 @@ using Walrus.Storage.Topics.Cursors;
 
 namespace Walrus.Storage;
 
-/// <content>Claiming entries: strictly at once, and the choice between the modes.</content>
+/// <content>Handing out entries: behind their record (at most once), or ahead of it as far as <see cref="CursorPace"/> allows (at least once).</content>
+#pragma warning disable CA1001 // A semaphore whose wait handle is never requested has nothing to dispose of, and cursors live as long as their engine.
 public sealed partial class Cursor
+#pragma warning restore CA1001
 {
+    /// <summary>Serialises readers that must wait for a record before they read on, under <see cref="ConsistencyMode.AtLeastOnce"/>.</summary>
+    private readonly SemaphoreSlim _turn = new(1, 1);
+
     private ValueTask<T?> TakeAsync<TRead, T>(TRead read, CancellationToken cancellationToken)
         where TRead : struct, ICursorRead<T>
         where T : class
@@ -15,7 +20,7 @@ public sealed partial class Cursor
             return TakeInTurnAsync<TRead, T>(read, cancellationToken);
         }
 
-        if (Claim<TRead, T>(read, out ValueTask<AppendResult> move) is not { } claimed)
+        if (Claim<TRead, T>(read, out ValueTask<AppendResult> move, out _) is not { } claimed)
         {
             return default;
         }
@@ -48,7 +53,7 @@ public sealed partial class Cursor
             return TakeInTurn<TRead, T>(read);
         }
 
-        if (Claim<TRead, T>(read, out ValueTask<AppendResult> move) is not { } claimed)
+        if (Claim<TRead, T>(read, out ValueTask<AppendResult> move, out _) is not { } claimed)
         {
             return null;
         }
@@ -66,8 +71,60 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Strictly: reads and stages the move past what was read. Null when nothing is visible.</summary>
-    private T? Claim<TRead, T>(TRead read, out ValueTask<AppendResult> move)
+    /// <summary>Takes its turn, and waits for records as often as <see cref="Claim"/> asks for it.</summary>
+    private async ValueTask<T?> TakeInTurnAsync<TRead, T>(TRead read, CancellationToken cancellationToken)
+        where TRead : struct, ICursorRead<T>
+        where T : class
+    {
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            while (true)
+            {
+                T? taken = Claim<TRead, T>(read, out ValueTask<AppendResult> move, out bool mustWait);
+                if (!mustWait)
+                {
+                    return taken;
+                }
+
+                _ = await PartitionLog.Cancellable(move, cancellationToken);
+            }
+        }
+        finally
+        {
+            _ = _turn.Release();
+        }
+    }
+
+    private T? TakeInTurn<TRead, T>(TRead read)
+        where TRead : struct, ICursorRead<T>
+        where T : class
+    {
+        _turn.Wait();
+        try
+        {
+            while (true)
+            {
+                T? taken = Claim<TRead, T>(read, out ValueTask<AppendResult> move, out bool mustWait);
+                if (!mustWait)
+                {
+                    return taken;
+                }
+
+                _ = SyncWait.For(move);
+            }
+        }
+        finally
+        {
+            _ = _turn.Release();
+        }
+    }
+
+    /// <summary>Reads as far as the mode allows, and moves past what was read. Null when nothing is visible, or with <paramref name="mustWait"/>.</summary>
+    /// <param name="read">What is read.</param>
+    /// <param name="move">At most once: the record of this claim. With <paramref name="mustWait"/>: the record of what was read before.</param>
+    /// <param name="mustWait">At least once: the cursor is as far ahead of its record as it may be, and has not moved.</param>
+    private T? Claim<TRead, T>(TRead read, out ValueTask<AppendResult> move, out bool mustWait)
         where TRead : struct, ICursorRead<T>
         where T : class
     {
@@ -75,46 +132,105 @@ public sealed partial class Cursor
         {
             while (true)
             {
-                (Offset at, long cuts) = Place();
-                if (read.Read(at, Furthest) is { } found)
+                (Offset at, Offset until, long cuts) = Allowance();
+                mustWait = until == at && at < _log.VisibleEnd(_visibility);
+                move = default;
+                if (mustWait && !TryRecordBefore((at, cuts), out move))
                 {
-                    if (TryMove(read, (at, cuts), found, out move))
+                    continue;
+                }
+
+                if (until == at)
+                {
+                    return null;
+                }
+
+                if (read.Read(at, until) is { } found)
+                {
+                    if (TryPass(read, (at, cuts), found, out move))
                     {
                         return found;
                     }
                 }
                 else if (Position == at)
                 {
-                    move = default;
                     return null;
                 }
             }
         }
     }
 
-    private bool TryMove<TRead, T>(TRead read, (Offset At, long Cuts) place, T found, out ValueTask<AppendResult> move)
+    /// <summary>Where the cursor stands, how far it may read, and a number that tells whether a cut has come since.</summary>
+    private (Offset At, Offset Until, long Cuts) Allowance()
+    {
+        lock (_gate)
+        {
+            Offset at = At;
+            return (at, _consistency.IsStrict ? Furthest : CursorPace.Until(at, _confirmed, _consistency.PersistEvery), _cuts);
+        }
+    }
+
+    /// <summary>What lies before the place has been read: the move that records it, to be waited for. False when the log was cut since: look again.</summary>
+    private bool TryRecordBefore((Offset At, long Cuts) place, out ValueTask<AppendResult> move)
+    {
+        _log.ThrowIfNotWritable();
+        lock (_gate)
+        {
+            move = default;
+            if (_cuts != place.Cuts)
+            {
+                return false;
+            }
+
+            move = StageAndWait(place.At, isSeek: false);
+        }
+
+        _log.Kick();
+        return true;
+    }
+
+    /// <summary>
+    /// Moves past <paramref name="found"/>; false when the cursor was moved, or the log cut, while that was read. At most once, <paramref name="move"/> records
+    /// it, and the caller kicks the committer. At least once, what lies before it is recorded when it is time, and nothing waits for that.
+    /// </summary>
+    private bool TryPass<TRead, T>(TRead read, (Offset At, long Cuts) place, T found, out ValueTask<AppendResult> move)
         where TRead : struct, ICursorRead<T>
         where T : class
     {
-        bool isClaimed = false;
+        bool isTaken = false;
+        move = default;
         try
         {
             _log.ThrowIfNotWritable();
             lock (_gate)
             {
-                isClaimed = At == place.At && _cuts == place.Cuts; // Else the cursor was moved, or the log cut, while this was read.
-                if (isClaimed)
+                isTaken = At == place.At && _cuts == place.Cuts;
+                if (!isTaken)
                 {
-                    _position = read.Next(found);
+                    return false;
                 }
 
-                move = isClaimed ? StageAndWait(_position, isSeek: false) : default;
-                return isClaimed;
+                _position = read.Next(found);
+                if (_consistency.IsStrict)
+                {
+                    move = StageAndWait(_position, isSeek: false);
+                    return true;
+                }
+
+                if (!CursorPace.IsMoveDue(place.At, _staged, _consistency.PersistEvery))
+                {
+                    return true;
+                }
+
+                Stage(place.At);
             }
+
+            _log.Kick();
+            return true;
         }
         finally
         {
-            if (!isClaimed)
+            if (!isTaken)
             {
                 read.Abandon(found);
             }

@@ -76,15 +76,6 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Where the cursor stands, and a number that tells whether a cut has come since. Takes the gate.</summary>
-    private (Offset At, long Cuts) Place()
-    {
-        lock (_gate)
-        {
-            return (At, _cuts);
-        }
-    }
-
     /// <summary>The move is as durable as the schedule says.</summary>
     internal void ConfirmMove(CursorMoveWork move)
     {

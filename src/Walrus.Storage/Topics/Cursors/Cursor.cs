@@ -36,16 +36,7 @@ public sealed partial class Cursor
     public CursorName Name { get; }
 
     /// <summary>The next offset it will read, moves under way included. Never below the partition's start.</summary>
-    public Offset Position
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return At;
-            }
-        }
-    }
+    public Offset Position => Allowance().At;
 
     internal PartitionId Partition => _log.Id;
 
