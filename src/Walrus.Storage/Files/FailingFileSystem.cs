@@ -9,9 +9,6 @@ internal sealed class FailingFileSystem(IFileSystem inner, DiskFaults faults) : 
     public const string Flushing = "flush";
 
     /// <inheritdoc/>
-    public JournalBackendInUse Backend => inner.Backend;
-
-    /// <inheritdoc/>
     public void CreateDirectory(string directory)
     {
         using DiskFaults.Passage passage = faults.Enter("create", directory);
@@ -63,11 +60,8 @@ internal sealed class FailingFileSystem(IFileSystem inner, DiskFaults faults) : 
     public IDisposable Lock(string path) => inner.Lock(path);
 
     /// <inheritdoc/>
-    public IJournalFile OpenJournalFile(string path, long length)
-    {
-        using DiskFaults.Passage passage = faults.Enter("open", path);
-        return new FailingJournalFile(inner.OpenJournalFile(path, length), faults);
-    }
+    public IJournalFile OpenJournalFile(string path, long length) =>
+        new PositionedJournalFile(Open(path, FileOpening.Existing), length) { MayLackRoom = Volumes.CopiesOnWrite(path) };
 
     /// <inheritdoc/>
     public IJournalFile? OpenStage(string path, long length) => null;
@@ -100,35 +94,6 @@ internal sealed class FailingFileSystem(IFileSystem inner, DiskFaults faults) : 
         {
             using DiskFaults.Passage passage = faults.Enter("punch a hole into", Path);
             return inner.PunchHole(position, bytes);
-        }
-
-        public void Flush()
-        {
-            using DiskFaults.Passage passage = faults.Enter(Flushing, Path);
-            inner.Flush();
-        }
-
-        public void Dispose() => inner.Dispose();
-    }
-
-    private sealed class FailingJournalFile(IJournalFile inner, DiskFaults faults) : IJournalFile
-    {
-        public string Path => inner.Path;
-
-        public long Length => inner.Length;
-
-        public bool MayLackRoom => inner.MayLackRoom;
-
-        public void Write(long position, ReadOnlySpan<byte> bytes)
-        {
-            using DiskFaults.Passage passage = faults.Enter("write", Path);
-            inner.Write(position, bytes);
-        }
-
-        public void Read(long position, Span<byte> into)
-        {
-            using DiskFaults.Passage passage = faults.Enter("read", Path);
-            inner.Read(position, into);
         }
 
         public void Flush()

@@ -1,4 +1,4 @@
-using System.Runtime.ExceptionServices;
+using System.Collections.Concurrent;
 
 namespace Walrus.Storage.Files;
 
@@ -9,12 +9,9 @@ namespace Walrus.Storage.Files;
 internal sealed class WriteBehind : IDisposable
 {
     private readonly Action<long, AlignedBuffer, int> _write;
-    private readonly SemaphoreSlim _idle = new(1);
-    private readonly SemaphoreSlim _wanted = new(0);
+    private readonly BlockingCollection<Task> _wanted = [];
     private readonly Thread _thread;
-    private (long Position, AlignedBuffer Buffer, int Count)? _next;
-    private ExceptionDispatchInfo? _fault;
-    private bool _isDisposed;
+    private Task _last = Task.CompletedTask;
 
     /// <summary>Starts the thread, which runs <paramref name="write"/>.</summary>
     public WriteBehind(Action<long, AlignedBuffer, int> write)
@@ -28,57 +25,29 @@ internal sealed class WriteBehind : IDisposable
     public void Start(long position, AlignedBuffer buffer, int count)
     {
         Finish();
-        _idle.Wait();
-        _next = (position, buffer, count);
-        _ = _wanted.Release();
+        _last = new Task(() => _write(position, buffer, count));
+        _wanted.Add(_last);
     }
 
     /// <summary>Waits for the write that is under way.</summary>
-    public void Finish()
-    {
-        ObjectDisposedException.ThrowIf(_isDisposed, this);
-        _idle.Wait();
-        _ = _idle.Release();
-        _fault?.Throw();
-    }
+    public void Finish() => _last.GetAwaiter().GetResult();
 
     /// <summary>Waits for the write that is under way, whatever comes of it, and ends the thread.</summary>
     public void Dispose()
     {
-        if (_isDisposed)
+        if (_thread.IsAlive)
         {
-            return;
+            _wanted.CompleteAdding();
+            _thread.Join();
+            _wanted.Dispose();
         }
-
-        _isDisposed = true;
-        _idle.Wait();
-        _next = null;
-        _ = _wanted.Release();
-        _thread.Join();
-        _idle.Dispose();
-        _wanted.Dispose();
     }
 
     private void Run()
     {
-        while (true)
+        foreach (Task write in _wanted.GetConsumingEnumerable())
         {
-            _wanted.Wait();
-            if (_next is not { } next)
-            {
-                return;
-            }
-
-            try
-            {
-                _write(next.Position, next.Buffer, next.Count);
-            }
-            catch (Exception fault)
-            {
-                _fault = ExceptionDispatchInfo.Capture(fault);
-            }
-
-            _ = _idle.Release();
+            write.RunSynchronously(TaskScheduler.Default);
         }
     }
 }

@@ -42,7 +42,7 @@ internal static unsafe partial class UringCalls
         (int)Call(EnterNumber, ring.DangerousGetHandle(), (nint)submit, (nint)wait, GetEvents, 0, 0);
 
     /// <summary>man 2 io_uring_register: one buffer, which then has the index 0. The kernel keeps its pages until the ring is closed.</summary>
-    public static int RegisterBuffer(SafeFileHandle ring, UringBuffer* buffer) =>
+    public static int RegisterBuffer(SafeFileHandle ring, LibC.Vector* buffer) =>
         (int)Call(RegisterNumber, ring.DangerousGetHandle(), RegisterBuffers, (nint)buffer, 1, 0, 0);
 
     /// <summary>man 2 mmap. Returns -1 on failure.</summary>

@@ -41,11 +41,3 @@ internal struct UringCompletion
     public int Result;
     public uint Flags;
 }
-
-/// <summary>struct iovec.</summary>
-[StructLayout(LayoutKind.Sequential)]
-internal struct UringBuffer
-{
-    public nint Address;
-    public nuint Bytes;
-}

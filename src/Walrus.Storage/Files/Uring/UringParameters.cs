@@ -2,53 +2,25 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Storage.Files.Uring;
 
-/// <summary>struct io_uring_params (linux/io_uring.h), 120 bytes: what the kernel made, and where its parts lie in the map.</summary>
-[StructLayout(LayoutKind.Sequential)]
+/// <summary>
+/// What is used of struct io_uring_params (linux/io_uring.h): how many entries the kernel made and what it can do; then where the parts of both rings lie,
+/// in bytes from the start of the map (io_sqring_offsets at 40, io_cqring_offsets at 80).
+/// </summary>
+[StructLayout(LayoutKind.Explicit, Size = 120)]
 internal struct UringParameters
 {
-    public uint SubmissionEntries;
-    public uint CompletionEntries;
-    public uint Flags;
-    public uint ThreadCpu;
-    public uint ThreadIdle;
-    public uint Features;
-    public uint WorkQueue;
-    public uint Reserved0;
-    public uint Reserved1;
-    public uint Reserved2;
-    public SubmissionOffsets Submission;
-    public CompletionOffsets Completion;
-
     /// <summary>IORING_FEAT_SINGLE_MMAP (5.4), IORING_FEAT_NODROP and IORING_FEAT_SUBMIT_STABLE (5.5): what this code relies on.</summary>
     public const uint FeaturesNeeded = 1 | 2 | 4;
-}
 
-/// <summary>struct io_sqring_offsets: bytes from the start of the map.</summary>
-[StructLayout(LayoutKind.Sequential)]
-internal struct SubmissionOffsets
-{
-    public uint Head;
-    public uint Tail;
-    public uint Mask;
-    public uint Entries;
-    public uint Flags;
-    public uint Dropped;
-    public uint Array;
-    public uint Reserved;
-    public ulong UserAddress;
-}
-
-/// <summary>struct io_cqring_offsets: bytes from the start of the map.</summary>
-[StructLayout(LayoutKind.Sequential)]
-internal struct CompletionOffsets
-{
-    public uint Head;
-    public uint Tail;
-    public uint Mask;
-    public uint Entries;
-    public uint Overflow;
-    public uint Completions;
-    public uint Flags;
-    public uint Reserved;
-    public ulong UserAddress;
+    [FieldOffset(0)] public uint SubmissionEntries;
+    [FieldOffset(4)] public uint CompletionEntries;
+    [FieldOffset(20)] public uint Features;
+    [FieldOffset(40)] public uint SubmissionHead;
+    [FieldOffset(44)] public uint SubmissionTail;
+    [FieldOffset(48)] public uint SubmissionMask;
+    [FieldOffset(64)] public uint SubmissionArray;
+    [FieldOffset(80)] public uint CompletionHead;
+    [FieldOffset(84)] public uint CompletionTail;
+    [FieldOffset(88)] public uint CompletionMask;
+    [FieldOffset(100)] public uint Completions;
 }

@@ -28,8 +28,8 @@ internal sealed unsafe class UringRing : IDisposable
         _ring = ring;
         _layout = layout;
         _ringsBytes = Math.Max(
-            layout.Submission.Array + (layout.SubmissionEntries * sizeof(uint)),
-            layout.Completion.Completions + (layout.CompletionEntries * (uint)sizeof(UringCompletion)));
+            layout.SubmissionArray + (layout.SubmissionEntries * sizeof(uint)),
+            layout.Completions + (layout.CompletionEntries * (uint)sizeof(UringCompletion)));
         _entriesBytes = layout.SubmissionEntries * (uint)sizeof(UringEntry);
         _rings = Map(_ringsBytes, UringCalls.RingsOffset);
         try
@@ -87,7 +87,7 @@ internal sealed unsafe class UringRing : IDisposable
     /// <summary>Lets the kernel hold on to a buffer's pages (index 0). False when it does not want to, mostly for RLIMIT_MEMLOCK.</summary>
     public bool TryRegister(AlignedBuffer buffer)
     {
-        UringBuffer registered = new() { Address = buffer.Address, Bytes = (nuint)buffer.Span.Length };
+        LibC.Vector registered = new() { Start = (byte*)buffer.Address, Length = (nuint)buffer.Span.Length };
         return UringCalls.RegisterBuffer(_ring, &registered) == 0;
     }
 
@@ -102,15 +102,15 @@ internal sealed unsafe class UringRing : IDisposable
         first.UserData = _sequence;
         first.Flags = UringEntry.LinkNext;
         second.UserData = _sequence + 1;
-        uint tail = Field(_layout.Submission.Tail);
+        uint tail = Field(_layout.SubmissionTail);
         Put(tail, first);
         Put(tail + 1, second);
-        Volatile.Write(ref Field(_layout.Submission.Tail), tail + 2);
+        Volatile.Write(ref Field(_layout.SubmissionTail), tail + 2);
 
         // What it returns does not matter: the head says what was taken, and waiting goes on below after an interruption.
         _ = UringCalls.Enter(_ring, submit: EntriesAtOnce, wait: EntriesAtOnce);
-        uint taken = Volatile.Read(ref Field(_layout.Submission.Head)) - tail;
-        Volatile.Write(ref Field(_layout.Submission.Tail), tail + taken);
+        uint taken = Volatile.Read(ref Field(_layout.SubmissionHead)) - tail;
+        Volatile.Write(ref Field(_layout.SubmissionTail), tail + taken);
         return Collect((int)taken);
     }
 
@@ -133,15 +133,15 @@ internal sealed unsafe class UringRing : IDisposable
         SpinWait pause = default;
         for (int got = 0; got < expected;)
         {
-            uint head = Field(_layout.Completion.Head);
-            if (head == Volatile.Read(ref Field(_layout.Completion.Tail)))
+            uint head = Field(_layout.CompletionHead);
+            if (head == Volatile.Read(ref Field(_layout.CompletionTail)))
             {
                 WaitForOne(ref pause);
                 continue;
             }
 
-            UringCompletion done = Completions[head & Field(_layout.Completion.Mask)];
-            Volatile.Write(ref Field(_layout.Completion.Head), head + 1);
+            UringCompletion done = Completions[head & Field(_layout.CompletionMask)];
+            Volatile.Write(ref Field(_layout.CompletionHead), head + 1);
             if (done.UserData == _sequence)
             {
                 first = done.Result;
@@ -176,12 +176,12 @@ internal sealed unsafe class UringRing : IDisposable
 
     private void Put(uint at, UringEntry entry)
     {
-        uint slot = at & Field(_layout.Submission.Mask);
+        uint slot = at & Field(_layout.SubmissionMask);
         _entries[slot] = entry;
-        ((uint*)(_rings + (nint)_layout.Submission.Array))[slot] = slot;
+        ((uint*)(_rings + (nint)_layout.SubmissionArray))[slot] = slot;
     }
 
-    private UringCompletion* Completions => (UringCompletion*)(_rings + (nint)_layout.Completion.Completions);
+    private UringCompletion* Completions => (UringCompletion*)(_rings + (nint)_layout.Completions);
 
     private ref uint Field(uint offset) => ref *(uint*)(_rings + (nint)offset);
 
