@@ -40,23 +40,16 @@ public sealed record FsyncSchedule
     /// <summary>Reads what the command line takes: <c>each</c>, <c>none</c>, or an interval such as <c>200ms</c> or <c>2s</c>.</summary>
     public static bool TryParse(string? text, out FsyncSchedule schedule)
     {
-        schedule = SyncEach;
-        switch (text)
+        FsyncSchedule? parsed = text switch
         {
-            case "each":
-                return true;
-            case "none":
-                schedule = NoFsync;
-                return true;
-            default:
-                if (!TryParseInterval(text, out TimeSpan interval) || interval < Limits.FsyncIntervalMin || interval > Limits.FsyncIntervalMax)
-                {
-                    return false;
-                }
-
-                schedule = Every(interval);
-                return true;
-        }
+            "each" => SyncEach,
+            "none" => NoFsync,
+            [.. var number, 'm', 's'] => EveryOrNull(number, TimeSpan.FromMilliseconds(1)),
+            [.. var number, 's'] => EveryOrNull(number, TimeSpan.FromSeconds(1)),
+            _ => null,
+        };
+        schedule = parsed ?? SyncEach;
+        return parsed is not null;
     }
 
     /// <summary>The form that <see cref="TryParse"/> reads.</summary>
@@ -64,22 +57,8 @@ public sealed record FsyncSchedule
         ? string.Create(CultureInfo.InvariantCulture, $"{(long)interval.TotalMilliseconds}ms")
         : IsEach ? "each" : "none";
 
-    private static bool TryParseInterval(string? text, out TimeSpan interval)
-    {
-        interval = default;
-        (int unitChars, double unitMilliseconds) = text switch
-        {
-            null => (0, 0),
-            _ when text.EndsWith("ms", StringComparison.Ordinal) => (2, 1),
-            _ when text.EndsWith('s') => (1, 1000),
-            _ => (0, 0),
-        };
-        if (unitChars == 0 || !int.TryParse(text.AsSpan()[..^unitChars], NumberStyles.None, CultureInfo.InvariantCulture, out int number))
-        {
-            return false;
-        }
-
-        interval = TimeSpan.FromMilliseconds(number * unitMilliseconds);
-        return true;
-    }
+    private static FsyncSchedule? EveryOrNull(string number, TimeSpan unit) =>
+        int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int units) && unit * units >= Limits.FsyncIntervalMin && unit * units <= Limits.FsyncIntervalMax
+            ? Every(unit * units)
+            : null;
 }

@@ -60,21 +60,14 @@ public sealed record PackCompression
     public static bool TryParse(string? text, out PackCompression compression)
     {
         compression = None;
-        string[] parts = text?.Split(':') ?? [];
-        int? level = null;
-        if (parts.Length == 2)
+        return text?.Split(':') switch
         {
-            if (!int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out int number))
-            {
-                return false;
-            }
-
-            level = number;
-        }
-
-        return parts.Length is 1 or 2
-            && CodecOf(parts[0]) is { } codec
-            && TryMake(codec, level, out compression);
+            [var name] => CodecOf(name) is { } codec && TryMake(codec, level: null, out compression),
+            [var name, var number] => CodecOf(name) is { } codec
+                && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int level)
+                && TryMake(codec, level, out compression),
+            _ => false,
+        };
     }
 
     /// <summary>The form that <see cref="TryParse"/> reads.</summary>

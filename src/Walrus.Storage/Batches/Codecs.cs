@@ -5,17 +5,8 @@ namespace Walrus.Storage.Batches;
 /// <summary>The codecs that batches are compressed with. One set per engine; disposing frees what it keeps and leaves it usable.</summary>
 internal sealed class Codecs : IDisposable
 {
-    private readonly ICodec?[] _byCode = new ICodec?[8];
-
-    /// <summary>All of them: they come with the program.</summary>
-    public Codecs()
-    {
-        Add(new GzipCodec());
-        Add(new SnappyCodec());
-        Add(new BrotliCodec());
-        Add(new Lz4Codec());
-        Add(new ZstdCodec());
-    }
+    /// <summary>All of them, each at the number of its <see cref="CompressionCode"/>, which has three bits.</summary>
+    private readonly ICodec?[] _byCode = [null, new GzipCodec(), new SnappyCodec(), new Lz4Codec(), new ZstdCodec(), null, null, new BrotliCodec()];
 
     /// <summary>The codec of that number; null for a number that none has.</summary>
     public ICodec? Find(CompressionCode code) => _byCode[(int)code];
@@ -28,6 +19,4 @@ internal sealed class Codecs : IDisposable
             (codec as IDisposable)?.Dispose();
         }
     }
-
-    private void Add(ICodec codec) => _byCode[(int)codec.Code] = codec;
 }
