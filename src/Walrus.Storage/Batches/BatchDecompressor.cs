@@ -42,6 +42,13 @@ internal sealed class BatchDecompressor(Codecs codecs)
     /// <summary>Whether a batch like this can be inflated here.</summary>
     public bool CanInflate(in BatchHeader header) => codecs.Find(header.Compression) is not null;
 
+    /// <summary>Whether the batch inflates to the entries that its header counts.</summary>
+    public bool Inflates(ReadOnlySpan<byte> batch, in BatchHeader header)
+    {
+        using RecordBuffer room = new();
+        return TryDecompress(batch, header, room) == DecompressFault.None;
+    }
+
     /// <summary>
     /// Adds the plain batch to <paramref name="into"/>, which is as before when there is a fault. The checksums of <paramref name="batch"/> are good.
     /// </summary>

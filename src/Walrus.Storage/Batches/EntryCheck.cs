@@ -16,7 +16,6 @@ internal sealed class EntryCheck(Codecs codecs)
             return fault;
         }
 
-        using RecordBuffer records = new();
-        return _decompressor.TryDecompress(batch, header, records) == DecompressFault.None ? BatchFault.None : BatchFault.BadEntries;
+        return _decompressor.Inflates(batch, header) ? BatchFault.None : BatchFault.BadEntries;
     }
 }

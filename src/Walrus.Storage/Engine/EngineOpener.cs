@@ -66,7 +66,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             context.Log.BackendReplaced(context.Ring.Backend);
             if (context.Times.Clock is { IsDoubted: true } clock)
             {
-                context.Log.ClockDoubted(clock.Gap);
+                context.Log.ClockDoubted(clock.Gap.TotalDays);
             }
 
             parts.Start(options.Faults);
@@ -241,7 +241,9 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             context.Ring.AddFull(file);
         }
 
-        DeleteUnpublished(outcome);
+        // Only now: the store has proved to be whole without them. Before the keeper runs, which takes their numbers again.
+        DeleteAll(_folders.Journal, outcome.GivenUp);
+        DeleteAll(_folders.Packs, [.. outcome.Unpublished.Select(id => Path.Combine(_folders.Packs, PackFile.Name(id)))]);
     }
 
     /// <summary>The name of the store's directory, which stands in the one above.</summary>
@@ -260,27 +262,17 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         }
     }
 
-    /// <summary>Only now: the store has proved to be whole without them. Before the keeper runs, which takes their numbers again.</summary>
-    private void DeleteUnpublished(RecoveryOutcome outcome)
+    /// <summary>Deletes files of one folder, durably.</summary>
+    private void DeleteAll(string folder, IReadOnlyCollection<string> paths)
     {
-        foreach (string path in outcome.GivenUp)
+        foreach (string path in paths)
         {
             files.Delete(path);
         }
 
-        if (outcome.GivenUp.Count > 0)
+        if (paths.Count > 0)
         {
-            files.FlushDirectory(_folders.Journal);
-        }
-
-        foreach (PackId id in outcome.Unpublished)
-        {
-            files.Delete(Path.Combine(_folders.Packs, PackFile.Name(id)));
-        }
-
-        if (outcome.Unpublished.Count > 0)
-        {
-            files.FlushDirectory(_folders.Packs);
+            files.FlushDirectory(folder);
         }
     }
 

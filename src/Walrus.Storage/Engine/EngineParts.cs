@@ -16,7 +16,7 @@ internal sealed class EngineParts : IDisposable
     private readonly JournalArchiver _archiver;
     private readonly StoreMaintenance _maintenance;
     private readonly IntervalFlusher _interval;
-    private PlaceWatch? _place;
+    private IDisposable? _placeWatch;
 
     public EngineParts(EngineContext context, LogOptions options, IFileSystem files, PackEncoding encoding)
     {
@@ -56,13 +56,13 @@ internal sealed class EngineParts : IDisposable
 
         _archiver.Notice(isStarved: false);
         _maintenance.Start();
-        _place = PlaceWatch.Begin(DirectoryLock, Context.Health);
+        _placeWatch = DirectoryLock is IHeldPlace place ? PlaceWatch.Begin(place, Context.Health) : null;
     }
 
     /// <summary>Closes the files; the threads have stopped, or were never started. The directory stays locked.</summary>
     public void Dispose()
     {
-        _place?.Dispose();
+        _placeWatch?.Dispose();
         Context.Committer.Dispose();
         _archiver.Dispose();
         _interval.Dispose();
@@ -164,7 +164,7 @@ internal sealed class EngineParts : IDisposable
     /// <summary>Wakes all waiters: ends will not move any more, and the ring will not get room.</summary>
     private void OnFailed(StorageException cause)
     {
-        Context.Log.Failed(cause);
+        Context.Log.Failed(cause.Message);
         Context.Events.Watched?.Raise(new EngineEvent.Failed(cause));
         EndWaits(new EngineFailedException(cause));
         Context.Committer.RoomChanged(noRoomBecause: null);

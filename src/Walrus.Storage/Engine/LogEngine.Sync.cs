@@ -59,11 +59,7 @@ public sealed partial class LogEngine
     public void Flush() => _ = Run(JournalCommand.Flush());
 
     /// <summary>As <see cref="DisposeAsync"/>, blocking until the directory is free.</summary>
-    public void Dispose()
-    {
-        BeginClosing();
-        _ = SyncWait.For(new ValueTask<bool>(_closed.Task));
-    }
+    public void Dispose() => SyncWait.For(CloseAsync());
 
     private static EngineOpener Opener(LogOptions options)
     {
@@ -92,15 +88,6 @@ public sealed partial class LogEngine
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(start.Value, Limits.StartOffsetMax, nameof(start));
         CheckName(name);
-    }
-
-    /// <summary>On the thread pool from the first step: the thread that waits for it may be the one that its continuations would want.</summary>
-    private void BeginClosing()
-    {
-        if (_context.Health.Close())
-        {
-            _ = Task.Run(CloseAsync);
-        }
     }
 
     private T Run<T>(JournalCommand<T> work)

@@ -12,13 +12,13 @@ namespace Walrus.Storage;
 /// </remarks>
 public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 {
-    private readonly TaskCompletionSource<bool> _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly EngineParts _parts;
+    private readonly Lazy<Task> _closing;
     private readonly EngineContext _context;
 
     internal LogEngine(EngineParts parts, RecoveryReport recovery)
     {
-        _parts = parts;
+        // On the thread pool from the first step: the thread that waits for it may be the one that its continuations would want.
+        _closing = new Lazy<Task>(() => Task.Run(parts.CloseAsync));
         _context = parts.Context;
         Recovery = recovery;
     }
@@ -76,12 +76,9 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public async ValueTask<Topic> CreateTopicAsync(TopicName name, int partitions = 1, CancellationToken cancellationToken = default)
     {
         CheckTopic(name, partitions);
-        if (FindTopic(name) is { IsDurable: true } existing)
-        {
-            return existing;
-        }
-
-        return await RunAsync(new CreateTopicCommand(name, partitions, Offset.Zero, _context), cancellationToken);
+        return FindTopic(name) is { IsDurable: true } existing
+            ? existing
+            : await RunAsync(new CreateTopicCommand(name, partitions, Offset.Zero, _context), cancellationToken);
     }
 
     /// <summary>
@@ -146,25 +143,13 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// Clean shutdown: finishes what was staged, flushes, packs the journal, and releases the directory. Later appends fail. Never throws for a failed engine:
     /// what was acknowledged is in the journal.
     /// </summary>
-    public async ValueTask DisposeAsync()
-    {
-        BeginClosing();
+    public ValueTask DisposeAsync() => new(CloseAsync());
 
-        // A second caller, too, finds the directory free when this completes.
-        await _closed.Task;
-    }
-
-    private async Task CloseAsync()
+    /// <summary>Every caller gets the same task: a second one, too, finds the directory free when it completes.</summary>
+    private Task CloseAsync()
     {
-        try
-        {
-            await _parts.CloseAsync();
-            _closed.SetResult(true);
-        }
-        catch (Exception fault)
-        {
-            _closed.SetException(fault);
-        }
+        _context.Health.Close();
+        return _closing.Value;
     }
 
     private async ValueTask<T> RunAsync<T>(JournalCommand<T> work, CancellationToken cancellationToken)

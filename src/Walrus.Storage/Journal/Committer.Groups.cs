@@ -17,7 +17,7 @@ internal sealed partial class Committer
         }
         catch (Exception fault)
         {
-            _ = FailEverything(fault);
+            _ = Fail(fault);
         }
 
         _group.Clear();
@@ -42,24 +42,23 @@ internal sealed partial class Committer
 
     private void TakeQueued()
     {
-        bool isAlone = _together.TryEnter(Limits.WriteGroupPatience);
+        bool isAlone = Together.TryEnter(Limits.WriteGroupPatience);
         lock (_queueGate)
         {
             _hasQueued = false;
             _hasUrgent = false;
-            (_queue, _taken) = (_taken, _queue);
             (_urgent, _urgentTaken) = (_urgentTaken, _urgent);
-            foreach (StagedWork work in _taken)
+            foreach (StagedWork work in _queue)
             {
                 _pending.Enqueue(work);
             }
 
-            _taken.Clear();
+            _queue.Clear();
         }
 
         if (isAlone)
         {
-            _together.Exit();
+            Together.Exit();
         }
     }
 
@@ -166,13 +165,10 @@ internal sealed partial class Committer
         }
     }
 
-    private StorageException FailEverything(Exception fault)
+    /// <summary>A write failed, under the role: the engine fails, and all that waits. Returns what the callers get.</summary>
+    public StorageException Fail(Exception fault)
     {
-        StorageException cause = fault switch
-        {
-            StorageException known => known,
-            _ => new InternalFaultException(fault),
-        };
+        StorageException cause = fault as StorageException ?? new InternalFaultException(fault);
         if (cause is not EngineFailedException)
         {
             _health.Fail(cause);
@@ -184,22 +180,13 @@ internal sealed partial class Committer
             cause = new EngineFailedException(cause);
         }
 
-        foreach (StagedWork work in _group)
-        {
-            work.Fail(cause);
-        }
-
-        foreach (StagedWork work in _urgentTaken)
+        foreach (StagedWork work in _group.Concat(_urgentTaken).Concat(_pending))
         {
             work.Fail(cause);
         }
 
         _urgentTaken.Clear();
-        while (_pending.TryDequeue(out StagedWork? work))
-        {
-            work.Fail(cause);
-        }
-
+        _pending.Clear();
         _isStarved = false;
         Debug.Assert(_health.Failure is not null, "a failed group leaves the engine failed");
         return cause;

@@ -34,9 +34,6 @@ internal sealed partial class Committer
     /// <summary>Gives back what <see cref="TryTakeRole"/> took.</summary>
     public void ReturnRole() => _role.Exit();
 
-    /// <summary>A write without a queue failed, under the role: the engine fails, and all that waits. Returns what the caller gets.</summary>
-    public StorageException Fail(Exception fault) => FailEverything(fault);
-
     /// <summary>Another caller's write takes a fraction of a microsecond, so it is worth a look or two; a group takes long.</summary>
     private bool TryEnterRole()
     {

@@ -18,13 +18,11 @@ internal sealed partial class Committer : IDisposable
     private readonly EngineHealth _health;
     private readonly Lock _role = new();
     private readonly Lock _queueGate = new();
-    private readonly Lock _together = new();
     private readonly Queue<StagedWork> _pending = new();
     private readonly List<StagedWork> _group = [];
     private readonly CommitDelay _commitDelay = new();
     private readonly EngineWorker _worker;
-    private List<StagedWork> _queue = [];
-    private List<StagedWork> _taken = [];
+    private readonly List<StagedWork> _queue = [];
     private List<StagedWork> _urgent = [];
     private List<StagedWork> _urgentTaken = [];
     private int _lastWaiters;
@@ -66,7 +64,7 @@ internal sealed partial class Committer : IDisposable
     /// Held while a caller enqueues commands that must be committed as one group: no group begins meanwhile, for <see cref="Limits.WriteGroupPatience"/> at
     /// most.
     /// </summary>
-    public Lock Together => _together;
+    public Lock Together { get; } = new();
 
     public void Start() => _worker.Start();
 
@@ -94,7 +92,7 @@ internal sealed partial class Committer : IDisposable
     /// <summary>Gets queued work done: by the committer's thread or, if <paramref name="mayRunHere"/> and the role is free, one group by this one.</summary>
     public void Kick(bool mayRunHere)
     {
-        if (mayRunHere && _lastWaiters <= 1 && !_isStarved && !_together.IsHeldByCurrentThread && _role.TryEnter())
+        if (mayRunHere && _lastWaiters <= 1 && !_isStarved && !Together.IsHeldByCurrentThread && _role.TryEnter())
         {
             try
             {

@@ -8,7 +8,7 @@ internal sealed class EngineHealth(Type engine)
 {
     private readonly TaskCompletionSource<StorageException> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private StorageException? _failure;
-    private int _closed;
+    private volatile bool _isClosed;
 
     /// <summary>Called once, with the first cause, on the thread that met it; must not block.</summary>
     public Action<StorageException>? OnFailed { get; set; }
@@ -19,7 +19,7 @@ internal sealed class EngineHealth(Type engine)
     /// <summary>Completes with the first cause; never while healthy.</summary>
     public Task<StorageException> Failed => _failed.Task;
 
-    public EngineState State => Volatile.Read(ref _closed) != 0 ? EngineState.Closed
+    public EngineState State => _isClosed ? EngineState.Closed
         : Failure is null ? EngineState.Open : EngineState.Failed;
 
     public void Fail(StorageException cause)
@@ -31,15 +31,15 @@ internal sealed class EngineHealth(Type engine)
         }
     }
 
-    /// <summary>From here on every write and wait throws <see cref="ObjectDisposedException"/>. True for the first caller.</summary>
-    public bool Close() => Interlocked.Exchange(ref _closed, 1) == 0;
+    /// <summary>From here on every write and wait throws <see cref="ObjectDisposedException"/>.</summary>
+    public void Close() => _isClosed = true;
 
     /// <summary>Nothing while the engine takes writes.</summary>
     /// <exception cref="EngineFailedException">A write or flush failed before.</exception>
     /// <exception cref="ObjectDisposedException">The engine was disposed.</exception>
     public void ThrowIfNotWritable()
     {
-        ObjectDisposedException.ThrowIf(Volatile.Read(ref _closed) != 0, engine);
+        ObjectDisposedException.ThrowIf(_isClosed, engine);
         ThrowIfFailed();
     }
 

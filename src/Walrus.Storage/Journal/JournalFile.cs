@@ -54,49 +54,35 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         set => Volatile.Write(ref _wasCut, value);
     }
 
-    /// <summary>Recovery found that the records end here already. Called before the file is shared.</summary>
+    /// <summary>The records in the file itself end here, and none stand in the stage. Under the drain's gate, or before the file is shared.</summary>
     public void EndAt(int position)
     {
-        _written = position;
+        Volatile.Write(ref _written, position);
         Volatile.Write(ref _end, position);
     }
 
     /// <summary>Finished records stand in the stage up to <paramref name="end"/>. Under the committer's role.</summary>
     public void Publish(int end) => Volatile.Write(ref _end, end);
 
-    /// <summary>Writes finished, padded records at the end, past the stage; the caller has checked that they fit. On return the kernel has them.</summary>
-    public void Append(ReadOnlySpan<byte> records)
+    /// <summary>
+    /// Writes a finished record at the end, past the stage, and pads it; the caller has checked that it fits. On return the kernel has it. No reader sees a
+    /// part of it as the journal's end.
+    /// </summary>
+    /// <param name="head">The record, or its beginning.</param>
+    /// <param name="rest">What follows, when that lies elsewhere.</param>
+    public void Append(ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest = default)
     {
         Drain();
         lock (_drainGate)
         {
             int at = _end;
-            _writes.Write(File, at, records);
-            Volatile.Write(ref _written, at + records.Length);
-            Volatile.Write(ref _end, at + records.Length);
-            LookBehind();
-        }
-    }
-
-    /// <summary>As <see cref="Append"/>, for one record with its padding: no reader sees a part of it as the journal's end.</summary>
-    public void AppendRecord(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> body)
-    {
-        Drain();
-        lock (_drainGate)
-        {
-            int at = _end;
-            int length = frame.Length + body.Length;
+            int length = head.Length + rest.Length;
             int next = at + RecordFrame.PaddedBytes(length);
-            _writes.Write(File, at, frame);
-            _writes.Write(File, at + frame.Length, body);
-            if (at + length < next)
-            {
-                ReadOnlySpan<byte> zeroes = [0, 0, 0, 0, 0, 0, 0, 0];
-                _writes.Write(File, at + length, zeroes[..(next - at - length)]);
-            }
-
-            Volatile.Write(ref _written, next);
-            Volatile.Write(ref _end, next);
+            ReadOnlySpan<byte> zeroes = [0, 0, 0, 0, 0, 0, 0, 0];
+            _writes.Write(File, at, head);
+            _writes.Write(File, at + head.Length, rest);
+            _writes.Write(File, at + length, zeroes[..(next - at - length)]);
+            EndAt(next);
             LookBehind();
         }
     }
@@ -182,8 +168,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         {
             int at = _written;
             File.WriteAndFlush(at, records);
-            Volatile.Write(ref _written, at + records.Length);
-            Volatile.Write(ref _end, at + records.Length);
+            EndAt(at + records.Length);
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Walrus.Storage.Files;
 using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
@@ -6,60 +8,38 @@ namespace Walrus.Storage.Journal;
 
 /// <summary>
 /// The ring's files and what each is used for: one current, perhaps one prepared to follow it, full ones waiting to be packed, and free
-/// ones. Knows no records. Thread-safe; nothing here blocks on anything but the disk.
+/// ones. Knows no records, and blocks on nothing but the disk. The committer takes prepared files and adds full ones; any thread may look. Everything else is
+/// for one thread at a time: the opener, then the keeper, then the closer.
 /// </summary>
 /// <remarks>
 /// A free file is made ready by blanking its header durably BEFORE any of its old bytes are overwritten. Otherwise a power cut could leave
 /// the header of an old generation above the bytes of a new one, which would look like damage to acknowledged data.
 /// </remarks>
-internal sealed class JournalRing : IDisposable
+/// <param name="files">The disk.</param>
+/// <param name="directory">The journal's.</param>
+/// <param name="fileBytes">Bytes of each new file.</param>
+/// <param name="filesMax">Files that the ring may have.</param>
+/// <param name="found">The files that are there; <see cref="AddFull"/> and <see cref="AddFree"/> say what they are used for.</param>
+/// <param name="nextNumber">New files get numbers from here on, above those of kept files.</param>
+internal sealed class JournalRing(IFileSystem files, string directory, long fileBytes, int filesMax, IReadOnlyList<IJournalFile> found, int nextNumber) : IDisposable
 {
-    private readonly Lock _gate = new();
-    private readonly IFileSystem _files;
-    private readonly string _directory;
-    private readonly long _fileBytes;
-    private readonly int _filesMax;
-    private readonly Queue<JournalFile> _full = new();
+    private readonly ConcurrentQueue<JournalFile> _full = new();
     private readonly Queue<IJournalFile> _free = new();
-    private readonly List<IJournalFile> _all = [];
-    private IJournalFile? _prepared;
+    private volatile ImmutableList<IJournalFile> _all = [.. found];
+    private volatile IJournalFile? _prepared;
     private volatile string? _spare;
-    private int _nextSlot;
-
-    /// <summary>
-    /// A ring over the files of <paramref name="found"/>; <see cref="AddFull"/> and <see cref="AddFree"/> say what they are used for. New ones get numbers from
-    /// <paramref name="nextNumber"/> on, above those of kept files.
-    /// </summary>
-    public JournalRing(IFileSystem files, string directory, long fileBytes, int filesMax, IReadOnlyList<IJournalFile> found, int nextNumber)
-    {
-        _files = files;
-        _directory = directory;
-        _fileBytes = fileBytes;
-        _filesMax = filesMax;
-        FilesEverMax = Math.Max(filesMax, found.Count + 1);
-        _all.AddRange(found);
-        _nextSlot = nextNumber;
-    }
+    private int _nextSlot = nextNumber;
 
     /// <summary>The most files that there may ever be: one more than were found may be needed to begin.</summary>
-    public int FilesEverMax { get; }
+    public int FilesEverMax { get; } = Math.Max(filesMax, found.Count + 1);
 
     /// <summary>Bytes of each new file.</summary>
-    public long FileBytes => _fileBytes;
+    public long FileBytes => fileBytes;
 
     /// <summary>
     /// What the ring will still take of the disk until it has all its files. What the spare file has is as good as free: it is there for when nothing else is.
     /// </summary>
-    public long BytesToCome
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return (Math.Max(0, _filesMax - _all.Count) - (_spare is null ? 0 : 1)) * _fileBytes;
-            }
-        }
-    }
+    public long BytesToCome => (Math.Max(0, filesMax - _all.Count) - (_spare is null ? 0 : 1)) * fileBytes;
 
     /// <summary>
     /// False for files that are mostly written once: then their room is only reserved. Where a flush follows each append, blocks that were written before take
@@ -68,75 +48,28 @@ internal sealed class JournalRing : IDisposable
     public bool FillsFiles { get; init; } = true;
 
     /// <summary>How files are opened now.</summary>
-    public JournalBackendInUse Backend => _files.Backend;
+    public JournalBackendInUse Backend => files.Backend;
 
     /// <summary>True when a file is ready to become the current one.</summary>
-    public bool IsNextReady
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _prepared is not null;
-            }
-        }
-    }
+    public bool IsNextReady => _prepared is not null;
 
     /// <summary>The oldest generation that still waits for packing, without taking it; null when none does.</summary>
-    public JournalFile? OldestFull
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _full.Count > 0 ? _full.Peek() : null;
-            }
-        }
-    }
+    public JournalFile? OldestFull => _full.TryPeek(out JournalFile? oldest) ? oldest : null;
 
     /// <summary>Full files that wait for packing.</summary>
-    public int FullCount
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _full.Count;
-            }
-        }
-    }
+    public int FullCount => _full.Count;
 
     /// <summary>Whether appends wait for a file of the ring, or are about to.</summary>
-    public bool IsLate => FullCount >= _filesMax - 1;
+    public bool IsLate => FullCount >= filesMax - 1;
 
     /// <summary>Takes the prepared file for use; null when there is none yet.</summary>
-    public IJournalFile? TakePrepared()
-    {
-        lock (_gate)
-        {
-            IJournalFile? file = _prepared;
-            _prepared = null;
-            return file;
-        }
-    }
+    public IJournalFile? TakePrepared() => Interlocked.Exchange(ref _prepared, null);
 
     /// <summary>Queues a file that takes no more records and waits to be packed.</summary>
-    public void AddFull(JournalFile file)
-    {
-        lock (_gate)
-        {
-            _full.Enqueue(file);
-        }
-    }
+    public void AddFull(JournalFile file) => _full.Enqueue(file);
 
     /// <summary>Takes back a file whose records are no longer needed.</summary>
-    public void AddFree(IJournalFile file)
-    {
-        lock (_gate)
-        {
-            _free.Enqueue(file);
-        }
-    }
+    public void AddFree(IJournalFile file) => _free.Enqueue(file);
 
     /// <summary>
     /// Removes the oldest full file, which must be <paramref name="file"/>, and makes it free; deletes it when the ring has grown beyond its
@@ -144,21 +77,15 @@ internal sealed class JournalRing : IDisposable
     /// </summary>
     public void Release(JournalFile file)
     {
-        lock (_gate)
+        Invariant.Holds(_full.TryDequeue(out JournalFile? oldest) && ReferenceEquals(oldest, file), "journal files are released in order");
+        if (_all.Count <= filesMax)
         {
-            Invariant.Holds(_full.Count > 0 && ReferenceEquals(_full.Peek(), file), "journal files are released in order");
-            _ = _full.Dequeue();
-            if (_all.Count <= _filesMax)
-            {
-                _free.Enqueue(file.File);
-                return;
-            }
-
-            _all.Remove(file.File);
+            AddFree(file.File);
+            return;
         }
 
-        file.File.Dispose();
-        _files.Delete(file.File.Path);
+        Close(file.File);
+        files.Delete(file.File.Path);
     }
 
     /// <summary>
@@ -167,14 +94,8 @@ internal sealed class JournalRing : IDisposable
     /// </summary>
     public void Keep(JournalFile file)
     {
-        lock (_gate)
-        {
-            Invariant.Holds(_full.Count > 0 && ReferenceEquals(_full.Peek(), file), "journal files are kept in order");
-            _ = _full.Dequeue();
-            _ = _all.Remove(file.File);
-        }
-
-        file.File.Dispose();
+        Invariant.Holds(_full.TryDequeue(out JournalFile? oldest) && ReferenceEquals(oldest, file), "journal files are kept in order");
+        Close(file.File);
     }
 
     /// <summary>
@@ -185,27 +106,17 @@ internal sealed class JournalRing : IDisposable
     /// <exception cref="StorageException">The disk is full or failed; the ring is as before.</exception>
     public bool TryPrepare(bool beyondMax = false)
     {
-        IJournalFile? free;
-        lock (_gate)
+        if (IsNextReady)
         {
-            if (_prepared is not null)
-            {
-                return true;
-            }
-
-            _ = _free.TryDequeue(out free);
-            if (free is null && !beyondMax && _all.Count >= _filesMax)
-            {
-                return false;
-            }
+            return true;
         }
 
-        IJournalFile ready = free is { } recycled && recycled.Length == _fileBytes ? Blank(recycled) : Replace(free, mayTakeSpare: beyondMax);
-        lock (_gate)
+        if (!_free.TryDequeue(out IJournalFile? free) && !beyondMax && _all.Count >= filesMax)
         {
-            _prepared = ready;
+            return false;
         }
 
+        _prepared = free?.Length == fileBytes ? Blank(free) : Replace(free, mayTakeSpare: beyondMax);
         return true;
     }
 
@@ -233,14 +144,14 @@ internal sealed class JournalRing : IDisposable
         foreach (string path in paths)
         {
             _ = JournalFileName.TryParse(Path.GetFileName(path[..^JournalFileName.UnfinishedSuffix.Length]), out int slot);
-            if (_spare is null && slot >= _nextSlot && LengthOf(path) == _fileBytes)
+            if (_spare is null && slot >= _nextSlot && LengthOf(path) == fileBytes)
             {
                 _spare = path;
                 _nextSlot = slot + 1;
             }
             else
             {
-                _files.Delete(path);
+                files.Delete(path);
             }
         }
     }
@@ -252,6 +163,12 @@ internal sealed class JournalRing : IDisposable
         {
             file.Dispose();
         }
+    }
+
+    private void Close(IJournalFile file)
+    {
+        _all = _all.Remove(file);
+        file.Dispose();
     }
 
     private IJournalFile Blank(IJournalFile file)
@@ -271,7 +188,7 @@ internal sealed class JournalRing : IDisposable
 
     private long LengthOf(string path)
     {
-        using IFile file = _files.Open(path, FileOpening.ExistingReadOnly);
+        using IFile file = files.Open(path, FileOpening.ExistingReadOnly);
         return file.Length;
     }
 
@@ -280,33 +197,24 @@ internal sealed class JournalRing : IDisposable
     {
         if (old is not null)
         {
-            lock (_gate)
-            {
-                _all.Remove(old);
-            }
-
-            old.Dispose();
-            _files.Delete(old.Path);
+            Close(old);
+            files.Delete(old.Path);
         }
 
         string made = (mayTakeSpare ? TakeSpare() : null) ?? Make(FillsFiles);
         string path = made[..^JournalFileName.UnfinishedSuffix.Length];
         try
         {
-            _files.Rename(made, path);
+            files.Rename(made, path);
             made = path;
-            _files.FlushDirectory(_directory);
-            IJournalFile opened = _files.OpenJournalFile(path, _fileBytes);
-            lock (_gate)
-            {
-                _all.Add(opened);
-            }
-
+            files.FlushDirectory(directory);
+            IJournalFile opened = files.OpenJournalFile(path, fileBytes);
+            _all = _all.Add(opened);
             return opened;
         }
         catch (StorageException)
         {
-            _files.DeleteLeftover(made);
+            files.DeleteLeftover(made);
             throw;
         }
     }
@@ -320,8 +228,8 @@ internal sealed class JournalRing : IDisposable
         {
             if (spare is not null && FillsFiles)
             {
-                using IFile file = _files.Open(spare, FileOpening.Existing);
-                file.Allocate(_fileBytes);
+                using IFile file = files.Open(spare, FileOpening.Existing);
+                file.Allocate(fileBytes);
                 file.Flush();
             }
         }
@@ -338,18 +246,18 @@ internal sealed class JournalRing : IDisposable
     /// </summary>
     private string Make(bool fills)
     {
-        string unfinished = Path.Combine(_directory, JournalFileName.Of(_nextSlot) + JournalFileName.UnfinishedSuffix);
+        string unfinished = Path.Combine(directory, JournalFileName.Of(_nextSlot) + JournalFileName.UnfinishedSuffix);
         _nextSlot++;
         try
         {
-            using IFile file = _files.Open(unfinished, FileOpening.New);
+            using IFile file = files.Open(unfinished, FileOpening.New);
             if (fills)
             {
-                file.Allocate(_fileBytes);
+                file.Allocate(fileBytes);
             }
             else
             {
-                file.Reserve(_fileBytes);
+                file.Reserve(fileBytes);
             }
 
             file.Flush();
@@ -358,7 +266,7 @@ internal sealed class JournalRing : IDisposable
         catch (StorageException)
         {
             // Or each retry would leave one more file behind.
-            _files.DeleteLeftover(unfinished);
+            files.DeleteLeftover(unfinished);
             throw;
         }
     }

@@ -24,14 +24,11 @@ internal sealed unsafe class JournalStage : IDisposable
     private readonly byte* _bytes;
     private int _origin;
 
-    /// <summary>A stage in this process's memory only: every group goes to the file before it is acknowledged or read.</summary>
-    public JournalStage()
-        : this(null)
-    {
-    }
-
-    /// <summary>A stage kept in <paramref name="file"/>, which has <see cref="FileBytes"/> bytes and is taken over.</summary>
-    public JournalStage(IJournalFile? file)
+    /// <summary>
+    /// A stage kept in <paramref name="file"/>, which has <see cref="FileBytes"/> bytes and is taken over. Without one it is in this process's memory only:
+    /// every group goes to the journal file before it is acknowledged or read.
+    /// </summary>
+    public JournalStage(IJournalFile? file = null)
     {
         _file = file;
         if (file is not null && file.Memory != 0)

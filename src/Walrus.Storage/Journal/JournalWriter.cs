@@ -15,17 +15,12 @@ namespace Walrus.Storage.Journal;
 /// Records are built in the <see cref="JournalStage"/> and go to the file many at a time: measured, a system call for each small record costs
 /// more than the copy. A record above its bound goes to the file by itself.
 /// </remarks>
-internal sealed class JournalWriter
+internal sealed class JournalWriter(
+    StoreIdentity identity, JournalRing ring, JournalStage stage, Func<IEnumerable<CheckpointItem>> checkpoint, TimeProvider time, EngineEvents events)
 {
-    private readonly StoreIdentity _identity;
-    private readonly JournalRing _ring;
-    private readonly JournalStage _stage;
-    private readonly Func<IEnumerable<CheckpointItem>> _checkpoint;
-    private readonly TimeProvider _time;
-    private readonly EngineEvents _events;
     private readonly BehindWriter _behind = new();
-    private readonly int _reserveBytes;
-    private readonly int _freeingReserveBytes;
+    private readonly int _reserveBytes = ReserveBytes(ring.FilesEverMax, ring.FileBytes);
+    private readonly int _freeingReserveBytes = FreeingReserveBytes(ring.FileBytes);
     private readonly Lock _dirtyGate = new();
     private readonly Lock _flushGate = new();
     private Exception? _failedFlush;
@@ -35,19 +30,6 @@ internal sealed class JournalWriter
     private JournalFile? _current;
     private Walk _walk = new(default, default, default);
     private int _level;
-
-    public JournalWriter(
-        StoreIdentity identity, JournalRing ring, JournalStage stage, Func<IEnumerable<CheckpointItem>> checkpoint, TimeProvider time, EngineEvents events)
-    {
-        _identity = identity;
-        _ring = ring;
-        _stage = stage;
-        _checkpoint = checkpoint;
-        _time = time;
-        _events = events;
-        _reserveBytes = ReserveBytes(ring.FilesEverMax, ring.FileBytes);
-        _freeingReserveBytes = FreeingReserveBytes(ring.FileBytes);
-    }
 
     /// <summary>The file that takes records now.</summary>
     public JournalFile Current => _current ?? throw new InvalidOperationException("The journal has no current file before the first generation.");
@@ -76,13 +58,13 @@ internal sealed class JournalWriter
     }
 
     /// <summary>What the frame checksum of the next record starts from.</summary>
-    public FrameSalt SaltHere => _identity.Salt.At(_next);
+    public FrameSalt SaltHere => identity.Salt.At(_next);
 
     /// <summary>True when the current file is so full that the next should be got ready.</summary>
     public bool IsNextWanted => Current.End > NextWantedFrom;
 
     /// <summary>Where in a file <see cref="IsNextWanted"/> becomes true.</summary>
-    public long NextWantedFrom => _ring.FileBytes / 4;
+    public long NextWantedFrom => ring.FileBytes / 4;
 
     /// <summary>Where the next record of the current file begins. For the committer's role only.</summary>
     public int NextPosition => _next;
@@ -104,10 +86,10 @@ internal sealed class JournalWriter
     public PatientWrites Writes { get; } = new();
 
     /// <summary>The store that it writes for.</summary>
-    public StoreIdentity Store => _identity;
+    public StoreIdentity Store => identity;
 
     /// <summary>The most bytes that one record may have, given the ring's file size: half a file, the rest being checkpoint and reserve.</summary>
-    public int RecordBytesMax => (int)Math.Min(_ring.FileBytes / 2, int.MaxValue);
+    public int RecordBytesMax => (int)Math.Min(ring.FileBytes / 2, int.MaxValue);
 
     /// <summary>
     /// Makes sure that a record of <paramref name="recordBytes"/> fits into the current file, going to the next one if need be.
@@ -121,7 +103,7 @@ internal sealed class JournalWriter
             return true;
         }
 
-        if (_ring.TakePrepared() is not { } next)
+        if (ring.TakePrepared() is not { } next)
         {
             return false;
         }
@@ -142,7 +124,7 @@ internal sealed class JournalWriter
             return true;
         }
 
-        if (_ring.TakePrepared() is not { } next)
+        if (ring.TakePrepared() is not { } next)
         {
             return false;
         }
@@ -158,19 +140,7 @@ internal sealed class JournalWriter
 
     /// <summary>Takes a finished record that was reserved; others may be told of it after <see cref="WriteOut"/>.</summary>
     /// <returns>Where the record begins in the current file.</returns>
-    public int Append(ReadOnlySpan<byte> record)
-    {
-        int at = _next;
-        if (record.Length > Limits.JournalStagedRecordBytesMax)
-        {
-            WriteLarge(record[..RecordFrame.Bytes], record[RecordFrame.Bytes..]);
-            return at;
-        }
-
-        record.CopyTo(Begin(record.Length));
-        EndRecord(record.Length);
-        return at;
-    }
+    public int Append(ReadOnlySpan<byte> record) => Append(record[..RecordFrame.Bytes], record[RecordFrame.Bytes..]);
 
     /// <summary>The same for a record whose body lies elsewhere than behind its frame.</summary>
     public int Append(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> body)
@@ -203,15 +173,15 @@ internal sealed class JournalWriter
             Current.DrainPages();
         }
 
-        return _stage.Place(_next, padded)[..recordBytes];
+        return stage.Place(_next, padded)[..recordBytes];
     }
 
     /// <summary>The record that was begun last is finished. When the stage is kept, a killed process loses nothing of it from here on.</summary>
     public void EndRecord(int recordBytes)
     {
         int padded = RecordFrame.PaddedBytes(recordBytes);
-        _stage.Place(_next, padded)[recordBytes..].Clear();
-        _stage.Keep(_next, padded);
+        stage.Place(_next, padded)[recordBytes..].Clear();
+        stage.Keep(_next, padded);
         _next += padded;
     }
 
@@ -222,10 +192,10 @@ internal sealed class JournalWriter
     {
         JournalFile current = Current;
         current.Publish(_next);
-        if (!_stage.IsKept)
+        if (!stage.IsKept)
         {
             current.Drain();
-            _stage.Restart(_next);
+            stage.Restart(_next);
         }
     }
 
@@ -239,7 +209,7 @@ internal sealed class JournalWriter
         {
             JournalFile current = Current;
             int staged = _next - current.Written;
-            if (staged == 0 || _stage.IsKept || !current.File.LinksFlush || _stage.Piece(current.Written, staged).Length < staged)
+            if (staged == 0 || stage.IsKept || !current.File.LinksFlush || stage.Piece(current.Written, staged).Length < staged)
             {
                 return false;
             }
@@ -259,8 +229,8 @@ internal sealed class JournalWriter
     public void WriteOutAndFlush()
     {
         JournalFile current = Current;
-        FlushOnce(current, _stage.Piece(current.Written, _next - current.Written));
-        _stage.Restart(_next);
+        FlushOnce(current, stage.Piece(current.Written, _next - current.Written));
+        stage.Restart(_next);
     }
 
     /// <summary>Nothing is drained any more: the stage's memory may go. Of a failed engine, whose last records recovery finds in it.</summary>
@@ -299,13 +269,13 @@ internal sealed class JournalWriter
     public void StartGeneration(IJournalFile file, Generation generation, JournalPosition previous, Generation oldestLive)
     {
         byte[] block = new byte[JournalFileHeader.Bytes];
-        EntryTimestamp now = EntryTimestamp.From(_time.GetUtcNow());
-        new JournalFileHeader(_identity, generation, file.Length, oldestLive, previous, now) { Level = Level }.Write(block);
+        EntryTimestamp now = EntryTimestamp.From(time.GetUtcNow());
+        new JournalFileHeader(identity, generation, file.Length, oldestLive, previous, now) { Level = Level }.Write(block);
         Writes.Write(file, 0, block);
         Volatile.Write(ref _walk, new Walk(generation, oldestLive, _walk.Oldest));
 
-        var next = new JournalFile(file, generation, JournalFileHeader.Bytes, _stage, Writes) { WritesBehind = WritesBehind && file.CanWriteBehind ? _behind : null };
-        foreach (byte[] record in CheckpointWriter.Records([.. _checkpoint().Where(item => item.Since <= Level)], generation, FlushedTo, _identity.Salt))
+        var next = new JournalFile(file, generation, JournalFileHeader.Bytes, stage, Writes) { WritesBehind = WritesBehind && file.CanWriteBehind ? _behind : null };
+        foreach (byte[] record in CheckpointWriter.Records([.. checkpoint().Where(item => item.Since <= Level)], generation, FlushedTo, identity.Salt))
         {
             next.Append(record);
         }
@@ -316,7 +286,7 @@ internal sealed class JournalWriter
         }
 
         _next = next.End;
-        _stage.Restart(_next);
+        stage.Restart(_next);
         Volatile.Write(ref _current, next);
     }
 
@@ -327,9 +297,9 @@ internal sealed class JournalWriter
         JournalFile full = Current;
         full.Drain();
         Anchor(full);
-        StartGeneration(next, full.Generation.Next, full.EndPosition, oldestLive: _ring.OldestFull?.Generation ?? full.Generation);
-        _ring.AddFull(full);
-        _events.Watched?.Raise(new EngineEvent.JournalRolled((long)Current.Generation.Value, next.Path));
+        StartGeneration(next, full.Generation.Next, full.EndPosition, oldestLive: ring.OldestFull?.Generation ?? full.Generation);
+        ring.AddFull(full);
+        events.Watched?.Raise(new EngineEvent.JournalRolled((long)Current.Generation.Value, next.Path));
     }
 
     private static int FreeingReserveBytes(long fileBytes) => (int)Math.Max(Limits.JournalFreeingReserveBytes, fileBytes / Limits.JournalFreeingShareOfFile);
@@ -346,9 +316,9 @@ internal sealed class JournalWriter
     private void WriteLarge(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> body)
     {
         WriteOut();
-        Current.AppendRecord(frame, body);
+        Current.Append(frame, body);
         _next = Current.End;
-        _stage.Restart(_next);
+        stage.Restart(_next);
     }
 
     /// <summary>
@@ -359,7 +329,7 @@ internal sealed class JournalWriter
     {
         if (FlushedTo.Generation < current.Generation)
         {
-            FlushOne(current);
+            FlushOnce(current);
         }
     }
 
@@ -369,17 +339,15 @@ internal sealed class JournalWriter
     {
         if (FlushedTo.Generation <= file.Generation)
         {
-            FlushOne(file);
+            FlushOnce(file);
         }
     }
-
-    private void FlushOne(JournalFile file) => FlushOnce(file, default);
 
     /// <summary>
     /// One flush at a time, and none after one that failed: the kernel reports a lost page to one caller only, and the other's flush of the
     /// same file would seem to have succeeded. With <paramref name="records"/> they are written in the same step.
     /// </summary>
-    private void FlushOnce(JournalFile file, ReadOnlySpan<byte> records)
+    private void FlushOnce(JournalFile file, ReadOnlySpan<byte> records = default)
     {
         lock (_flushGate)
         {
@@ -422,7 +390,7 @@ internal sealed class JournalWriter
 
         foreach (JournalFile file in files)
         {
-            FlushOne(file);
+            FlushOnce(file);
         }
 
         lock (_dirtyGate)

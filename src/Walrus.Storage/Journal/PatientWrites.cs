@@ -19,7 +19,7 @@ internal sealed class PatientWrites
     public void Write(IJournalFile file, long position, ReadOnlySpan<byte> bytes)
     {
         long began = Stopwatch.GetTimestamp();
-        while (true)
+        while (!bytes.IsEmpty)
         {
             try
             {

@@ -8,25 +8,19 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class StagingBudget
 {
-    private readonly object _gate = new();
+    private readonly ChangeSignal _room = new();
     private long _bytes;
-    private TaskCompletionSource? _room;
-
     /// <summary>Bytes staged and not yet written.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     public void Take(int bytes)
     {
-        if (TryTake(bytes))
+        while (!TryTake(bytes))
         {
-            return;
-        }
-
-        lock (_gate)
-        {
-            while (!TryTake(bytes))
+            // The signal is taken between two looks, so that no return goes unnoticed; and only when there is no room, as it allocates.
+            if (!Fits(Bytes, bytes) && _room.Next() is var returned && !Fits(Bytes, bytes))
             {
-                Monitor.Wait(_gate);
+                SyncWait.For(returned);
             }
         }
     }
@@ -36,56 +30,21 @@ internal sealed class StagingBudget
     /// <summary>Wakes the waiters after bytes were returned.</summary>
     public void SignalRoom()
     {
-        if (Volatile.Read(ref _bytes) > Limits.StagedBytesMax)
+        if (Bytes <= Limits.StagedBytesMax)
         {
-            return;
+            _room.Raise();
         }
-
-        TaskCompletionSource? room;
-        lock (_gate)
-        {
-            room = _room;
-            _room = null;
-            Monitor.PulseAll(_gate);
-        }
-
-        room?.TrySetResult();
     }
 
     /// <summary>Completes when <see cref="Take"/> would most likely not block.</summary>
-    public ValueTask WaitForRoomAsync(CancellationToken cancellationToken)
-    {
-        if (Volatile.Read(ref _bytes) <= Limits.StagedBytesMax)
-        {
-            return ValueTask.CompletedTask;
-        }
+    public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) =>
+        Bytes > Limits.StagedBytesMax && _room.Next() is var returned && Bytes > Limits.StagedBytesMax
+            ? new ValueTask(returned.WaitAsync(cancellationToken))
+            : ValueTask.CompletedTask;
 
-        Task wait;
-        lock (_gate)
-        {
-            if (Volatile.Read(ref _bytes) <= Limits.StagedBytesMax)
-            {
-                return ValueTask.CompletedTask;
-            }
+    /// <summary>What is above the whole budget still goes when it is alone.</summary>
+    private static bool Fits(long staged, int bytes) => staged + bytes <= Limits.StagedBytesMax || staged == 0;
 
-            _room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            wait = _room.Task;
-        }
-
-        return new ValueTask(wait.WaitAsync(cancellationToken));
-    }
-
-    private bool TryTake(int bytes)
-    {
-        long after = Interlocked.Add(ref _bytes, bytes);
-
-        // What is above the whole budget still goes when it is alone.
-        if (after <= Limits.StagedBytesMax || after == bytes)
-        {
-            return true;
-        }
-
-        _ = Interlocked.Add(ref _bytes, -bytes);
-        return false;
-    }
+    /// <summary>False, too, when another thread changed the count meanwhile.</summary>
+    private bool TryTake(int bytes) => Bytes is var staged && Fits(staged, bytes) && Interlocked.CompareExchange(ref _bytes, staged + bytes, staged) == staged;
 }

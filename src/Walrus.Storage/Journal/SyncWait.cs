@@ -10,6 +10,8 @@ internal static class SyncWait
 {
     public static T For<T>(ValueTask<T> task) => task.IsCompleted ? task.GetAwaiter().GetResult() : task.AsTask().GetAwaiter().GetResult();
 
+    public static void For(Task task) => task.GetAwaiter().GetResult();
+
     /// <summary>The outcome of work that was handed to the committer.</summary>
     public static T For<T>(JournalCommand<T> work) => For(new ValueTask<T>(work.Done));
 }

@@ -17,7 +17,7 @@ internal sealed partial class StorageLog(ILogger logger)
     private partial void LogForeign(string path);
 
     [LoggerMessage(4, LogLevel.Error, "The engine has failed and takes no more writes: {Reason}")]
-    private partial void LogFailed(string reason);
+    public partial void Failed(string reason);
 
     [LoggerMessage(5, LogLevel.Warning, "{Reason} Appends fail until there is space; checking again every second.")]
     public partial void RoomLacks(string reason);
@@ -44,10 +44,7 @@ internal sealed partial class StorageLog(ILogger logger)
     }
 
     [LoggerMessage(11, LogLevel.Warning, "This machine's clock is {Days:0.#} days after the newest entry. If it is wrong, correct it now: retention by age is suspended for an hour, then the clock is trusted")]
-    private partial void LogClockDoubted(double days);
-
-    /// <summary>The machine's clock is so far from what the store last wrote down that it may be wrong.</summary>
-    public void ClockDoubted(TimeSpan gap) => LogClockDoubted(gap.TotalDays);
+    public partial void ClockDoubted(double days);
 
     [LoggerMessage(7, LogLevel.Warning, "Background work on packs failed and will be retried later: {Reason}")]
     public partial void TendingFailed(string reason);
@@ -65,8 +62,6 @@ internal sealed partial class StorageLog(ILogger logger)
             LogForeign(path);
         }
     }
-
-    public void Failed(StorageException cause) => LogFailed(cause.Message);
 
     /// <summary>Null when there is room again.</summary>
     public void RoomChanged(string? reason)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
 
@@ -7,60 +6,40 @@ namespace Walrus.Storage;
 /// <summary>Batches read from one partition, as bytes, in a pooled buffer that belongs to this result until <see cref="Dispose"/>. Not thread-safe.</summary>
 public sealed class BatchReadResult : IDisposable
 {
-    private byte[]? _buffer;
+    private readonly ReadResult _read;
 
-    private BatchReadResult()
+    /// <summary>Takes over what was read, and turns its records into bare batches where they lie.</summary>
+    internal BatchReadResult(ReadResult read, int bytesMax)
     {
+        _read = read;
+        Offset next = read.Next;
+        Batches = read.Records[..Gather(read.Records.Span, read.From, bytesMax, ref next)];
+        Next = next;
     }
 
     /// <summary>What happened.</summary>
-    public ReadOutcome Outcome { get; private init; }
+    public ReadOutcome Outcome => _read.Outcome;
 
     /// <summary>The first offset that could be read at the time.</summary>
-    public Offset Start { get; private init; }
+    public Offset Start => _read.Start;
 
     /// <summary>The visible end at the time, exclusive.</summary>
-    public Offset End { get; private init; }
+    public Offset End => _read.End;
 
     /// <summary>The offset asked for; the first batch begins with its entry, or with the next one if it has none.</summary>
-    public Offset From { get; private init; }
+    public Offset From => _read.From;
 
     /// <summary>The offset after the last batch, where the next read goes on; <see cref="From"/> when nothing was read.</summary>
-    public Offset Next { get; private init; }
+    public Offset Next { get; }
 
     /// <summary>
     /// The batches one after another, each complete in Kafka's layout, plain unless asked for otherwise, and checked: what
     /// <see cref="PartitionLog.AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/> of another node takes. Lent until <see cref="Dispose"/>.
     /// </summary>
-    public ReadOnlyMemory<byte> Batches { get; private init; }
+    public ReadOnlyMemory<byte> Batches { get; }
 
     /// <summary>Returns the buffer to its pool.</summary>
-    public void Dispose()
-    {
-        if (_buffer is { } buffer)
-        {
-            _buffer = null;
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
-    }
-
-    /// <summary>Takes over what was read.</summary>
-    internal static BatchReadResult Of(ReadResult read, int bytesMax)
-    {
-        byte[]? buffer = read.Detach(out int recordBytes);
-        Offset next = read.Next;
-        int bytes = buffer is null ? 0 : Gather(buffer.AsSpan(0, recordBytes), read.From, bytesMax, ref next);
-        return new BatchReadResult
-        {
-            _buffer = buffer,
-            Outcome = read.Outcome,
-            Start = read.Start,
-            End = read.End,
-            From = read.From,
-            Next = next,
-            Batches = buffer.AsMemory(0, bytes),
-        };
-    }
+    public void Dispose() => _read.Dispose();
 
     /// <summary>
     /// Moves the batches of whole records together to the beginning, as many as fit the budget; says how many bytes they are. Of a batch that reaches

@@ -47,7 +47,7 @@ internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset 
         }
 
         _ = TryAppend(writer, RecordKind.TopicCreated, default, body);
-        _ = context.Catalog.TakePartitions(partitions);
+        context.Catalog.TakePartitions(partitions);
         _topic = new Topic(name, [.. Enumerable.Range(0, partitions).Select(number => NewPartition(body.IdOf(number), number))]);
         context.Catalog.Add(_topic);
         return true;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
 using Walrus.Storage.Packs;
@@ -9,42 +10,31 @@ namespace Walrus.Storage.Topics;
 /// What is known of a partition's log without reading it: where its entries lie and how far it goes. The committer's role writes it,
 /// the flusher publishes the durable end; readers take no lock.
 /// </summary>
-internal sealed class PartitionIndex : FlushedLog
+internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset end, PartitionLayout layout) : FlushedLog
 {
     private static readonly ulong _timeStep = (ulong)Limits.StoredTimeStep.TotalMilliseconds;
 
     /// <summary>Held for every move of an end other than by an append: cuts, and the flusher, which may be about to publish what was cut.</summary>
     private readonly Lock _endGate = new();
-    private PartitionLayout _layout;
+    private PartitionLayout _layout = layout;
     private int _batchesInFile;
-    private long _start;
+    private long _start = start.Value;
     private bool _isDeleted;
-    private long _end;
-    private long _durableEnd;
+    private long _end = end.Value;
+    private long _durableEnd = end.Value;
     private long _capturedEnd;
     private StoredTimes _times = StoredTimes.None;
 
-    public PartitionIndex(PartitionId partition, Offset start, Offset end, PartitionLayout layout)
-    {
-        Partition = partition;
-        _start = start.Value;
-        RecordedStart = start;
-        Next = end;
-        _end = end.Value;
-        _durableEnd = end.Value;
-        _layout = layout;
-    }
-
-    public PartitionId Partition { get; }
+    public PartitionId Partition { get; } = partition;
 
     /// <summary>The offset that the next batch gets; ahead of <see cref="End"/> while a group is being written. For the committer's role only.</summary>
-    public Offset Next { get; private set; }
+    public Offset Next { get; private set; } = end;
 
     /// <summary>The first offset that can be read. Never decreases.</summary>
     public Offset Start => new(Volatile.Read(ref _start));
 
     /// <summary>The start that stands in the journal; ahead of <see cref="Start"/> until it is durable. For the committer's role only.</summary>
-    public Offset RecordedStart { get; set; }
+    public Offset RecordedStart { get; set; } = start;
 
     /// <summary>True once the topic's deletion stands in the journal: nothing may be written for the partition any more.</summary>
     public bool IsDeleted => Volatile.Read(ref _isDeleted);
@@ -108,7 +98,7 @@ internal sealed class PartitionIndex : FlushedLog
             run = new JournalRun(file, Next, _batchesInFile);
             _batchesInFile = 0;
             run.Add(slot, holes);
-            Replace(ref _layout, static (present, added) => present.WithRun(added), run);
+            ImmutableInterlocked.Update(ref _layout, static (present, added) => present.WithRun(added), run);
         }
         else
         {
@@ -126,10 +116,10 @@ internal sealed class PartitionIndex : FlushedLog
     /// <summary>
     /// It was written down that entries from <paramref name="from"/> on are stored from <paramref name="time"/> on. Under the committer's role.
     /// </summary>
-    public void Stored(Offset from, long time) => Replace(ref _times, static (present, mark) => present.With(mark.From, mark.Time), (From: from, Time: time));
+    public void Stored(Offset from, long time) => ImmutableInterlocked.Update(ref _times, static (present, mark) => present.With(mark.From, mark.Time), (From: from, Time: time));
 
     /// <summary>The store's clock was set back to <paramref name="now"/>.</summary>
-    public void SetBack(long now) => Replace(ref _times, static (present, latest) => present.NotAfter(latest), now);
+    public void SetBack(long now) => ImmutableInterlocked.Update(ref _times, static (present, latest) => present.NotAfter(latest), now);
 
     /// <summary>
     /// The kernel has all batches that were added. Under the committer's role. A full fence stands behind the store of the end
@@ -143,18 +133,18 @@ internal sealed class PartitionIndex : FlushedLog
 
     /// <summary>A generation's entries have moved to a pack. Called by the keeper, beside appends.</summary>
     public void Repack(Generation generation, PackedRun packed) =>
-        Replace(ref _layout, (present, added) => present.WithPacked(generation, added).From(Start), packed);
+        ImmutableInterlocked.Update(ref _layout, (present, added) => present.WithPacked(generation, added).From(Start), packed);
 
     /// <summary>Packs gave way to another, in which the partition's run is <paramref name="merged"/>, or null when none of it was alive.</summary>
     public void Repack(IReadOnlySet<PackReader> replaced, PackedRun? merged) =>
-        Replace(ref _layout, (present, added) => present.WithMerged(replaced, added).From(Start), merged);
+        ImmutableInterlocked.Update(ref _layout, (present, added) => present.WithMerged(replaced, added).From(Start), merged);
 
     /// <summary>What lies below <paramref name="start"/> is gone for good.</summary>
     public void TrimTo(Offset start)
     {
         Volatile.Write(ref _start, start.Value);
-        Replace(ref _layout, static (present, first) => present.From(first), start);
-        Replace(ref _times, static (present, first) => present.From(first), start);
+        ImmutableInterlocked.Update(ref _layout, static (present, first) => present.From(first), start);
+        ImmutableInterlocked.Update(ref _times, static (present, first) => present.From(first), start);
     }
 
     /// <summary>
@@ -172,8 +162,8 @@ internal sealed class PartitionIndex : FlushedLog
             _capturedEnd = Math.Min(_capturedEnd, end.Value);
         }
 
-        Replace(ref _layout, (present, cut) => present.CutTo(cut).From(Start), end);
-        Replace(ref _times, static (present, cut) => present.CutTo(cut), end);
+        ImmutableInterlocked.Update(ref _layout, (present, cut) => present.CutTo(cut).From(Start), end);
+        ImmutableInterlocked.Update(ref _times, static (present, cut) => present.CutTo(cut), end);
         TimedAt = null;
 
         // Readers that wait at a removed offset have to check again.
@@ -215,19 +205,5 @@ internal sealed class PartitionIndex : FlushedLog
         }
 
         Flushed.Raise();
-    }
-
-    /// <summary>Replaces an immutable state without a lock; <paramref name="change"/> is repeated when another thread was faster.</summary>
-    private static void Replace<TState, T>(ref TState state, Func<TState, T, TState> change, T argument)
-        where TState : class
-    {
-        TState seen;
-        TState changed;
-        do
-        {
-            seen = Volatile.Read(ref state);
-            changed = change(seen, argument);
-        }
-        while (!ReferenceEquals(Interlocked.CompareExchange(ref state, changed, seen), seen));
     }
 }

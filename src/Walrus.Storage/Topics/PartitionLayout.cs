@@ -29,12 +29,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     /// </summary>
     public PartitionLayout WithPacked(Generation generation, PackedRun run)
     {
-        int at = 0;
-        while (at < Journaled.Length && Journaled[at].File.Generation != generation)
-        {
-            at++;
-        }
-
+        int at = Journaled.TakeWhile(journaled => journaled.File.Generation != generation).Count();
         return at == Journaled.Length
             ? this
             : this with { Packed = Packed.Add(run.CutTo(Journaled[at].Next)), Journaled = Journaled.RemoveAt(at) };
@@ -43,11 +38,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     /// <summary>The runs of <paramref name="replaced"/> packs, which lie side by side, are now <paramref name="merged"/>.</summary>
     public PartitionLayout WithMerged(IReadOnlySet<PackReader> replaced, PackedRun? merged)
     {
-        int at = 0;
-        while (at < Packed.Length && !replaced.Contains(Packed[at].Pack))
-        {
-            at++;
-        }
+        int at = Packed.TakeWhile(run => !replaced.Contains(run.Pack)).Count();
 
         // None left: all of them were trimmed or cut while the packs were merged.
         if (at == Packed.Length)
@@ -93,18 +84,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     }
 
     /// <summary>The run of that journal file, null when the partition has none there.</summary>
-    public JournalRun? FindRun(JournalFile file)
-    {
-        foreach (JournalRun run in Journaled)
-        {
-            if (ReferenceEquals(run.File, file))
-            {
-                return run;
-            }
-        }
-
-        return null;
-    }
+    public JournalRun? FindRun(JournalFile file) => Journaled.FirstOrDefault(run => ReferenceEquals(run.File, file));
 }
 
 /// <summary>A partition's run in a pack: a row of its footer, as far as it was not cut.</summary>

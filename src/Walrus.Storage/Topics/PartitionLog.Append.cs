@@ -32,11 +32,6 @@ public sealed partial class PartitionLog
     /// <exception cref="StorageException">As there.</exception>
     public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<NewEntry> batch, ProducerStamp producer, CancellationToken cancellationToken = default)
     {
-        if (batch.IsEmpty)
-        {
-            throw new ArgumentException("A batch has at least one entry.", nameof(batch));
-        }
-
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();
         return Cancellable(Staging.Append(batch, producer, blocks: false), cancellationToken);
@@ -51,11 +46,6 @@ public sealed partial class PartitionLog
     /// <exception cref="StorageException">As there.</exception>
     public AppendResult Append(ReadOnlySpan<NewEntry> batch)
     {
-        if (batch.IsEmpty)
-        {
-            throw new ArgumentException("A batch has at least one entry.", nameof(batch));
-        }
-
         ThrowIfNotAppendable();
         return SyncWait.For(Staging.Append(batch, producer: null, blocks: true));
     }

@@ -51,20 +51,12 @@ public sealed partial class PartitionLog
     /// begins at <see cref="Start"/>. Cancelling stops only the wait.
     /// </summary>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
-    public async ValueTask<bool> DeleteCursorAsync(CursorName name, CancellationToken cancellationToken = default)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        ThrowIfNotWritable();
-        return await _context.Committer.RunAsync(new DeleteCursorCommand(this, name, _context), cancellationToken);
-    }
+    public ValueTask<bool> DeleteCursorAsync(CursorName name, CancellationToken cancellationToken = default) =>
+        RunAsync(new DeleteCursorCommand(this, name, _context), cancellationToken);
 
     /// <summary>As <see cref="DeleteCursorAsync"/>, blocking.</summary>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
-    public bool DeleteCursor(CursorName name)
-    {
-        ThrowIfNotWritable();
-        return _context.Committer.Run(new DeleteCursorCommand(this, name, _context));
-    }
+    public bool DeleteCursor(CursorName name) => Run(new DeleteCursorCommand(this, name, _context));
 
     internal Cursor? FindCursor(CursorName name) => _cursors.GetValueOrDefault(name);
 

@@ -19,21 +19,13 @@ public sealed partial class PartitionLog
     /// <paramref name="end"/> lies below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.
     /// </exception>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
-    public async ValueTask<CutResult> CutAsync(Offset end, CancellationToken cancellationToken = default)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        ThrowIfNotWritable();
-        return await _context.Committer.RunAsync(new CutCommand(this, end, _context), cancellationToken);
-    }
+    public ValueTask<CutResult> CutAsync(Offset end, CancellationToken cancellationToken = default) =>
+        RunAsync(new CutCommand(this, end, _context), cancellationToken);
 
     /// <summary>As <see cref="CutAsync"/>, blocking.</summary>
     /// <exception cref="CutRefusedException">
     /// <paramref name="end"/> lies below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.
     /// </exception>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
-    public CutResult Cut(Offset end)
-    {
-        ThrowIfNotWritable();
-        return _context.Committer.Run(new CutCommand(this, end, _context));
-    }
+    public CutResult Cut(Offset end) => Run(new CutCommand(this, end, _context));
 }

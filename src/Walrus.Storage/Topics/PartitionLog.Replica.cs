@@ -57,12 +57,7 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="StoreCorruptException">What is stored there is damaged; it is never skipped.</exception>
     /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
-    public BatchReadResult ReadBatches(Offset from, int bytesMax, Visibility visibility)
-    {
-        ThrowIfDeleted();
-        using ReadResult read = _reader.Read(from, bytesMax, visibility);
-        return BatchReadResult.Of(read, bytesMax);
-    }
+    public BatchReadResult ReadBatches(Offset from, int bytesMax, Visibility visibility) => new(Read(from, bytesMax, visibility), bytesMax);
 
     /// <summary>As <see cref="ReadBatches"/>, but batches compressed with one of Kafka's codecs stay compressed, unless only part of one is returned.</summary>
     /// <exception cref="StoreCorruptException">What is stored there is damaged; it is never skipped.</exception>
@@ -70,8 +65,8 @@ public sealed partial class PartitionLog
     public BatchReadResult ReadStoredBatches(Offset from, int bytesMax, Visibility visibility)
     {
         ThrowIfDeleted();
-        using ReadResult read = _reader.Read(from, bytesMax, visibility, mayBeCompressed: _context.Writer.Level >= StoreLevels.Compression);
-        return BatchReadResult.Of(read, bytesMax);
+        bool mayBeCompressed = _context.Writer.Level >= StoreLevels.Compression;
+        return new BatchReadResult(_reader.Read(from, bytesMax, visibility, mayBeCompressed), bytesMax);
     }
 
     /// <summary>

@@ -8,30 +8,25 @@ public sealed partial class PartitionLog
 {
     /// <summary>As <see cref="SealSegmentAsync"/>, blocking.</summary>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
-    public SegmentSpan SealSegment(SegmentNumber expected)
-    {
-        ThrowIfNotWritable();
-        return _context.Committer.Run(new SealSegmentCommand(this, expected, _context));
-    }
+    public SegmentSpan SealSegment(SegmentNumber expected) => Run(new SealSegmentCommand(this, expected, _context));
 
     /// <summary>As <see cref="TrimAsync"/>, blocking.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond the end.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
-    public Offset Trim(Offset start)
-    {
-        ThrowIfNotWritable();
-        return _context.Committer.Run(NewTrim(start));
-    }
+    public Offset Trim(Offset start) => Run(NewTrim(start));
 
     /// <summary>Gives up what lies below <paramref name="start"/>, blocking, unless the partition was cut since it had <paramref name="cuts"/>.</summary>
-    internal void Trim(Offset start, CutHistory cuts)
+    internal void Trim(Offset start, CutHistory cuts) => _ = Run(new TrimCommand(this, start, _context, cuts));
+
+    private T Run<T>(JournalCommand<T> command)
     {
         ThrowIfNotWritable();
-        _ = _context.Committer.Run(new TrimCommand(this, start, _context, cuts));
+        return _context.Committer.Run(command);
     }
 
     private TrimCommand NewTrim(Offset start)
     {
+        ThrowIfNotWritable();
         Offset end = End;
         return start <= end
             ? new TrimCommand(this, start, _context)

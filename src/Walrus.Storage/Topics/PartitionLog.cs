@@ -81,11 +81,6 @@ public sealed partial class PartitionLog
     /// <exception cref="ArgumentException">The batch is empty.</exception>
     public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<NewEntry> batch, CancellationToken cancellationToken = default)
     {
-        if (batch.IsEmpty)
-        {
-            throw new ArgumentException("A batch has at least one entry.", nameof(batch));
-        }
-
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNotAppendable();
         return Cancellable(Staging.Append(batch, producer: null, blocks: false), cancellationToken);
@@ -251,12 +246,8 @@ public sealed partial class PartitionLog
     /// Rollover: seals the open segment at its exact end and opens the next. Does nothing when the open segment is not
     /// <paramref name="expected"/> any more (a retry) or has no entry. Returns the segment then open; durable as the fsync schedule says.
     /// </summary>
-    public async ValueTask<SegmentSpan> SealSegmentAsync(SegmentNumber expected, CancellationToken cancellationToken = default)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        ThrowIfNotWritable();
-        return await _context.Committer.RunAsync(new SealSegmentCommand(this, expected, _context), cancellationToken);
-    }
+    public ValueTask<SegmentSpan> SealSegmentAsync(SegmentNumber expected, CancellationToken cancellationToken = default) =>
+        RunAsync(new SealSegmentCommand(this, expected, _context), cancellationToken);
 
     /// <summary>
     /// Removes all entries below <paramref name="start"/> and returns the new start: reads below it are out of range from now on, and their space is freed in
@@ -264,12 +255,8 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond the end.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
-    public async ValueTask<Offset> TrimAsync(Offset start, CancellationToken cancellationToken = default)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        ThrowIfNotWritable();
-        return await _context.Committer.RunAsync(NewTrim(start), cancellationToken);
-    }
+    public async ValueTask<Offset> TrimAsync(Offset start, CancellationToken cancellationToken = default) =>
+        await RunAsync(NewTrim(start), cancellationToken);
 
     internal Offset VisibleEnd(Visibility visibility) => Index.VisibleEnd(visibility);
 
@@ -277,6 +264,13 @@ public sealed partial class PartitionLog
     {
         _context.Health.ThrowIfNotWritable();
         ThrowIfDeleted();
+    }
+
+    private async ValueTask<T> RunAsync<T>(JournalCommand<T> command, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        ThrowIfNotWritable();
+        return await _context.Committer.RunAsync(command, cancellationToken);
     }
 
     private void ThrowIfNotAppendable()

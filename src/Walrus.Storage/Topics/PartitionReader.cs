@@ -58,31 +58,14 @@ internal sealed partial class PartitionReader(PartitionIndex index, TopicName to
         }
 
         using ReadResult read = Read(at, bytesMax: 1, visibility);
-        int count = read.CountEntries();
-        if (count == 0)
-        {
-            return null;
-        }
-
-        var entries = new Entry[read.Bytes <= Limits.EntryCacheBatchBytesMax ? count : 1];
-        int taken = 0;
-        foreach (EntryView entry in read.Entries)
-        {
-            entries[taken++] = entry.ToEntry();
-            if (taken == entries.Length)
-            {
-                break;
-            }
-        }
-
-        Invariant.Holds(taken == entries.Length, "a checked batch holds the entries that its header counts");
+        Entry[] entries = read.FirstEntries(read.Bytes <= Limits.EntryCacheBatchBytesMax ? int.MaxValue : 1);
         if (entries.Length > 1 && ReferenceEquals(index.Layout.Cuts, cuts))
         {
             // Read between two looks at the same history, so it is of that one.
             cache.Keep(index.Partition, cuts, entries);
         }
 
-        return entries[0];
+        return entries is [var first, ..] ? first : null;
     }
 
     private static JournalRun? FindJournaled(PartitionLayout layout, Offset from)
@@ -300,21 +283,9 @@ internal sealed partial class PartitionReader(PartitionIndex index, TopicName to
     private bool IsPresent(PackedRun packed)
     {
         Interlocked.MemoryBarrier();
-        if (packed.Next <= index.Start)
-        {
-            // Trimmed: the start moves before the layout, and from then on the run's blocks may be given back.
-            return false;
-        }
 
-        foreach (PackedRun run in index.Layout.Packed)
-        {
-            if (ReferenceEquals(run, packed))
-            {
-                return true;
-            }
-        }
-
-        return false;
+        // A trim moves the start before the layout, and from then on the run's blocks may be given back.
+        return packed.Next > index.Start && index.Layout.Packed.Contains(packed);
     }
 
     private static long FindPlace(PackedRun packed, Offset from) =>

@@ -48,18 +48,17 @@ public sealed class ReadResult : IDisposable
     public EntryViews Entries => new(_buffer.AsSpan(0, _bytes), From, Next);
 
     /// <summary>Copies of the entries, which own their memory. To be called before <see cref="Dispose"/>.</summary>
-    public Entry[] ToEntries()
-    {
-        if (_buffer is null)
-        {
-            return [];
-        }
+    public Entry[] ToEntries() => FirstEntries(int.MaxValue);
 
-        var entries = new Entry[CountEntries()];
-        int taken = 0;
-        foreach (EntryView entry in Entries)
+    /// <summary>The same for the first entries only.</summary>
+    internal Entry[] FirstEntries(int countMax)
+    {
+        var entries = new Entry[Math.Min(CountEntries(), countMax)];
+        EntryViews.Enumerator views = Entries.GetEnumerator();
+        for (int i = 0; i < entries.Length; i++)
         {
-            entries[taken++] = entry.ToEntry();
+            Invariant.Holds(views.MoveNext(), "a checked batch holds the entries that its header counts");
+            entries[i] = views.Current.ToEntry();
         }
 
         return entries;
@@ -103,15 +102,8 @@ public sealed class ReadResult : IDisposable
         }
     }
 
-    /// <summary>Gives the buffer with its records away; null when nothing was read. This result has no entries any more.</summary>
-    internal byte[]? Detach(out int bytes)
-    {
-        bytes = _bytes;
-        byte[]? buffer = _buffer;
-        _buffer = null;
-        _bytes = 0;
-        return buffer;
-    }
+    /// <summary>The records themselves; a caller that changes them reads no entries afterwards.</summary>
+    internal Memory<byte> Records => _buffer.AsMemory(0, _bytes);
 
     /// <summary>Lets go of what, but for the first entry, lies at or beyond <paramref name="until"/> or passes so many bytes of keys and values.</summary>
     internal void Clamp(int bytesMax, Offset until)

@@ -41,22 +41,27 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     /// before. Nothing is staged when it throws.
     /// </summary>
     /// <exception cref="EntryTooLargeException">They are too many, too large, or one has too many headers.</exception>
-    /// <exception cref="ArgumentException">A header has no name, or one that is no text.</exception>
-    public ValueTask<AppendResult> Append(ReadOnlySpan<NewEntry> entries, ProducerStamp? producer, bool blocks)
+    /// <exception cref="ArgumentException">There is no entry, or a header has no name, or one that is no text.</exception>
+    public ValueTask<AppendResult> Append(ReadOnlySpan<NewEntry> batch, ProducerStamp? producer, bool blocks)
     {
-        if (entries.Length > Limits.BatchEntriesMax)
+        if (batch.IsEmpty)
         {
-            throw new EntryTooLargeException("The batch's entry count", entries.Length, Limits.BatchEntriesMax);
+            throw new ArgumentException("A batch has at least one entry.", nameof(batch));
+        }
+
+        if (batch.Length > Limits.BatchEntriesMax)
+        {
+            throw new EntryTooLargeException("The batch's entry count", batch.Length, Limits.BatchEntriesMax);
         }
 
         long total = 0;
-        foreach (ref readonly NewEntry entry in entries)
+        foreach (ref readonly NewEntry entry in batch)
         {
             total += BatchBuilder.EntryBytesMax(entry);
         }
 
         CheckSize(total, "The batch");
-        return Append(new AppendedEntries(entries), (int)total, producer, blocks);
+        return Append(new AppendedEntries(batch), (int)total, producer, blocks);
     }
 
     /// <summary>The committer takes <paramref name="batch"/>: no more appends join it.</summary>

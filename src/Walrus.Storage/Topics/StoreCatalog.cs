@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Walrus.Storage.Format;
 using Walrus.Storage.Topics.Times;
 using Walrus.Storage.Topics.Values;
@@ -15,14 +16,13 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
 {
     private readonly ConcurrentDictionary<TopicName, Topic> _topics = new();
     private readonly ConcurrentDictionary<PartitionId, PartitionLog> _partitions = new();
-    private readonly Lock _packGate = new();
-    private readonly List<PackPublishedBody> _packs = [];
     private readonly long _checkpointBytesMax = Math.Min(journalFileBytes / Limits.CheckpointShareOfFile, BytesWithPacksMax(journalFileBytes, reserveBytes));
 
     // More than the share above, so that topics and cursors can not take the last room from packs.
     private readonly long _checkpointBytesWithPacksMax = BytesWithPacksMax(journalFileBytes, reserveBytes);
     private long _checkpointBytes;
-
+    private volatile ImmutableList<PackPublishedBody> _packs = [];
+    private ulong _nextPack = 1;
     /// <summary>The clock by which entries age; null when ages are not needed.</summary>
     public StoreClock? Clock { get; init; }
 
@@ -32,9 +32,6 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// <summary>The id that the next partition gets.</summary>
     public PartitionId NextPartition { get; private set; } = new(1);
 
-    /// <summary>The id that the next pack gets.</summary>
-    public PackId NextPack { get; private set; } = new(1);
-
     /// <summary>All topics, in no order, and no snapshot.</summary>
     public IEnumerable<Topic> Unordered => _topics.Select(pair => pair.Value);
 
@@ -43,42 +40,21 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
 
     public int TopicCount => _topics.Count;
 
-    public int PackCount
-    {
-        get
-        {
-            lock (_packGate)
-            {
-                return _packs.Count;
-            }
-        }
-    }
+    public int PackCount => _packs.Count;
 
     public Topic? Find(TopicName name) => _topics.GetValueOrDefault(name);
 
     /// <summary>Takes the ids of a new topic's partitions.</summary>
-    public PartitionId TakePartitions(int count)
-    {
-        PartitionId first = NextPartition;
-        NextPartition = new PartitionId(first.Value + (uint)count);
-        return first;
-    }
+    public void TakePartitions(int count) => NextPartition = new PartitionId(NextPartition.Value + (uint)count);
 
-    public PackId TakePack()
-    {
-        lock (_packGate)
-        {
-            PackId id = NextPack;
-            NextPack = new PackId(id.Value + 1);
-            return id;
-        }
-    }
+    /// <summary>Takes the id of a new pack. Thread-safe.</summary>
+    public PackId TakePack() => new(Interlocked.Increment(ref _nextPack) - 1);
 
     /// <summary>Sets the counters that recovery found.</summary>
     public void RestoreCounters(PartitionId nextPartition, PackId nextPack)
     {
         NextPartition = nextPartition;
-        NextPack = nextPack;
+        _nextPack = nextPack.Value;
     }
 
     /// <summary>All partitions, those of deleted topics included until their deletion is durable.</summary>
@@ -112,24 +88,12 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// <summary>Packs gave way to another one, or to none.</summary>
     public void Replace(in PacksReplacedBody replaced)
     {
-        lock (_packGate)
-        {
-            IReadOnlyList<PackId> gone = replaced.Replaced;
-            _ = _packs.RemoveAll(pack => gone.Contains(pack.Pack));
-            if (replaced.By is { } by)
-            {
-                _packs.Add(by);
-            }
-        }
+        IReadOnlyList<PackId> gone = replaced.Replaced;
+        ImmutableList<PackPublishedBody> left = _packs.RemoveAll(pack => gone.Contains(pack.Pack));
+        _packs = replaced.By is { } by ? left.Add(by) : left;
     }
 
-    public void Add(in PackPublishedBody pack)
-    {
-        lock (_packGate)
-        {
-            _packs.Add(pack);
-        }
-    }
+    public void Add(in PackPublishedBody pack) => _packs = _packs.Add(pack);
 
     /// <summary>
     /// Reserves bytes in the checkpoint; false when it would outgrow its share of a journal file. What is essential may take some of the room that is kept for
@@ -178,11 +142,10 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// <summary>Everything, as a checkpoint writes it. Under the committer's role.</summary>
     public IEnumerable<CheckpointItem> Checkpoint()
     {
-        (PackPublishedBody[] packs, PackId nextPack) = SnapshotPacks();
         int spansMax = SpansMax();
         IEnumerable<CheckpointTopic> topics = _topics.Values.Select(
             topic => new CheckpointTopic(topic.Name, topic.Retention, [.. topic.Partitions.Select(log => OfPartition(log, spansMax))]));
-        return new Checkpoint(NextPartition, nextPack, Values.All, packs, topics) { Clock = Clock?.Instant }.Items();
+        return new Checkpoint(NextPartition, new PackId(Volatile.Read(ref _nextPack)), Values.All, _packs, topics) { Clock = Clock?.Instant }.Items();
     }
 
     /// <summary>
@@ -191,14 +154,6 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     /// </summary>
     private static long BytesWithPacksMax(long fileBytes, int reserveBytes) =>
         Math.Max(0, (fileBytes / 2) - Math.Max(fileBytes / 8, reserveBytes) - JournalFileHeader.Bytes - TimeMarks.RecordBytes);
-
-    private (PackPublishedBody[] Packs, PackId NextPack) SnapshotPacks()
-    {
-        lock (_packGate)
-        {
-            return ([.. _packs], NextPack);
-        }
-    }
 
     /// <summary>
     /// How many times there is room for of each partition: what else a checkpoint holds goes first. With none, entries are as old as they say themselves when

@@ -23,19 +23,7 @@ public sealed class Topic
     }
 
     /// <summary>How much all its partitions hold together.</summary>
-    public LogStatistics Statistics
-    {
-        get
-        {
-            LogStatistics all = default;
-            foreach (PartitionLog partition in Partitions)
-            {
-                all += partition.Statistics;
-            }
-
-            return all;
-        }
-    }
+    public LogStatistics Statistics => Partitions.Aggregate(default(LogStatistics), static (sum, partition) => sum + partition.Statistics);
 
     /// <summary>Its partitions in order; never empty, never changing.</summary>
     public IReadOnlyList<PartitionLog> Partitions { get; }

@@ -43,7 +43,7 @@ internal static class ReplicaCheck
             BatchFault fault = BatchCheck.VerifyEntries(batch);
             if (fault == BatchFault.Compressed && rules.MayBeCompressed)
             {
-                if (decompressor is not null && !Inflates(decompressor, batch, header))
+                if (decompressor?.Inflates(batch, header) == false)
                 {
                     return "its compressed entries cannot be read";
                 }
@@ -73,11 +73,5 @@ internal static class ReplicaCheck
 
         recordBytes = (int)Math.Min(bytes, int.MaxValue);
         return null;
-    }
-
-    private static bool Inflates(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, in BatchHeader header)
-    {
-        using RecordBuffer room = new();
-        return decompressor.TryDecompress(batch, header, room) == DecompressFault.None;
     }
 }

@@ -26,16 +26,9 @@ internal sealed class StoredTimes
     /// </summary>
     public StoredTimes With(Offset from, long time)
     {
-        int kept = _spans.Length;
-        while (kept > 0 && _spans[kept - 1].From >= from)
+        var spans = new List<StoredSpan>(_spans.Length + 1);
+        foreach (StoredSpan span in CutTo(from)._spans)
         {
-            kept--;
-        }
-
-        var spans = new List<StoredSpan>(kept + 1);
-        for (int i = 0; i < kept; i++)
-        {
-            StoredSpan span = _spans[i];
             if (spans.Count > 0 && (span.Last - spans[^1].Begin) * Limits.StoredTimeShare <= time - span.Last)
             {
                 spans[^1] = spans[^1] with { Last = Math.Max(span.Last, spans[^1].Last) };
@@ -65,12 +58,7 @@ internal sealed class StoredTimes
     /// <summary>Without what speaks of entries at and beyond <paramref name="end"/>.</summary>
     public StoredTimes CutTo(Offset end)
     {
-        int kept = _spans.Length;
-        while (kept > 0 && _spans[kept - 1].From >= end)
-        {
-            kept--;
-        }
-
+        int kept = Array.FindLastIndex(_spans, span => span.From < end) + 1;
         return kept == _spans.Length ? this : new StoredTimes(_spans[..kept]);
     }
 
