@@ -167,7 +167,9 @@ internal sealed class JournalWriter(
     public Span<byte> Begin(int recordBytes)
     {
         int padded = RecordFrame.PaddedBytes(recordBytes);
-        if (_next + padded - Current.Written > Limits.JournalStageBytes)
+
+        // A drain may have ended in the middle of a record. Recovery needs that one whole from the stage, so its drained beginning is not overwritten.
+        if (_next + padded - Current.Written > Limits.JournalStageBytes - Limits.JournalStagedRecordBytesMax)
         {
             Current.Publish(_next);
             Current.DrainPages();

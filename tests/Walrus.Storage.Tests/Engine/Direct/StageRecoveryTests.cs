@@ -38,7 +38,55 @@ public sealed class StageRecoveryTests
         }
     }
 
-    /// <summary>What makes the test above one of the stage: without its file the newest entries are not there.</summary>
+    /// <summary>The journal file is written by whole pages, so it may hold only the beginning of a record. The stage must keep all of that record.</summary>
+    [Theory]
+    [InlineData(700)]
+    [InlineData(1_000)]
+    [InlineData(1_500)]
+    [InlineData(3_000)]
+    [InlineData(5_000)]
+    [InlineData(40_000)]
+    public async Task Reopen_AfterAKillWhileAppendsWaitedForASlowDisk_HoldsAllThatWasAcknowledged(int valueBytes)
+    {
+        SimFileSystem disk = new();
+        GateFileSystem gate = new(disk);
+        using TestStore store = new(Place.New(PlaceKind.Simulated), gate) { Fsync = FsyncSchedule.NoFsync, FileBytes = 16 * 1024 * 1024 };
+        (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
+        using ManualResetEventSlim hangs = new();
+        using ManualResetEventSlim goesOn = new();
+        gate.BeforeWrite = (path, position) =>
+        {
+            if (!path.EndsWith("stage", StringComparison.Ordinal) && position >= Limits.JournalDrainBytes / 2)
+            {
+                hangs.Set();
+                goesOn.Wait(TestStore.Patience).ShouldBeTrue();
+            }
+        };
+        int done = 0;
+        Thread writer = new(() =>
+        {
+            while (!goesOn.IsSet)
+            {
+                _ = log.Append(TestLog.Value(done, valueBytes));
+                _ = Interlocked.Increment(ref done);
+            }
+        });
+        writer.Start();
+        SpinWait.SpinUntil(() => hangs.IsSet && writer.ThreadState.HasFlag(ThreadState.WaitSleepJoin), TestStore.Patience).ShouldBeTrue();
+        int acknowledged = Volatile.Read(ref done);
+        SimFileSystem left = disk.Kill();
+        goesOn.Set();
+        writer.Join();
+        await engine.DisposeAsync().Within();
+
+        using TestStore killed = new(Place.New(PlaceKind.Simulated), left) { Fsync = FsyncSchedule.NoFsync, FileBytes = 16 * 1024 * 1024 };
+        (LogEngine recovered, PartitionLog recoveredLog) = await killed.OpenLogAsync();
+        await using LogEngine heldRecovered = recovered;
+        recoveredLog.End.Value.ShouldBeGreaterThanOrEqualTo(acknowledged);
+        recoveredLog.ShouldHold((int)recoveredLog.End.Value, valueBytes);
+    }
+
+    /// <summary>What makes the first test one of the stage: without its file the newest entries are not there.</summary>
     [Fact]
     public async Task Reopen_AfterAKillWithoutTheStage_LacksTheNewest()
     {

@@ -14,6 +14,9 @@ internal sealed class GateFileSystem(IFileSystem inner) : IFileSystem
     /// <summary>Flushes of journal files that were let through or wait.</summary>
     public int Flushes => Volatile.Read(ref _flushes);
 
+    /// <summary>Called before each write to a journal file or the stage, with its path and position; it may block, like a disk that hangs.</summary>
+    public Action<string, long>? BeforeWrite { get; set; }
+
     /// <summary>From now on each flush of a journal file waits for <see cref="Release"/>.</summary>
     public void Hold() => Volatile.Write(ref _gate, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
@@ -60,7 +63,11 @@ internal sealed class GateFileSystem(IFileSystem inner) : IFileSystem
 
         public bool LinksFlush => inner.LinksFlush;
 
-        public void Write(long position, ReadOnlySpan<byte> bytes) => inner.Write(position, bytes);
+        public void Write(long position, ReadOnlySpan<byte> bytes)
+        {
+            gate.BeforeWrite?.Invoke(Path, position);
+            inner.Write(position, bytes);
+        }
 
         public void Read(long position, Span<byte> into) => inner.Read(position, into);
 
