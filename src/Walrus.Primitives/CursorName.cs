@@ -12,15 +12,9 @@ public readonly record struct CursorName
 
     /// <summary>Checks and wraps <paramref name="value"/>.</summary>
     /// <exception cref="ArgumentException">The name breaks the rule above; use <see cref="TryParse"/> for names from outside.</exception>
-    public CursorName(string value)
-    {
-        if (!NameRules.IsName(value))
-        {
-            throw new ArgumentException($"'{value}' is not a cursor name: {NameRules.NameRule}.", nameof(value));
-        }
-
-        _value = value;
-    }
+    public CursorName(string value) => _value = NameRules.IsName(value)
+        ? value
+        : throw new ArgumentException($"'{value}' is not a cursor name: {NameRules.NameRule}.", nameof(value));
 
     /// <summary>The name; empty only for <c>default</c>, which no cursor has.</summary>
     public string Value => _value ?? string.Empty;
@@ -37,14 +31,9 @@ public readonly record struct CursorName
     /// <summary>False when <paramref name="value"/> is not a cursor name.</summary>
     public static bool TryParse([NotNullWhen(true)] string? value, out CursorName name)
     {
-        if (value is null || !NameRules.IsName(value))
-        {
-            name = default;
-            return false;
-        }
-
-        name = new CursorName(value);
-        return true;
+        bool isValid = NameRules.IsName(value);
+        name = isValid ? new CursorName(value!) : default;
+        return isValid;
     }
 
     /// <summary>The name itself.</summary>

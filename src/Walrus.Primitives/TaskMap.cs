@@ -27,8 +27,6 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
         return waiter.Begin(task, with);
     }
 
-    private void Return(Waiter waiter) => _ = _free.Keep(waiter);
-
     /// <summary>One task on its way. Goes back when its result is taken, which is once.</summary>
     private sealed class Waiter : IValueTaskSource<TTo>
     {
@@ -62,7 +60,7 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
             finally
             {
                 _core.Reset();
-                _owner.Return(this);
+                _ = _owner._free.Keep(this);
             }
         }
 

@@ -15,15 +15,9 @@ public readonly record struct TopicName
 
     /// <summary>Checks and wraps <paramref name="value"/>.</summary>
     /// <exception cref="ArgumentException">The name breaks the rule above; use <see cref="TryParse"/> for names from outside.</exception>
-    public TopicName(string value)
-    {
-        if (!NameRules.IsName(value))
-        {
-            throw new ArgumentException($"'{value}' is not a topic name: {NameRules.NameRule}.", nameof(value));
-        }
-
-        _value = value;
-    }
+    public TopicName(string value) => _value = NameRules.IsName(value)
+        ? value
+        : throw new ArgumentException($"'{value}' is not a topic name: {NameRules.NameRule}.", nameof(value));
 
     /// <summary>The name; empty only for <c>default</c>, which no topic has.</summary>
     public string Value => _value ?? string.Empty;
@@ -43,14 +37,9 @@ public readonly record struct TopicName
     /// <summary>False when <paramref name="value"/> is not a topic name. Internal names parse: to reject them, check <see cref="IsInternal"/>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? value, out TopicName name)
     {
-        if (value is null || !NameRules.IsName(value))
-        {
-            name = default;
-            return false;
-        }
-
-        name = new TopicName(value);
-        return true;
+        bool isValid = NameRules.IsName(value);
+        name = isValid ? new TopicName(value!) : default;
+        return isValid;
     }
 
     /// <summary>The name itself.</summary>

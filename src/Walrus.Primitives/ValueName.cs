@@ -12,15 +12,9 @@ public readonly record struct ValueName
 
     /// <summary>Checks and wraps <paramref name="value"/>.</summary>
     /// <exception cref="ArgumentException">The name breaks the rule above; use <see cref="TryParse"/> for names from outside.</exception>
-    public ValueName(string value)
-    {
-        if (!NameRules.IsPlain(value))
-        {
-            throw new ArgumentException($"'{value}' is not a value's name: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(value));
-        }
-
-        _value = value;
-    }
+    public ValueName(string value) => _value = NameRules.IsPlain(value)
+        ? value
+        : throw new ArgumentException($"'{value}' is not a value's name: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(value));
 
     /// <summary>The name; empty only for <c>default</c>, which no value has.</summary>
     public string Value => _value ?? string.Empty;
@@ -28,14 +22,9 @@ public readonly record struct ValueName
     /// <summary>False when <paramref name="value"/> is not a value's name.</summary>
     public static bool TryParse([NotNullWhen(true)] string? value, out ValueName name)
     {
-        if (value is null || !NameRules.IsPlain(value))
-        {
-            name = default;
-            return false;
-        }
-
-        name = new ValueName(value);
-        return true;
+        bool isValid = NameRules.IsPlain(value);
+        name = isValid ? new ValueName(value!) : default;
+        return isValid;
     }
 
     /// <summary>The name itself.</summary>

@@ -41,19 +41,19 @@ public ref struct SpanReader(ReadOnlySpan<byte> from)
     }
 
     /// <summary>One byte.</summary>
-    public byte Byte() => Take(sizeof(byte)) is [var value] ? value : (byte)0;
+    public byte Byte() => Bytes(sizeof(byte)) is [var value] ? value : (byte)0;
 
     /// <summary>Two bytes.</summary>
-    public ushort UInt16() => Take(sizeof(ushort)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : (ushort)0;
+    public ushort UInt16() => Bytes(sizeof(ushort)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : (ushort)0;
 
     /// <summary>Four bytes.</summary>
-    public uint UInt32() => Take(sizeof(uint)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt32LittleEndian(bytes) : 0;
+    public uint UInt32() => Bytes(sizeof(uint)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt32LittleEndian(bytes) : 0;
 
     /// <summary>Four bytes.</summary>
     public int Int32() => unchecked((int)UInt32());
 
     /// <summary>Eight bytes.</summary>
-    public ulong UInt64() => Take(sizeof(ulong)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt64LittleEndian(bytes) : 0;
+    public ulong UInt64() => Bytes(sizeof(ulong)) is { IsEmpty: false } bytes ? BinaryPrimitives.ReadUInt64LittleEndian(bytes) : 0;
 
     /// <summary>Eight bytes.</summary>
     public long Int64() => unchecked((long)UInt64());
@@ -62,22 +62,20 @@ public ref struct SpanReader(ReadOnlySpan<byte> from)
     public Guid Guid()
     {
         const int guidBytes = 16;
-        return Take(guidBytes) is { IsEmpty: false } bytes ? new Guid(bytes, bigEndian: true) : System.Guid.Empty;
+        return Bytes(guidBytes) is { IsEmpty: false } bytes ? new Guid(bytes, bigEndian: true) : System.Guid.Empty;
     }
 
     /// <summary>So many bytes; fewer, or a negative number, fail. Borrowed from what is read.</summary>
-    public ReadOnlySpan<byte> Bytes(int count) => Take(count);
-
-    private ReadOnlySpan<byte> Take(int bytes)
+    public ReadOnlySpan<byte> Bytes(int count)
     {
-        if (bytes < 0 || bytes > _rest.Length)
+        if (count < 0 || count > _rest.Length)
         {
             Fail();
             return default;
         }
 
-        ReadOnlySpan<byte> taken = _rest[..bytes];
-        _rest = _rest[bytes..];
+        ReadOnlySpan<byte> taken = _rest[..count];
+        _rest = _rest[count..];
         return taken;
     }
 }

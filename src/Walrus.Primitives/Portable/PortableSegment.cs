@@ -17,16 +17,10 @@ public readonly record struct PortableSegment(Guid Topic, PartitionNumber Partit
     /// <summary>Bytes of the header, which come first in the file.</summary>
     public const int HeaderBytes = 64;
 
-    private const int TopicAt = 8;
-    private const int PartitionAt = 24;
-    private const int SegmentAt = 28;
-    private const int EpochAt = 32;
-    private const int FirstAt = 40;
     private const int ChecksumAt = HeaderBytes - sizeof(uint);
 
-    private static ReadOnlySpan<byte> Magic => "WSEG"u8;
-
-    private static ReadOnlySpan<byte> VersionAndReserved => [1, 0, 0, 0];
+    /// <summary>The magic, version 1 and three reserved bytes.</summary>
+    private static ReadOnlySpan<byte> Beginning => "WSEG\u0001\0\0\0"u8;
 
     /// <summary>The name of the file with the entries up to <paramref name="end"/>, in a folder of the topic's own.</summary>
     public string FileName(Offset end) => string.Create(CultureInfo.InvariantCulture, $"{Partition}-{Segment}.{Epoch}-{First}-{end}.segment");
@@ -35,15 +29,14 @@ public readonly record struct PortableSegment(Guid Topic, PartitionNumber Partit
     /// <param name="into">At least <see cref="HeaderBytes"/>.</param>
     public void Write(Span<byte> into)
     {
-        into = into[..HeaderBytes];
-        into.Clear();
-        Magic.CopyTo(into);
-        VersionAndReserved.CopyTo(into[Magic.Length..]);
-        _ = Topic.TryWriteBytes(into[TopicAt..], bigEndian: true, out _);
-        BinaryPrimitives.WriteInt32LittleEndian(into[PartitionAt..], Partition.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(into[SegmentAt..], Segment.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(into[EpochAt..], Epoch.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(into[FirstAt..], First.Value);
+        into[..HeaderBytes].Clear();
+        SpanWriter writer = new(into);
+        writer.Bytes(Beginning);
+        writer.Guid(Topic);
+        writer.Int32(Partition.Value);
+        writer.Int32(Segment.Value);
+        writer.Int64(Epoch.Value);
+        writer.Int64(First.Value);
         BinaryPrimitives.WriteUInt32LittleEndian(into[ChecksumAt..], Crc32C.Compute(into[..ChecksumAt]));
     }
 
@@ -51,22 +44,24 @@ public readonly record struct PortableSegment(Guid Topic, PartitionNumber Partit
     public static bool TryRead(ReadOnlySpan<byte> header, out PortableSegment segment)
     {
         segment = default;
-        if (header.Length < HeaderBytes || !header.StartsWith(Magic) || !header[Magic.Length..].StartsWith(VersionAndReserved)
+        if (header.Length < HeaderBytes || !header.StartsWith(Beginning)
             || BinaryPrimitives.ReadUInt32LittleEndian(header[ChecksumAt..]) != Crc32C.Compute(header[..ChecksumAt]))
         {
             return false;
         }
 
-        int partition = BinaryPrimitives.ReadInt32LittleEndian(header[PartitionAt..]);
-        int number = BinaryPrimitives.ReadInt32LittleEndian(header[SegmentAt..]);
-        long epoch = BinaryPrimitives.ReadInt64LittleEndian(header[EpochAt..]);
-        long first = BinaryPrimitives.ReadInt64LittleEndian(header[FirstAt..]);
+        SpanReader reader = new(header[Beginning.Length..]);
+        Guid topic = reader.Guid();
+        int partition = reader.Int32();
+        int number = reader.Int32();
+        long epoch = reader.Int64();
+        long first = reader.Int64();
         if (partition is < 0 or >= Limits.TopicPartitionsMax || number is < 1 or > Limits.SegmentNumberMax || epoch is < 0 or > Limits.MetadataNumberMax || first is < 0 or > Limits.MetadataNumberMax)
         {
             return false;
         }
 
-        segment = new PortableSegment(new Guid(header.Slice(TopicAt, 16), bigEndian: true), new PartitionNumber(partition), new SegmentNumber(number), new SegmentEpoch(epoch), new Offset(first));
+        segment = new PortableSegment(topic, new PartitionNumber(partition), new SegmentNumber(number), new SegmentEpoch(epoch), new Offset(first));
         return true;
     }
 }
