@@ -8,7 +8,8 @@ namespace Walrus.Storage.Format;
 /// <c>[32 frame][61 batch header][entries]</c>. Reusable; a warm builder allocates nothing. Owns its pooled buffer until disposed.
 /// Not safe for concurrent use. A call that throws has changed nothing.
 /// </summary>
-internal sealed class BatchBuilder : IDisposable
+/// <param name="pool">Is rented from with the first entry.</param>
+internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 {
     private const int EmptyBytes = RecordFrame.Bytes + BatchHeader.Bytes;
     private const int BufferBytesFirst = 16 * 1024;
@@ -24,14 +25,10 @@ internal sealed class BatchBuilder : IDisposable
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    private readonly ArrayPool<byte> _pool;
     private byte[] _buffer = [];
     private int _end = EmptyBytes;
     private EntryTimestamp _baseTimestamp;
     private bool _isDisposed;
-
-    /// <summary>Rents from <paramref name="pool"/> with the first entry.</summary>
-    public BatchBuilder(ArrayPool<byte> pool) => _pool = pool;
 
     /// <summary>Entries added.</summary>
     public int Count { get; private set; }
@@ -290,7 +287,7 @@ internal sealed class BatchBuilder : IDisposable
 
     private void Grow(int bytesMin)
     {
-        byte[] larger = _pool.Rent(Math.Max(Math.Max(bytesMin, BufferBytesFirst), Math.Min(_buffer.Length * 2, RecordFrame.RecordBytesMax)));
+        byte[] larger = pool.Rent(Math.Max(Math.Max(bytesMin, BufferBytesFirst), Math.Min(_buffer.Length * 2, RecordFrame.RecordBytesMax)));
         _buffer.AsSpan(0, Count == 0 ? 0 : _end).CopyTo(larger);
         Return();
         _buffer = larger;
@@ -300,7 +297,7 @@ internal sealed class BatchBuilder : IDisposable
     {
         if (_buffer.Length > 0)
         {
-            _pool.Return(_buffer);
+            pool.Return(_buffer);
             _buffer = [];
         }
     }

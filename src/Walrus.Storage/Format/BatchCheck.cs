@@ -48,34 +48,15 @@ internal static class BatchCheck
             return BatchFault.Truncated;
         }
 
-        if (batch[16] != BatchHeader.Magic)
+        long total = BinaryPrimitives.ReadInt32BigEndian(batch[8..]) + (long)BatchHeader.UncountedBytes;
+        return total switch
         {
-            return BatchFault.BadMagic;
-        }
-
-        int length = BinaryPrimitives.ReadInt32BigEndian(batch[8..]);
-        if (length is < BatchHeader.Bytes - BatchHeader.UncountedBytes or > Limits.BatchBytesMax - BatchHeader.UncountedBytes)
-        {
-            return BatchFault.BadLength;
-        }
-
-        int total = length + BatchHeader.UncountedBytes;
-        if (total != batch.Length)
-        {
-            return total > batch.Length ? BatchFault.Truncated : BatchFault.BadLength;
-        }
-
-        if (Crc32C.Compute(batch[BatchHeader.PrefixBytes..]) != BinaryPrimitives.ReadUInt32BigEndian(batch[17..]))
-        {
-            return BatchFault.BadCrc;
-        }
-
-        return BatchHeader.TryRead(batch, out header)
-            && header.Count is > 0 and <= Limits.BatchEntriesMax
-            && header.LastOffsetDelta >= header.Count - 1
-            && header.LastOffsetDelta < int.MaxValue
-            ? BatchFault.None
-            : BatchFault.BadCount;
+            _ when batch[16] != BatchHeader.Magic => BatchFault.BadMagic,
+            < BatchHeader.Bytes or > Limits.BatchBytesMax => BatchFault.BadLength,
+            _ when total != batch.Length => total > batch.Length ? BatchFault.Truncated : BatchFault.BadLength,
+            _ when Crc32C.Compute(batch[BatchHeader.PrefixBytes..]) != BinaryPrimitives.ReadUInt32BigEndian(batch[17..]) => BatchFault.BadCrc,
+            _ => BatchHeader.TryRead(batch, out header) && IsCountPossible(header) ? BatchFault.None : BatchFault.BadCount,
+        };
     }
 
     /// <summary><see cref="Verify"/>, and then parses every entry.</summary>
@@ -99,4 +80,7 @@ internal static class BatchCheck
 
         return reader.IsMalformed ? BatchFault.BadEntries : BatchFault.None;
     }
+
+    private static bool IsCountPossible(in BatchHeader header) =>
+        header.Count is > 0 and <= Limits.BatchEntriesMax && header.LastOffsetDelta >= header.Count - 1 && header.LastOffsetDelta < int.MaxValue;
 }

@@ -17,15 +17,9 @@ internal ref struct BatchReader
     /// <summary>Reads the header; one that is wrong, or says compressed entries, makes the batch malformed.</summary>
     public BatchReader(ReadOnlySpan<byte> batch)
     {
-        if (!BatchHeader.TryRead(batch, out BatchHeader header) || header.TotalBytes > batch.Length || header.IsCompressed)
-        {
-            Header = header;
-            IsMalformed = true;
-            return;
-        }
-
+        IsMalformed = !BatchHeader.TryRead(batch, out BatchHeader header) || header.TotalBytes > batch.Length || header.IsCompressed;
         Header = header;
-        _batch = batch[..header.TotalBytes];
+        _batch = IsMalformed ? default : batch[..header.TotalBytes];
         _at = BatchHeader.Bytes;
     }
 

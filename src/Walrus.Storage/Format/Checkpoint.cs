@@ -14,37 +14,22 @@ internal sealed record Checkpoint(
     /// <summary>
     /// The items in the order in which recovery needs them: a topic before its partitions, a partition's bounds before its segments and cursors.
     /// </summary>
-    public IEnumerable<CheckpointItem> Items()
+    public IReadOnlyList<CheckpointItem> Items() =>
+    [
+        new CheckpointItem.Counters(NextPartition, NextPack),
+        .. Clock is { } clock ? [new CheckpointItem.Clock(clock)] : Array.Empty<CheckpointItem>(),
+        .. Values.Select(pair => new CheckpointItem.Value(new ValueSetBody(pair.Key, pair.Value))),
+        .. Packs.Select(pack => new CheckpointItem.Pack(pack)),
+        .. Topics.SelectMany(topic => ItemsOf(topic).Concat(topic.Partitions.SelectMany(ItemsOf))),
+    ];
+
+    private static IEnumerable<CheckpointItem> ItemsOf(CheckpointTopic topic)
     {
-        yield return new CheckpointItem.Counters(NextPartition, NextPack);
-        if (Clock is { } clock)
+        PartitionId first = topic.Partitions[0].Id;
+        yield return new CheckpointItem.Topic(new TopicCreatedBody(topic.Name, first, topic.Partitions.Count));
+        if (!topic.Retention.KeepsAll)
         {
-            yield return new CheckpointItem.Clock(clock);
-        }
-
-        foreach ((ValueName name, ReadOnlyMemory<byte> value) in Values)
-        {
-            yield return new CheckpointItem.Value(new ValueSetBody(name, value));
-        }
-
-        foreach (PackPublishedBody pack in Packs)
-        {
-            yield return new CheckpointItem.Pack(pack);
-        }
-
-        foreach (CheckpointTopic topic in Topics)
-        {
-            PartitionId first = topic.Partitions[0].Id;
-            yield return new CheckpointItem.Topic(new TopicCreatedBody(topic.Name, first, topic.Partitions.Count));
-            if (!topic.Retention.KeepsAll)
-            {
-                yield return new CheckpointItem.TopicConfigured(new TopicConfiguredBody(first, topic.Retention));
-            }
-
-            foreach (CheckpointItem item in topic.Partitions.SelectMany(ItemsOf))
-            {
-                yield return item;
-            }
+            yield return new CheckpointItem.TopicConfigured(new TopicConfiguredBody(first, topic.Retention));
         }
     }
 

@@ -1,17 +1,12 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>One fact of a checkpoint: what the journal's older records have established. On disk a u8 tag, then the fields in the order below.</summary>
-internal abstract record CheckpointItem
+internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
 {
     private const int TagBytes = sizeof(byte);
 
-    /// <summary>For the kinds below only.</summary>
-    private CheckpointItem()
-    {
-    }
-
     /// <summary>The tags; on disk for ever.</summary>
-    private enum Tag : byte
+    internal enum Tag : byte
     {
         Counters = 1,
         Topic = 2,
@@ -26,7 +21,7 @@ internal abstract record CheckpointItem
     }
 
     /// <summary>From which level on a checkpoint has such items.</summary>
-    public virtual FormatLevel Since => FormatLevel.First;
+    public FormatLevel Since => this is Clock or Stored ? StoreLevels.Times : FormatLevel.First;
 
     /// <summary>Bytes of the item, tag included.</summary>
     public int Bytes => TagBytes + FieldBytes;
@@ -47,11 +42,10 @@ internal abstract record CheckpointItem
             Tag.TopicConfigured => new TopicConfigured(TopicConfiguredBody.Read(ref reader)),
             Tag.Value => new Value(ValueSetBody.Read(ref reader)),
             Tag.Clock => new Clock(StoreInstant.Read(ref reader)),
-            Tag.Stored => new Stored(new PartitionId(reader.UInt32()), new StoredSpan(reader.Offset(), reader.Int64(), reader.Int64())),
+            Tag.Stored => new Stored(new PartitionId(reader.UInt32()), StoredSpan.Read(ref reader)),
             _ => null,
         };
-        if (item is null or Partition { Id.Value: 0 } or Cursor { Owner.Value: 0 } or Segment { Owner.Value: 0 } or Value { Set.Value.IsEmpty: true } or Stored { Owner.Value: 0 }
-            || item is Partition { Start: var start, End: var end } && start > end)
+        if (item is null or Cursor { Owner.Value: 0 } or Segment { Owner.Value: 0 } or Stored { Owner.Value: 0 } or Value { Body.Value.IsEmpty: true })
         {
             reader.Fail();
         }
@@ -60,56 +54,71 @@ internal abstract record CheckpointItem
     }
 
     /// <summary>Writes <see cref="Bytes"/> bytes.</summary>
-    internal abstract void Write(ref SpanWriter writer);
+    internal void Write(ref SpanWriter writer)
+    {
+        writer.Byte((byte)Kind);
+        WriteFields(ref writer);
+    }
+
+    private protected abstract void WriteFields(ref SpanWriter writer);
+
+    /// <summary>An item whose fields are those of a record's body.</summary>
+    internal abstract record OfStore<TBody>(Tag Kind, TBody Body) : CheckpointItem(Kind)
+        where TBody : struct, IRecordBody<TBody>
+    {
+        private protected override int FieldBytes => Body.Bytes;
+
+        private protected override void WriteFields(ref SpanWriter writer) => Body.Write(ref writer);
+    }
+
+    /// <summary>The same behind a u32 partition, which a record has in its frame.</summary>
+    internal abstract record OfPartition<TBody>(Tag Kind, PartitionId Owner, TBody Body) : CheckpointItem(Kind)
+        where TBody : struct, IRecordBody<TBody>
+    {
+        private protected override int FieldBytes => sizeof(uint) + Body.Bytes;
+
+        private protected override void WriteFields(ref SpanWriter writer)
+        {
+            writer.UInt32(Owner.Value);
+            Body.Write(ref writer);
+        }
+    }
 
     /// <summary>The numbers that are given next: u32 partition, u64 pack.</summary>
-    internal sealed record Counters(PartitionId NextPartition, PackId NextPack) : CheckpointItem
+    internal sealed record Counters(PartitionId NextPartition, PackId NextPack) : CheckpointItem(Tag.Counters)
     {
         private protected override int FieldBytes => sizeof(uint) + sizeof(ulong);
 
-        internal override void Write(ref SpanWriter writer)
+        private protected override void WriteFields(ref SpanWriter writer)
         {
-            writer.Byte((byte)Tag.Counters);
             writer.UInt32(NextPartition.Value);
             writer.UInt64(NextPack.Value);
         }
     }
 
-    /// <summary>A topic: the fields of <see cref="TopicCreatedBody"/>.</summary>
-    internal sealed record Topic(TopicCreatedBody Created) : CheckpointItem
-    {
-        private protected override int FieldBytes => Created.Bytes;
-
-        internal override void Write(ref SpanWriter writer)
-        {
-            writer.Byte((byte)Tag.Topic);
-            Created.Write(ref writer);
-        }
-    }
+    /// <summary>A topic.</summary>
+    internal sealed record Topic(TopicCreatedBody Body) : OfStore<TopicCreatedBody>(Tag.Topic, Body);
 
     /// <summary>
     /// A partition's bounds: u32 id, i64 start, i64 end (exclusive, not below the start), i32 number of the oldest segment that is left, i64
     /// that segment's base, which lies below the start when the segment was trimmed in its middle.
     /// </summary>
-    internal sealed record Partition(PartitionId Id, Offset Start, Offset End, SegmentNumber FirstSegment, Offset FirstBase) : CheckpointItem
+    internal sealed record Partition(PartitionId Id, Offset Start, Offset End, SegmentNumber FirstSegment, Offset FirstBase) : CheckpointItem(Tag.Partition)
     {
         private protected override int FieldBytes => sizeof(uint) + sizeof(long) + sizeof(long) + sizeof(int) + sizeof(long);
 
-        internal static Partition ReadBounds(ref SpanReader reader)
+        private bool IsPossible => Id != PartitionId.None && Start <= End && FirstSegment.Value >= SegmentNumber.First.Value && FirstBase <= End;
+
+        /// <summary>Null for bounds that cannot be.</summary>
+        internal static Partition? ReadBounds(ref SpanReader reader)
         {
             Partition item = new(
                 new PartitionId(reader.UInt32()), reader.Offset(), reader.Offset(), new SegmentNumber(reader.Int32()), reader.Offset());
-            if (item.FirstSegment.Value < SegmentNumber.First.Value || item.FirstBase > item.End)
-            {
-                reader.Fail();
-            }
-
-            return item;
+            return item.IsPossible ? item : null;
         }
 
-        internal override void Write(ref SpanWriter writer)
+        private protected override void WriteFields(ref SpanWriter writer)
         {
-            writer.Byte((byte)Tag.Partition);
             writer.UInt32(Id.Value);
             writer.Int64(Start.Value);
             writer.Int64(End.Value);
@@ -118,98 +127,27 @@ internal abstract record CheckpointItem
         }
     }
 
-    /// <summary>A cursor's place: u32 partition, then the fields of <see cref="CursorMovedBody"/>.</summary>
-    internal sealed record Cursor(PartitionId Owner, CursorMovedBody Moved) : CheckpointItem
-    {
-        private protected override int FieldBytes => sizeof(uint) + Moved.Bytes;
+    /// <summary>A cursor's place.</summary>
+    internal sealed record Cursor(PartitionId Owner, CursorMovedBody Body) : OfPartition<CursorMovedBody>(Tag.Cursor, Owner, Body);
 
-        internal override void Write(ref SpanWriter writer)
-        {
-            writer.Byte((byte)Tag.Cursor);
-            writer.UInt32(Owner.Value);
-            Moved.Write(ref writer);
-        }
+    /// <summary>A sealed segment.</summary>
+    internal sealed record Segment(PartitionId Owner, SegmentSealedBody Body) : OfPartition<SegmentSealedBody>(Tag.Segment, Owner, Body);
+
+    /// <summary>A published pack.</summary>
+    internal sealed record Pack(PackPublishedBody Body) : OfStore<PackPublishedBody>(Tag.Pack, Body);
+
+    /// <summary>A durable value, never empty.</summary>
+    internal sealed record Value(ValueSetBody Body) : OfStore<ValueSetBody>(Tag.Value, Body);
+
+    /// <summary>What the clocks said when the checkpoint was written.</summary>
+    internal sealed record Clock(StoreInstant Body) : OfStore<StoreInstant>(Tag.Clock, Body);
+
+    /// <summary>When entries of a partition were stored, in the order of offsets.</summary>
+    internal sealed record Stored(PartitionId Owner, StoredSpan Body) : OfPartition<StoredSpan>(Tag.Stored, Owner, Body)
+    {
+        public const int TotalBytes = TagBytes + sizeof(uint) + StoredSpan.FixedBytes;
     }
 
-    /// <summary>A sealed segment: u32 partition, then the fields of <see cref="SegmentSealedBody"/>.</summary>
-    internal sealed record Segment(PartitionId Owner, SegmentSealedBody Sealed) : CheckpointItem
-    {
-        private protected override int FieldBytes => sizeof(uint) + Sealed.Bytes;
-
-        internal override void Write(ref SpanWriter writer)
-        {
-            writer.Byte((byte)Tag.Segment);
-            writer.UInt32(Owner.Value);
-            Sealed.Write(ref writer);
-        }
-    }
-
-    /// <summary>A published pack: the fields of <see cref="PackPublishedBody"/>.</summary>
-    internal sealed record Pack(PackPublishedBody Published) : CheckpointItem
-    {
-        private protected override int FieldBytes => Published.Bytes;
-
-        internal override void Write(ref SpanWriter writer)
-        {
-            writer.Byte((byte)Tag.Pack);
-            Published.Write(ref writer);
-        }
-    }
-
-    /// <summary>A durable value: the fields of <see cref="ValueSetBody"/>, never empty.</summary>
-    internal sealed record Value(ValueSetBody Set) : CheckpointItem
-    {
-        private protected override int FieldBytes => Set.Bytes;
-
-        internal override void Write(ref SpanWriter writer)
-        {
-            writer.Byte((byte)Tag.Value);
-            Set.Write(ref writer);
-        }
-    }
-
-    /// <summary>What the clocks said when the checkpoint was written: the fields of <see cref="StoreInstant"/>.</summary>
-    internal sealed record Clock(StoreInstant At) : CheckpointItem
-    {
-        public override FormatLevel Since => StoreLevels.Times;
-
-        private protected override int FieldBytes => StoreInstant.Bytes;
-
-        internal override void Write(ref SpanWriter writer)
-        {
-            writer.Byte((byte)Tag.Clock);
-            At.Write(ref writer);
-        }
-    }
-
-    /// <summary>When entries of a partition were stored: u32 id, i64 first offset, i64 begin, i64 last, in the order of offsets.</summary>
-    internal sealed record Stored(PartitionId Owner, StoredSpan Span) : CheckpointItem
-    {
-        public const int TotalBytes = TagBytes + sizeof(uint) + (3 * sizeof(long));
-
-        public override FormatLevel Since => StoreLevels.Times;
-
-        private protected override int FieldBytes => TotalBytes - TagBytes;
-
-        internal override void Write(ref SpanWriter writer)
-        {
-            writer.Byte((byte)Tag.Stored);
-            writer.UInt32(Owner.Value);
-            writer.Int64(Span.From.Value);
-            writer.Int64(Span.Begin);
-            writer.Int64(Span.Last);
-        }
-    }
-
-    /// <summary>What a topic keeps, when not everything: the fields of <see cref="TopicConfiguredBody"/>. After its topic.</summary>
-    internal sealed record TopicConfigured(TopicConfiguredBody Configured) : CheckpointItem
-    {
-        private protected override int FieldBytes => Configured.Bytes;
-
-        internal override void Write(ref SpanWriter writer)
-        {
-            writer.Byte((byte)Tag.TopicConfigured);
-            Configured.Write(ref writer);
-        }
-    }
+    /// <summary>What a topic keeps, when not everything. After its topic.</summary>
+    internal sealed record TopicConfigured(TopicConfiguredBody Body) : OfStore<TopicConfiguredBody>(Tag.TopicConfigured, Body);
 }

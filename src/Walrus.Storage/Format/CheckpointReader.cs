@@ -36,12 +36,9 @@ internal sealed class CheckpointReader
             return State = CheckpointState.Malformed;
         }
 
-        while (reader.Remaining > 0)
+        while (reader.Remaining > 0 && CheckpointItem.Read(ref reader) is { } item)
         {
-            if (CheckpointItem.Read(ref reader) is { } item)
-            {
-                _items.Add(item);
-            }
+            _items.Add(item);
         }
 
         _next++;

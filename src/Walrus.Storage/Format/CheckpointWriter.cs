@@ -46,24 +46,18 @@ internal static class CheckpointWriter
                 end++;
             }
 
-            parts.Add(Part(parts.Count, items, first, end, bytes));
-            first = end;
+            byte[] body = new byte[bytes];
+            SpanWriter writer = new(body);
+            writer.UInt32((uint)parts.Count);
+            writer.Byte(end == items.Count ? (byte)1 : (byte)0);
+            while (first < end)
+            {
+                items[first++].Write(ref writer);
+            }
+
+            parts.Add(body);
         }
         while (first < items.Count);
         return parts;
-    }
-
-    private static byte[] Part(int number, IReadOnlyList<CheckpointItem> items, int first, int end, int bytes)
-    {
-        byte[] body = new byte[bytes];
-        SpanWriter writer = new(body);
-        writer.UInt32((uint)number);
-        writer.Byte(end == items.Count ? (byte)1 : (byte)0);
-        for (int i = first; i < end; i++)
-        {
-            items[i].Write(ref writer);
-        }
-
-        return body;
     }
 }

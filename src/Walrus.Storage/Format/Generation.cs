@@ -8,6 +8,9 @@ namespace Walrus.Storage.Format;
 /// </summary>
 internal readonly record struct Generation(ulong Value) : IComparable<Generation>
 {
+    /// <summary>The first use of the first file of a store.</summary>
+    public static Generation First => new(1);
+
     /// <summary>The generation after this one.</summary>
     public Generation Next => new(Value + 1);
 

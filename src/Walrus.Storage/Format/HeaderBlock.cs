@@ -54,7 +54,9 @@ internal static class HeaderBlock
     /// <summary>Writes the checksum.</summary>
     public static void End(Span<byte> block) => BinaryPrimitives.WriteUInt32LittleEndian(block[CrcAt..Bytes], Crc32C.Compute(block[..CrcAt]));
 
-    /// <summary>Checks magic, checksum and version (from 1 to <paramref name="newest"/>), in this order, and gives the fields. Total.</summary>
+    /// <summary>
+    /// Checks magic, checksum and version (from 1 to <paramref name="newest"/>), in this order. Total. Version and fields count only when all is good.
+    /// </summary>
     public static HeaderCheck TryBegin(ReadOnlySpan<byte> from, ReadOnlySpan<byte> magic, uint newest, out uint version, out SpanReader fields)
     {
         version = 0;
@@ -65,28 +67,14 @@ internal static class HeaderBlock
         }
 
         ReadOnlySpan<byte> block = from[..Bytes];
-        if (!block.ContainsAnyExcept((byte)0))
-        {
-            return HeaderCheck.Blank;
-        }
-
-        if (!block.StartsWith(magic))
-        {
-            return HeaderCheck.BadMagic;
-        }
-
-        if (BinaryPrimitives.ReadUInt32LittleEndian(block[CrcAt..]) != Crc32C.Compute(block[..CrcAt]))
-        {
-            return HeaderCheck.BadCrc;
-        }
-
         version = BinaryPrimitives.ReadUInt32LittleEndian(block[MagicBytes..]);
-        if (version == 0 || version > newest)
-        {
-            return HeaderCheck.BadVersion;
-        }
-
         fields = new SpanReader(block[FieldsAt..CrcAt]);
-        return HeaderCheck.Good;
+        return version switch
+        {
+            _ when !block.ContainsAnyExcept((byte)0) => HeaderCheck.Blank,
+            _ when !block.StartsWith(magic) => HeaderCheck.BadMagic,
+            _ when BinaryPrimitives.ReadUInt32LittleEndian(block[CrcAt..]) != Crc32C.Compute(block[..CrcAt]) => HeaderCheck.BadCrc,
+            _ => version == 0 || version > newest ? HeaderCheck.BadVersion : HeaderCheck.Good,
+        };
     }
 }

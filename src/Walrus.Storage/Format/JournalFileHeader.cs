@@ -58,13 +58,8 @@ internal readonly record struct JournalFileHeader(
             && read.FileBytes is >= Bytes and <= Limits.JournalFileBytesMax
             && (read.Previous == default || read.Previous.Generation < read.Generation)
             && read.Previous.Offset <= (int)Limits.JournalFileBytesMax;
-        if (!isPossible)
-        {
-            return HeaderCheck.BadValue;
-        }
-
-        header = read;
-        return HeaderCheck.Good;
+        header = isPossible ? read : default;
+        return isPossible ? HeaderCheck.Good : HeaderCheck.BadValue;
     }
 
     /// <summary>Writes the block to the first <see cref="Bytes"/> of <paramref name="into"/>.</summary>

@@ -19,12 +19,7 @@ internal readonly record struct PackPublishedBody(PackId Pack, Generation Genera
     public static PackPublishedBody Read(ref SpanReader reader)
     {
         PackPublishedBody body = new(new PackId(reader.UInt64()), new Generation(reader.UInt64()), reader.Int64(), reader.UInt32());
-        if (body.FileBytes <= 0)
-        {
-            reader.Fail();
-        }
-
-        return body;
+        return reader.Checked(body, body.FileBytes > 0);
     }
 
     /// <inheritdoc/>

@@ -91,47 +91,6 @@ internal static class RecordFrame
 
         uint length = BinaryPrimitives.ReadUInt32LittleEndian(from);
         RecordKind kind = (RecordKind)from[4];
-        FrameCheck plain = CheckFields(from, length, kind, expected, recordBytesMax, out JournalPosition flushedTo);
-        if (plain != FrameCheck.Good)
-        {
-            return plain;
-        }
-
-        int covered = Bytes + CoveredBytes((int)length - Bytes, kind);
-        if (covered > from.Length)
-        {
-            return FrameCheck.Truncated;
-        }
-
-        if (Crc(from[..Bytes], from[Bytes..covered], kind, salt) != BinaryPrimitives.ReadUInt32LittleEndian(from[CrcAt..]))
-        {
-            return FrameCheck.BadCrc;
-        }
-
-        header = new FrameHeader((int)length, kind, new PartitionId(BinaryPrimitives.ReadUInt32LittleEndian(from[8..])), expected, flushedTo);
-        return FrameCheck.Good;
-    }
-
-    /// <summary>The length that the frame of a record which was checked before states.</summary>
-    public static int LengthOf(ReadOnlySpan<byte> record) => BinaryPrimitives.ReadInt32LittleEndian(record);
-
-    /// <summary>Writes what <see cref="LengthOf"/> reads: for a record in memory that needs no frame but for its length.</summary>
-    public static void WriteLength(Span<byte> record, int length) => BinaryPrimitives.WriteInt32LittleEndian(record, length);
-
-    /// <summary>Bytes that the checksum of a record covers, frame included, by what its frame states; the checksum's own four are among them.</summary>
-    public static int CoveredBytesOf(ReadOnlySpan<byte> record) => Bytes + CoveredBytes(LengthOf(record) - Bytes, (RecordKind)record[4]);
-
-    /// <summary>The partition that a frame names, whether it can be believed or not.</summary>
-    public static PartitionId PartitionOf(ReadOnlySpan<byte> frame) => new(BinaryPrimitives.ReadUInt32LittleEndian(frame[8..]));
-
-    /// <summary>Whether the bytes name <paramref name="generation"/> where a frame would: a record of it was begun here, whole or not.</summary>
-    public static bool Names(ReadOnlySpan<byte> from, Generation generation) =>
-        from.Length >= Bytes && BinaryPrimitives.ReadUInt64LittleEndian(from[GenerationAt..]) == generation.Value;
-
-    private static FrameCheck CheckFields(
-        ReadOnlySpan<byte> from, uint length, RecordKind kind, Generation expected, int recordBytesMax, out JournalPosition flushedTo)
-    {
-        flushedTo = default;
         if (length == 0 && from[4] == 0)
         {
             return FrameCheck.Empty;
@@ -149,16 +108,49 @@ internal static class RecordFrame
             return FrameCheck.BadLength;
         }
 
-        if (BinaryPrimitives.ReadUInt64LittleEndian(from[16..]) != expected.Value)
+        if (GenerationOf(from) != expected)
         {
             return FrameCheck.WrongGeneration;
         }
 
         bool isReservedZero = from[5] == 0 && from[6] == 0 && from[7] == 0;
-        return isReservedZero && JournalPosition.TryFromPacked(BinaryPrimitives.ReadUInt64LittleEndian(from[24..]), out flushedTo)
-            ? FrameCheck.Good
-            : FrameCheck.BadReserved;
+        if (!isReservedZero || !JournalPosition.TryFromPacked(BinaryPrimitives.ReadUInt64LittleEndian(from[24..]), out JournalPosition flushedTo))
+        {
+            return FrameCheck.BadReserved;
+        }
+
+        int covered = Bytes + CoveredBytes((int)length - Bytes, kind);
+        if (covered > from.Length)
+        {
+            return FrameCheck.Truncated;
+        }
+
+        if (Crc(from[..Bytes], from[Bytes..covered], kind, salt) != BinaryPrimitives.ReadUInt32LittleEndian(from[CrcAt..]))
+        {
+            return FrameCheck.BadCrc;
+        }
+
+        header = new FrameHeader((int)length, kind, PartitionOf(from), expected, flushedTo);
+        return FrameCheck.Good;
     }
+
+    /// <summary>The length that the frame of a record which was checked before states.</summary>
+    public static int LengthOf(ReadOnlySpan<byte> record) => BinaryPrimitives.ReadInt32LittleEndian(record);
+
+    /// <summary>Writes what <see cref="LengthOf"/> reads: for a record in memory that needs no frame but for its length.</summary>
+    public static void WriteLength(Span<byte> record, int length) => BinaryPrimitives.WriteInt32LittleEndian(record, length);
+
+    /// <summary>Bytes that the checksum of a record covers, frame included, by what its frame states; the checksum's own four are among them.</summary>
+    public static int CoveredBytesOf(ReadOnlySpan<byte> record) => Bytes + CoveredBytes(LengthOf(record) - Bytes, (RecordKind)record[4]);
+
+    /// <summary>The partition that a frame names, whether it can be believed or not.</summary>
+    public static PartitionId PartitionOf(ReadOnlySpan<byte> frame) => new(BinaryPrimitives.ReadUInt32LittleEndian(frame[8..]));
+
+    /// <summary>The generation that a frame names, whether it can be believed or not.</summary>
+    public static Generation GenerationOf(ReadOnlySpan<byte> frame) => new(BinaryPrimitives.ReadUInt64LittleEndian(frame[GenerationAt..]));
+
+    /// <summary>Whether the bytes name <paramref name="generation"/> where a frame would: a record of it was begun here, whole or not.</summary>
+    public static bool Names(ReadOnlySpan<byte> from, Generation generation) => from.Length >= Bytes && GenerationOf(from) == generation;
 
     private static int LengthMin(RecordKind kind) => kind == RecordKind.Batch ? Bytes + BatchHeader.Bytes : Bytes;
 

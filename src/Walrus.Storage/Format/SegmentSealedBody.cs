@@ -12,12 +12,7 @@ internal readonly record struct SegmentSealedBody(SegmentNumber Number, Offset E
     public static SegmentSealedBody Read(ref SpanReader reader)
     {
         SegmentSealedBody body = new(new SegmentNumber(reader.Int32()), reader.Offset());
-        if (body.Number.Value < SegmentNumber.First.Value)
-        {
-            reader.Fail();
-        }
-
-        return body;
+        return reader.Checked(body, body.Number.Value >= SegmentNumber.First.Value);
     }
 
     /// <inheritdoc/>

@@ -30,9 +30,9 @@ internal readonly record struct StoredBody(Offset From, long Time, StoreInstant 
 /// <summary>What two clocks said at one moment, in ms: the store's own, which only differences of mean anything, and the machine's.</summary>
 /// <param name="Store">The store's.</param>
 /// <param name="Wall">The machine's, since 1970-01-01 UTC.</param>
-internal readonly record struct StoreInstant(long Store, long Wall)
+internal readonly record struct StoreInstant(long Store, long Wall) : IRecordBody<StoreInstant>
 {
-    public const int Bytes = 2 * sizeof(long);
+    public int Bytes => 2 * sizeof(long);
 
     public static StoreInstant Read(ref SpanReader reader) => new(reader.Int64(), reader.Int64());
 
@@ -49,8 +49,22 @@ internal readonly record struct StoreInstant(long Store, long Wall)
 /// <param name="From">The first entry.</param>
 /// <param name="Begin">Not before this.</param>
 /// <param name="Last">When the last of them began to be stored.</param>
-internal readonly record struct StoredSpan(Offset From, long Begin, long Last)
+internal readonly record struct StoredSpan(Offset From, long Begin, long Last) : IRecordBody<StoredSpan>
 {
+    /// <summary>Bytes in a checkpoint: i64 first offset, i64 begin, i64 last.</summary>
+    public const int FixedBytes = 3 * sizeof(long);
+
+    public int Bytes => FixedBytes;
+
     /// <summary>All of them were there then.</summary>
     public long End => Last + (long)Limits.StoredTimeStep.TotalMilliseconds;
+
+    public static StoredSpan Read(ref SpanReader reader) => new(reader.Offset(), reader.Int64(), reader.Int64());
+
+    public void Write(ref SpanWriter writer)
+    {
+        writer.Int64(From.Value);
+        writer.Int64(Begin);
+        writer.Int64(Last);
+    }
 }

@@ -19,15 +19,11 @@ internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId Fir
     public static TopicCreatedBody Read(ref SpanReader reader)
     {
         TopicCreatedBody body = new(reader.TopicName(), new PartitionId(reader.UInt32()), reader.Int32(), reader.Offset());
-        if (body.FirstPartition == PartitionId.None
-            || body.Partitions is < 1 or > Limits.TopicPartitionsMax
-            || body.FirstPartition.Value > uint.MaxValue - (uint)body.Partitions
-            || body.Start.Value > Limits.StartOffsetMax)
-        {
-            reader.Fail();
-        }
-
-        return body;
+        bool isPossible = body.FirstPartition != PartitionId.None
+            && body.Partitions is >= 1 and <= Limits.TopicPartitionsMax
+            && body.FirstPartition.Value <= uint.MaxValue - (uint)body.Partitions
+            && body.Start.Value <= Limits.StartOffsetMax;
+        return reader.Checked(body, isPossible);
     }
 
     /// <inheritdoc/>

@@ -19,12 +19,7 @@ internal readonly record struct ValueSetBody(ValueName Name, ReadOnlyMemory<byte
     {
         ValueName name = reader.ValueName();
         int length = reader.Int32();
-        if (length > Limits.ValueBytesMax)
-        {
-            reader.Fail();
-        }
-
-        return new ValueSetBody(name, reader.Bytes(length).ToArray());
+        return new ValueSetBody(name, reader.Bytes(reader.Checked(length, length <= Limits.ValueBytesMax)).ToArray());
     }
 
     /// <inheritdoc/>

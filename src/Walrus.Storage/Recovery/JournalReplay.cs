@@ -47,7 +47,10 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         bool isLast = link == chain.Count - 1;
         _checkpoint = new CheckpointReader();
         _begun = null;
+
+        // The same object that the runs in it name: the packer looks for them by it.
         var file = new JournalFile(scanned.File, generation, end);
+        _files.Add(file);
         using var window = new JournalWindow(scanned.File, end);
         var reader = new RecordReader(window, generation, RecordSalt.OfJournal(identity.Salt));
         int position = JournalFileHeader.Bytes;
@@ -65,9 +68,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
             string? reason = record.IsGood ? Apply(file, position, frame, record.Body, isFirst: link == 0) : ReasonOf(record);
             if (reason is not null)
             {
-                // The same object that the runs in it name: the packer looks for them by it.
                 file.EndAt(position);
-                _files.Add(file);
                 return new Failure(position, reason, WasBegun: !IsClosedBefore(position) && RecordFrame.Names(record.Bytes, generation));
             }
 
@@ -78,7 +79,6 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
             position += RecordFrame.PaddedBytes(frame.Length);
         }
 
-        _files.Add(file);
         return position == end && (!isLast || _checkpoint.State == CheckpointState.Complete)
             ? null
             : new Failure(position, "the journal goes on in the next file before this one's last record ends", WasBegun: true);
@@ -116,7 +116,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
             return state == CheckpointState.Malformed ? RecoveredStore.Unreadable(RecordKind.CheckpointPart) : null;
         }
 
-        _begun = _checkpoint.Items.OfType<CheckpointItem.Clock>().FirstOrDefault()?.At;
+        _begun = _checkpoint.Items.OfType<CheckpointItem.Clock>().FirstOrDefault()?.Body;
         return isFirst ? _store.Restore(_checkpoint.Items) : _begun is { } now ? _store.Apply(now) : null;
     }
 

@@ -50,15 +50,15 @@ internal sealed class RecoveredStore
             string? refusal = item switch
             {
                 CheckpointItem.Counters counters => SetCounters(counters),
-                CheckpointItem.Topic topic => Apply(topic.Created),
+                CheckpointItem.Topic topic => Apply(topic.Body),
                 CheckpointItem.Partition bounds => SetBounds(bounds),
-                CheckpointItem.Cursor cursor => Apply(cursor.Owner, cursor.Moved),
-                CheckpointItem.Segment segment => Apply(segment.Owner, segment.Sealed),
-                CheckpointItem.Pack pack => Apply(pack.Published),
-                CheckpointItem.TopicConfigured topic => Apply(topic.Configured),
-                CheckpointItem.Value value => Apply(value.Set),
-                CheckpointItem.Clock clock => Apply(clock.At),
-                CheckpointItem.Stored stored => Apply(stored.Owner, stored.Span),
+                CheckpointItem.Cursor cursor => Apply(cursor.Owner, cursor.Body),
+                CheckpointItem.Segment segment => Apply(segment.Owner, segment.Body),
+                CheckpointItem.Pack pack => Apply(pack.Body),
+                CheckpointItem.TopicConfigured topic => Apply(topic.Body),
+                CheckpointItem.Value value => Apply(value.Body),
+                CheckpointItem.Clock clock => Apply(clock.Body),
+                CheckpointItem.Stored stored => Apply(stored.Owner, stored.Body),
                 _ => "the checkpoint has an item of an unknown kind",
             };
             if (refusal is not null)
