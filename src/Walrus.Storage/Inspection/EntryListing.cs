@@ -38,15 +38,8 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
 
     private static IReadOnlyList<Entry> Entries(in FoundBatch batch, Take take, TopicName topic, BatchDecompressor decompressor)
     {
-        if (!batch.Header.IsCompressed)
-        {
-            return RecordBatches.ReadChecked(batch.Bytes.Span, take.From, batch.Next);
-        }
-
-        using RecordBuffer plain = new();
-        DecompressFault fault = decompressor.TryDecompress(batch.Bytes.Span, batch.Header, plain);
-        return fault == DecompressFault.None
-            ? RecordBatches.ReadChecked(plain.FirstBatch, take.From, batch.Next)
-            : throw PackDecompression.Fault(fault, new PackedPlace(take.Piece.Path, batch.Position, topic), batch.Header);
+        using RecordBuffer room = new();
+        var at = new PackedPlace(take.Piece.Path, batch.Position, topic);
+        return RecordBatches.ReadChecked(PackDecompression.Plain(decompressor, batch.Bytes.Span, batch.Header, room, at), take.From, batch.Next);
     }
 }

@@ -61,26 +61,17 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
 
     private static PackSummary WriteIndexes(IFile target, in PackHeader header, (PartitionLog Log, JournalRun Run)[] runs)
     {
-        using var output = new PackOutput(target);
-        byte[] block = new byte[PackHeader.Bytes];
-        header.Write(block);
-        output.Add(block);
-        var rows = new PackRun[runs.Length];
+        using var output = new PackOutput(target, header);
         List<PackIndexItem> index = [];
-        for (int row = 0; row < rows.Length; row++)
-        {
-            index.Clear();
-            PackRun run = Describe(runs[row].Log.Id, runs[row].Run, index);
-            rows[row] = output.AddIndex(run, System.Runtime.InteropServices.CollectionsMarshal.AsSpan(index));
-        }
-
-        return output.End(rows);
+        List<PackRun> rows = [.. runs.Select(held => Describe(held.Log.Id, held.Run, index))];
+        return output.End(rows, index);
     }
 
-    /// <summary>The row of a run, and its index: an item for each stretch of batches that lie side by side, several for a long one.</summary>
+    /// <summary>The row of a run. Adds to the index an item for each stretch of batches that lie side by side, several for a long one.</summary>
     private static PackRun Describe(PartitionId partition, JournalRun run, List<PackIndexItem> index)
     {
         ReadOnlySpan<BatchSlot> slots = run.Slots;
+        int itemsBefore = index.Count;
         long bytes = 0;
         EntryTimestamp min = slots[0].MaxTimestamp;
         EntryTimestamp max = min;
@@ -90,7 +81,7 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
             bytes += padded;
             min = slot.MaxTimestamp < min ? slot.MaxTimestamp : min;
             max = slot.MaxTimestamp > max ? slot.MaxTimestamp : max;
-            if (index.Count > 0 && index[^1].End == slot.Position && index[^1].Bytes < Limits.PackIndexStrideBytes)
+            if (index.Count > itemsBefore && index[^1].End == slot.Position && index[^1].Bytes < Limits.PackIndexStrideBytes)
             {
                 PackIndexItem item = index[^1];
                 index[^1] = item with { Bytes = item.Bytes + (uint)padded, MaxTimestamp = slot.MaxTimestamp > item.MaxTimestamp ? slot.MaxTimestamp : item.MaxTimestamp };
@@ -103,8 +94,9 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
 
         long position = slots[0].Position;
         Offset next = slots[^1].Next;
+        int items = index.Count - itemsBefore;
         return new PackRun(
-            partition, run.First, next, position, bytes, PlainBytes: bytes, slots.Length, next - run.First - run.Holes, min, max, IndexPosition: 0, index.Count, IndexCrc: 0)
+            partition, run.First, next, position, bytes, PlainBytes: bytes, slots.Length, next - run.First - run.Holes, min, max, IndexPosition: 0, items, IndexCrc: 0)
         {
             Between = (uint)(index[^1].End - position - bytes),
         };

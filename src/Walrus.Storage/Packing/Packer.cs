@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Walrus.Storage.Batches;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
@@ -52,21 +53,16 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 
     private PackSummary WriteFile(IFile target, PackId id, JournalFile source, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
     {
-        using PackWriter writer = PackWriter.Begin(target, shelf.Identity, id, source.Generation);
+        using PackWriter writer = new(target, shelf.Identity, id, source.Generation);
         using PackBatchWriter feed = new(writer, encoding);
-        byte[] buffer = [];
+        using RecordBuffer room = new();
         long restAt = Limits.PackWriteBytes;
         foreach ((PartitionLog log, JournalRun run) in runs)
         {
             feed.Begin(log.Id, run.First);
             foreach (BatchSlot slot in run.Slots)
             {
-                if (buffer.Length < slot.RecordBytes)
-                {
-                    buffer = new byte[Math.Max(slot.RecordBytes, Limits.CoalescedBatchBytesMax)];
-                }
-
-                Span<byte> record = buffer.AsSpan(0, slot.RecordBytes);
+                Span<byte> record = room.Reserve(slot.RecordBytes);
                 source.File.Read(slot.Position, record);
                 CheckFrame(record, source, slot, log);
                 ReadOnlySpan<byte> batch = record[RecordFrame.Bytes..];
@@ -76,7 +72,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
                     batch = encoding.Before(batch, header, slot.Next, new PackedPlace(source.File.Path, slot.Position, log.Topic));
                 }
 
-                feed.Add(log.Id, batch);
+                feed.Add(batch);
                 if (writer.Position >= restAt)
                 {
                     restAt = writer.Position + Limits.PackWriteBytes;

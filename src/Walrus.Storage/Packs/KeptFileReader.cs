@@ -34,15 +34,9 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
     /// <summary>As <see cref="PackReader.BytesBefore"/>.</summary>
     public long BytesBefore(in PackRun run, int row, Offset offset)
     {
-        long before = 0;
-        long passed = 0;
-        foreach (PackIndexItem item in StretchesOf(run, row))
-        {
-            before = item.Base <= offset ? passed : before;
-            passed += item.Bytes;
-        }
-
-        return offset >= run.Next ? passed : before;
+        IEnumerable<PackIndexItem> stretches = StretchesOf(run, row);
+        IEnumerable<PackIndexItem> before = offset >= run.Next ? stretches : stretches.TakeWhile(item => item.Base <= offset).SkipLast(1);
+        return before.Sum(item => item.Bytes);
     }
 
     /// <summary>As <see cref="PackReader.BytesBehind"/>.</summary>
@@ -133,11 +127,10 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
             return stretches;
         }
 
-        using PackRunIndex index = PackRunIndex.Read(pack, run, isKept: true);
         stretches = new PackIndexItem[run.IndexItems];
         int count = 0;
         long end = run.Position;
-        foreach (PackIndexItem item in index)
+        foreach (PackIndexItem item in PackRunIndex.Read(pack, run, isKept: true))
         {
             if (item.Position < end || item.Bytes == 0 || item.End > run.End || (count == 0 && item.Position != run.Position))
             {

@@ -24,21 +24,13 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
     }
 
     /// <summary>
-    /// Adds a batch, in the order of <see cref="PackWriter.Add(PartitionId, ReadOnlySpan{byte})"/> and with its errors. One that is compressed
-    /// already is taken over as it is, without a look inside.
+    /// Adds a batch of the partition that was begun, in the order of <see cref="PackWriter.Add(PartitionId, ReadOnlySpan{byte})"/> and with its errors. One
+    /// that is compressed already is taken over as it is, without a look inside.
     /// </summary>
-    /// <param name="partition">Whose.</param>
     /// <param name="batch">The batch.</param>
     /// <param name="isChecked">The caller has just found its checksum right.</param>
-    public void Add(PartitionId partition, ReadOnlySpan<byte> batch, bool isChecked = false)
+    public void Add(ReadOnlySpan<byte> batch, bool isChecked = false)
     {
-        if (partition != _partition)
-        {
-            Flush();
-            _partition = partition;
-            writer.RunFirst = null;
-        }
-
         // A checksum is made anew for what is joined, so the old one is looked at here; the writer says what is wrong with a bad one.
         bool isIntact = isChecked ? BatchHeader.TryRead(batch, out BatchHeader header) : BatchCheck.VerifyHeader(batch, out header) == BatchFault.None;
         if (!_joiner.IsEmpty && isIntact && _joiner.TryAdd(batch, _joinedBytesMax))
@@ -49,7 +41,7 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
         Flush();
         if (isIntact && header.IsCompressed)
         {
-            writer.AddChecked(partition, batch, header, encoding.PlainBytes(batch, header));
+            writer.AddChecked(_partition, batch, header, encoding.PlainBytes(batch, header));
             return;
         }
 
@@ -62,7 +54,7 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
 
         if (isIntact && !_compresses)
         {
-            writer.AddChecked(partition, batch, header, batch.Length);
+            writer.AddChecked(_partition, batch, header, batch.Length);
             return;
         }
 
@@ -91,16 +83,11 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
         ReadOnlySpan<byte> stored = batch;
         if (_compresses && BatchHeader.TryRead(batch, out BatchHeader header) && !header.IsCompressed)
         {
-            switch (_compressor!.TryCompressBatch(batch, out ReadOnlySpan<byte> compressed))
+            CompressStatus status = _compressor!.TryCompressBatch(batch, out ReadOnlySpan<byte> compressed);
+            stored = status == CompressStatus.Done ? compressed : batch;
+            if (status == CompressStatus.Distrusted)
             {
-                case CompressStatus.Done:
-                    stored = compressed;
-                    break;
-                case CompressStatus.Distrusted:
-                    encoding.Distrust();
-                    break;
-                default:
-                    break;
+                encoding.Distrust();
             }
         }
 

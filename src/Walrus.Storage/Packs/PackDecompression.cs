@@ -69,6 +69,19 @@ internal static class PackDecompression
         return new PlainRecords(records.Detach(), bytes, next, position);
     }
 
+    /// <summary>An intact batch as a plain one: itself, or what it inflates to in <paramref name="room"/>, which is empty.</summary>
+    /// <exception cref="StoreCorruptException">It does not inflate to what it says.</exception>
+    public static ReadOnlySpan<byte> Plain(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, BatchHeader header, RecordBuffer room, PackedPlace at)
+    {
+        if (!header.IsCompressed)
+        {
+            return batch;
+        }
+
+        DecompressFault fault = decompressor.TryDecompress(batch, header, room);
+        return fault == DecompressFault.None ? room.FirstBatch : throw Fault(fault, at, header);
+    }
+
     private static bool Fits(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, in BatchHeader header, int bytesLeft) =>
         RecordFrame.PaddedBytes(RecordFrame.Bytes + (header.IsCompressed ? decompressor.ClaimedBytes(batch, header) : batch.Length)) <= bytesLeft;
 
@@ -84,10 +97,8 @@ internal static class PackDecompression
         return DecompressFault.None;
     }
 
-    /// <summary>The exception for a batch that cannot be decompressed.</summary>
-    public static StorageException Fault(DecompressFault fault, in PackedPlace at, in BatchHeader header) =>
-        new StoreCorruptException(
-            at.Path, at.Position, $"a compressed batch (code {(int)header.Compression}) cannot be decompressed ({fault})", at.Topic, header.BaseOffset);
+    private static StoreCorruptException Fault(DecompressFault fault, in PackedPlace at, in BatchHeader header) => new(
+        at.Path, at.Position, $"a compressed batch (code {(int)header.Compression}) cannot be decompressed ({fault})", at.Topic, header.BaseOffset);
 }
 
 /// <summary>Where batches that were read from a pack begin, and whose they are.</summary>

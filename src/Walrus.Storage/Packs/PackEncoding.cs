@@ -6,6 +6,7 @@ namespace Walrus.Storage.Packs;
 /// <summary>How this engine writes packs: what compresses them, and whether there is time for it.</summary>
 internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackPressure> pressure, StorageLog log)
 {
+    private readonly BatchDecompressor _decompressor = new(codecs);
     private bool _isDistrusted;
 
     /// <summary>True while batches are to be compressed. Asked before each, as the ring fills while packs are written.</summary>
@@ -18,26 +19,14 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
     public BatchCompressor? NewCompressor() => codecs.Find(choice.Code) is { } codec ? new BatchCompressor(codec, choice.Level) : null;
 
     /// <summary>What a compressed batch claims to have as a plain one.</summary>
-    public int PlainBytes(ReadOnlySpan<byte> batch, in BatchHeader header) =>
-        new BatchDecompressor(codecs).ClaimedBytes(batch, header);
+    public int PlainBytes(ReadOnlySpan<byte> batch, in BatchHeader header) => _decompressor.ClaimedBytes(batch, header);
 
     /// <summary>The entries of an intact batch that lie below <paramref name="end"/>, as a plain batch; there is one at least.</summary>
     /// <exception cref="StoreCorruptException">Its entries cannot be read.</exception>
     public byte[] Before(ReadOnlySpan<byte> batch, in BatchHeader header, Offset end, in PackedPlace at)
     {
         using RecordBuffer records = new();
-        if (header.IsCompressed)
-        {
-            DecompressFault fault = new BatchDecompressor(codecs).TryDecompress(batch, header, records);
-            if (fault != DecompressFault.None)
-            {
-                throw PackDecompression.Fault(fault, at, header);
-            }
-
-            batch = records.FirstBatch;
-        }
-
-        return BatchSlicer.TrySlice(batch, header.BaseOffset, end)
+        return BatchSlicer.TrySlice(PackDecompression.Plain(_decompressor, batch, header, records, at), header.BaseOffset, end)
             ?? throw new StoreCorruptException(at.Path, at.Position, "the entries of a batch cannot be read", at.Topic, header.BaseOffset);
     }
 

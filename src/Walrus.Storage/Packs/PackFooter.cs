@@ -52,45 +52,27 @@ internal static class PackFooter
             runs[i] = PackRun.Read(ref reader);
         }
 
-        return reader.IsComplete && (keptBytes is { } bytes ? AreKept(runs, footerPosition, bytes) : IsGapless(runs, footerPosition)) ? runs : null;
+        return reader.IsComplete && AreInPlace(runs, footerPosition, keptBytes) ? runs : null;
     }
 
-    private static bool AreKept(PackRun[] runs, long footerPosition, long keptBytes)
-    {
-        PartitionId before = PartitionId.None;
-        foreach (PackRun run in runs)
-        {
-            if (run.Partition <= before || run.Position < HeaderBlock.Bytes || run.Position > keptBytes || run.Bytes > keptBytes || run.End > keptBytes || !IsPossible(run))
-            {
-                return false;
-            }
-
-            before = run.Partition;
-        }
-
-        return AreIndexesGapless(runs, PackHeader.Bytes, footerPosition);
-    }
-
-    private static bool IsGapless(PackRun[] runs, long footerPosition)
+    private static bool AreInPlace(PackRun[] runs, long footerPosition, long? keptBytes)
     {
         long at = PackHeader.Bytes;
         PartitionId before = PartitionId.None;
         foreach (PackRun run in runs)
         {
-            if (run.Partition <= before || run.Position != at || run.Bytes > footerPosition - at || run.Between != 0 || !IsPossible(run) || (run.IndexItems - 1L) * Limits.PackIndexStrideBytes >= run.Bytes)
+            bool isInPlace = keptBytes is { } kept
+                ? run.Position >= HeaderBlock.Bytes && run.Position <= kept && run.Bytes <= kept && run.End <= kept
+                : run.Position == at && run.Bytes <= footerPosition - at && run.Between == 0 && (run.IndexItems - 1L) * Limits.PackIndexStrideBytes < run.Bytes;
+            if (run.Partition <= before || !isInPlace || !IsPossible(run))
             {
                 return false;
             }
 
             before = run.Partition;
-            at = run.End;
+            at = keptBytes is null ? run.End : at;
         }
 
-        return AreIndexesGapless(runs, at, footerPosition);
-    }
-
-    private static bool AreIndexesGapless(PackRun[] runs, long at, long footerPosition)
-    {
         foreach (PackRun run in runs)
         {
             if (run.IndexPosition != at || run.IndexBytes > footerPosition - at)

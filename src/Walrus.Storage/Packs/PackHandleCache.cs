@@ -31,8 +31,6 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
         Close(keep: 0);
     }
 
-    private static bool IsOutOfDescriptors(StorageException fault) => fault is FileAccessException { IsTransient: true };
-
     private void Close(int keep)
     {
         List<IFile> closing = [];
@@ -59,7 +57,7 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
         {
             return files.Open(path, FileOpening.ExistingReadOnly);
         }
-        catch (StorageException fault) when (IsOutOfDescriptors(fault))
+        catch (FileAccessException fault) when (fault.IsTransient)
         {
             // The process has no descriptor left: ours are the ones to give.
             Close(keep: 0);

@@ -36,18 +36,13 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
         PackHeader read = new(
             new StoreIdentity(fields.Guid(), new FrameSalt(fields.UInt32())),
             new PackId(fields.UInt64()),
-            new Generation(fields.UInt64()));
-        if (version == KeptBatches)
+            new Generation(fields.UInt64()))
         {
-            read = read with { KeptFile = fields.Int32() };
-            if (read.KeptFile < 0)
-            {
-                return HeaderCheck.BadValue;
-            }
-        }
-
-        header = read;
-        return HeaderCheck.Good;
+            KeptFile = version == KeptBatches ? fields.Int32() : null,
+        };
+        bool isPossible = read.KeptFile is null or >= 0;
+        header = isPossible ? read : default;
+        return isPossible ? HeaderCheck.Good : HeaderCheck.BadValue;
     }
 
     /// <summary>What the checksum of the frame at <paramref name="position"/> starts from: in a kept journal file it is that of the journal.</summary>

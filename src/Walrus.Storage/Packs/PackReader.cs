@@ -111,8 +111,7 @@ internal sealed class PackReader : IDisposable
         }
 
         long found = run.Position;
-        using PackRunIndex index = IndexOf(run);
-        foreach (PackIndexItem item in index)
+        foreach (PackIndexItem item in IndexOf(run))
         {
             if (item.Base > offset)
             {
@@ -136,8 +135,7 @@ internal sealed class PackReader : IDisposable
             return run.Next;
         }
 
-        using PackRunIndex index = IndexOf(run);
-        foreach (PackIndexItem item in index)
+        foreach (PackIndexItem item in IndexOf(run))
         {
             if (item.MaxTimestamp >= time)
             {
@@ -156,8 +154,7 @@ internal sealed class PackReader : IDisposable
     {
         Offset found = run.First;
         long before = 0;
-        using PackRunIndex index = IndexOf(run);
-        foreach (PackIndexItem item in index)
+        foreach (PackIndexItem item in IndexOf(run))
         {
             if ((IsKept ? before : item.Position - run.Position) > bytes)
             {
@@ -295,8 +292,7 @@ internal sealed class PackReader : IDisposable
     /// </summary>
     private long SeekBehind(in PackRun run, Offset offset)
     {
-        using PackRunIndex index = IndexOf(run);
-        foreach (PackIndexItem item in index)
+        foreach (PackIndexItem item in IndexOf(run))
         {
             if (item.Base >= offset)
             {

@@ -3,9 +3,17 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>The sparse index of one run, read and checked, in a pooled buffer until disposed. Allocates nothing.</summary>
-internal readonly ref struct PackRunIndex(byte[] rented, int items, bool isKept)
+/// <summary>
+/// The sparse index of one run, read and checked: the items in the order of offsets, for one <c>foreach</c>, whose end returns the pooled buffer. Allocates
+/// nothing.
+/// </summary>
+internal ref struct PackRunIndex(byte[] rented, int items, bool isKept)
 {
+    private SpanReader _reader = new(rented);
+    private int _left = items;
+
+    public PackIndexItem Current { get; private set; }
+
     /// <summary>Reads the index of <paramref name="run"/> with one read; <paramref name="isKept"/> says that its batches lie in a kept journal file.</summary>
     /// <exception cref="StoreCorruptException">The index is not as it was written.</exception>
     public static PackRunIndex Read(IReadOnlyFile pack, in PackRun run, bool isKept)
@@ -26,30 +34,20 @@ internal readonly ref struct PackRunIndex(byte[] rented, int items, bool isKept)
         }
     }
 
-    /// <summary>For foreach: the items in the order of offsets.</summary>
-    public Enumerator GetEnumerator() => new(rented, items, isKept);
+    public readonly PackRunIndex GetEnumerator() => this;
+
+    public bool MoveNext()
+    {
+        if (_left == 0)
+        {
+            return false;
+        }
+
+        _left--;
+        Current = PackIndexItem.Read(ref _reader, isKept);
+        return true;
+    }
 
     /// <summary>Returns the buffer.</summary>
-    public void Dispose() => ArrayPool<byte>.Shared.Return(rented);
-
-    /// <summary>Decodes one item after another.</summary>
-    internal ref struct Enumerator(ReadOnlySpan<byte> index, int items, bool isKept)
-    {
-        private SpanReader _reader = new(index);
-        private int _left = items;
-
-        public PackIndexItem Current { get; private set; }
-
-        public bool MoveNext()
-        {
-            if (_left == 0)
-            {
-                return false;
-            }
-
-            _left--;
-            Current = PackIndexItem.Read(ref _reader, isKept);
-            return true;
-        }
-    }
+    public readonly void Dispose() => ArrayPool<byte>.Shared.Return(rented);
 }

@@ -2,29 +2,17 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>Steps through the records of a run, and checks each: frame, batch, partition, order of offsets, padding.</summary>
-internal struct PackRunWalk
+/// <summary>
+/// Steps through the records of a run, from <paramref name="start"/> inside of it, and checks each: frame, batch, partition, order of offsets, padding.
+/// </summary>
+internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long start)
 {
     /// <summary>Bytes from which a record's length can be known for sure: what the frame's checksum covers.</summary>
     public const int PeekBytes = RecordFrame.Bytes + BatchHeader.PrefixBytes;
 
-    private readonly string _path;
-    private readonly PackHeader _pack;
-    private readonly PackRun _run;
-    private long _position;
-    private Offset _next;
-    private bool _isNextKnown;
-
-    /// <summary>Begins at <paramref name="position"/>, inside of the run.</summary>
-    public PackRunWalk(string path, in PackHeader pack, in PackRun run, long position)
-    {
-        _path = path;
-        _pack = pack;
-        _run = run;
-        _position = position;
-        _next = run.First;
-        _isNextKnown = position == run.Position;
-    }
+    private long _position = start;
+    private Offset _next = run.First;
+    private bool _isNextKnown = start == run.Position;
 
     /// <summary>Padded bytes of the record at the present position, of which <paramref name="from"/> has the beginning, frame checked.</summary>
     public readonly int PeekPaddedBytes(ReadOnlySpan<byte> from) => Peek(from).PaddedBytes;
@@ -37,7 +25,7 @@ internal struct PackRunWalk
     public bool TryStep(ReadOnlySpan<byte> from, out int recordBytes)
     {
         recordBytes = 0;
-        bool reachesEnd = _run.End - _position == from.Length;
+        bool reachesEnd = run.End - _position == from.Length;
         if (from.Length < PeekBytes && !reachesEnd)
         {
             return false;
@@ -50,10 +38,10 @@ internal struct PackRunWalk
         }
 
         ReadOnlySpan<byte> batch = from[RecordFrame.Bytes..frame.Length];
-        BatchFault fault = BatchCheck.Verify(batch);
+        BatchFault fault = BatchCheck.VerifyHeader(batch, out BatchHeader header);
         if (fault != BatchFault.None)
         {
-            throw Corrupt($"a batch of partition {_run.Partition} is not intact ({fault})");
+            throw Corrupt($"a batch of partition {run.Partition} is not intact ({fault})");
         }
 
         if (from[frame.Length..frame.PaddedBytes].ContainsAnyExcept((byte)0))
@@ -61,10 +49,9 @@ internal struct PackRunWalk
             throw Corrupt("the padding after a batch is not zero");
         }
 
-        BatchHeader.TryRead(batch, out BatchHeader header);
-        bool isLast = _position + frame.PaddedBytes == _run.End;
+        bool isLast = _position + frame.PaddedBytes == run.End;
         if (header.BaseOffset < _next
-            || (isLast ? header.NextOffset != _run.Next : header.NextOffset >= _run.Next))
+            || (isLast ? header.NextOffset != run.Next : header.NextOffset >= run.Next))
         {
             throw Corrupt($"a batch with offsets {header.BaseOffset} to {header.LastOffset} is out of its place");
         }
@@ -81,13 +68,13 @@ internal struct PackRunWalk
 
     private readonly FrameHeader Peek(ReadOnlySpan<byte> from)
     {
-        FrameCheck check = RecordFrame.TryPeek(from, _pack.Source, _pack.SaltAt(_position), RecordFrame.RecordBytesMax, out FrameHeader frame);
+        FrameCheck check = RecordFrame.TryPeek(from, pack.Source, pack.SaltAt(_position), RecordFrame.RecordBytesMax, out FrameHeader frame);
         if (check != FrameCheck.Good)
         {
-            throw Corrupt($"the frame of a batch of partition {_run.Partition} is not intact ({check})");
+            throw Corrupt($"the frame of a batch of partition {run.Partition} is not intact ({check})");
         }
 
-        if (frame.Kind != RecordKind.Batch || frame.Partition != _run.Partition || frame.PaddedBytes > _run.End - _position)
+        if (frame.Kind != RecordKind.Batch || frame.Partition != run.Partition || frame.PaddedBytes > run.End - _position)
         {
             throw Corrupt($"a record of kind {frame.Kind}, partition {frame.Partition} and {frame.Length} bytes is out of its place");
         }
@@ -95,5 +82,5 @@ internal struct PackRunWalk
         return frame;
     }
 
-    private readonly StoreCorruptException Corrupt(string reason) => new(_path, _position, reason, topic: null, _isNextKnown ? _next : null);
+    private readonly StoreCorruptException Corrupt(string reason) => new(path, _position, reason, topic: null, _isNextKnown ? _next : null);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 
@@ -11,20 +12,10 @@ namespace Walrus.Storage.Packs;
 internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity identity, Func<int, string> keptPath) : IDisposable
 {
     private readonly PackHandleCache _handles = new(files);
-    private readonly Lock _gate = new();
-    private readonly List<PackReader> _packs = [];
+    private ImmutableList<PackReader> _packs = [];
 
     /// <summary>All packs, those of older generations first. A snapshot.</summary>
-    public IReadOnlyList<PackReader> Packs
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return [.. _packs.OrderBy(pack => pack.Source.Value)];
-            }
-        }
-    }
+    public IReadOnlyList<PackReader> Packs => [.. Volatile.Read(ref _packs).OrderBy(pack => pack.Source.Value)];
 
     /// <summary>The store's.</summary>
     public StoreIdentity Identity => identity;
@@ -76,13 +67,7 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     /// Puts a pack on the shelf, where merging finds it. Only once it is published and the partitions' layouts name it: a pack that was merged
     /// away before would come back into the layouts with its file gone.
     /// </summary>
-    public void Add(PackReader pack)
-    {
-        lock (_gate)
-        {
-            _packs.Add(pack);
-        }
-    }
+    public void Add(PackReader pack) => ImmutableInterlocked.Update(ref _packs, all => all.Add(pack));
 
     /// <summary>
     /// Takes packs away that nothing is read from any more and deletes their files. A reader that still holds one looks again in its partition's layout. A file
@@ -90,11 +75,7 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     /// </summary>
     public void Discard(IReadOnlyCollection<PackReader> packs)
     {
-        lock (_gate)
-        {
-            _ = _packs.RemoveAll(packs.Contains);
-        }
-
+        _ = ImmutableInterlocked.Update(ref _packs, all => all.RemoveAll(packs.Contains));
         foreach (PackReader pack in packs)
         {
             pack.Dispose();

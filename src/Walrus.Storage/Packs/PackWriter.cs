@@ -1,11 +1,10 @@
-using System.Runtime.InteropServices;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Writes a pack from first to last byte: <see cref="Begin"/>, <see cref="Add(PartitionId, ReadOnlySpan{byte})"/> for every batch in the order of partition and
+/// Writes a pack from first to last byte: <see cref="Add(PartitionId, ReadOnlySpan{byte})"/> for every batch in the order of partition and
 /// offset, <see cref="Finish"/>. The layout is in docs/formats/pack.md. One thread at a time. After any exception the file is to be deleted: it has no trailer
 /// and opens as no pack. The file stays the caller's to dispose; the directory entry is the caller's to flush.
 /// </summary>
@@ -15,13 +14,19 @@ internal sealed class PackWriter : IDisposable
     private readonly PackHeader _header;
     private readonly List<PackRun> _runs = [];
     private readonly List<PackIndexItem> _index = [];
-    private PackRunBuilder? _run;
     private bool _isFinished;
 
-    private PackWriter(PackOutput output, in PackHeader header)
+    /// <summary>Begins a pack in <paramref name="file"/>, which must be empty.</summary>
+    /// <exception cref="ArgumentException">The file is not empty.</exception>
+    public PackWriter(IFile file, StoreIdentity store, PackId id, Generation source)
     {
-        _output = output;
-        _header = header;
+        if (file.Length != 0)
+        {
+            throw new ArgumentException($"'{file.Path}' has {file.Length} bytes; a pack is written into an empty file.", nameof(file));
+        }
+
+        _header = new PackHeader(store, id, source);
+        _output = new PackOutput(file, _header);
     }
 
     /// <summary>
@@ -32,22 +37,6 @@ internal sealed class PackWriter : IDisposable
 
     /// <summary>Bytes that were added so far.</summary>
     public long Position => _output.Position;
-
-    /// <summary>Begins a pack in <paramref name="file"/>, which must be empty.</summary>
-    /// <exception cref="ArgumentException">The file is not empty.</exception>
-    public static PackWriter Begin(IFile file, StoreIdentity store, PackId id, Generation source)
-    {
-        if (file.Length != 0)
-        {
-            throw new ArgumentException($"'{file.Path}' has {file.Length} bytes; a pack is written into an empty file.", nameof(file));
-        }
-
-        PackWriter writer = new(new PackOutput(file), new PackHeader(store, id, source));
-        Span<byte> block = stackalloc byte[PackHeader.Bytes];
-        writer._header.Write(block);
-        writer._output.Add(block);
-        return writer;
-    }
 
     /// <summary>Adds a batch. It is checked to the last entry first, so that damage is never dressed up with a fresh frame.</summary>
     /// <exception cref="StoreCorruptException">The bytes are no whole and intact batch. The position is the one that it would have had here.</exception>
@@ -61,7 +50,23 @@ internal sealed class PackWriter : IDisposable
     /// <inheritdoc cref="Add(PartitionId, ReadOnlySpan{byte})"/>
     public void Add(PartitionId partition, ReadOnlySpan<byte> batch, ReadOnlySpan<byte> stored)
     {
-        BatchHeader header = CheckBatch(partition, batch, out EntryTimestamp min, out EntryTimestamp max);
+        EntryTimestamp min = new(long.MaxValue);
+        EntryTimestamp max = new(long.MinValue);
+        BatchFault fault = BatchCheck.Verify(batch);
+        BatchReader reader = new(batch);
+        while (fault == BatchFault.None && reader.MoveNext())
+        {
+            EntryTimestamp timestamp = reader.Current.Timestamp;
+            min = timestamp < min ? timestamp : min;
+            max = timestamp > max ? timestamp : max;
+        }
+
+        if (fault == BatchFault.None && reader.IsMalformed)
+        {
+            fault = reader.Header.IsCompressed ? BatchFault.Compressed : BatchFault.BadEntries;
+        }
+
+        BatchHeader header = fault == BatchFault.None ? reader.Header : throw Refused(partition, fault, reader.Header);
         Write(partition, header, stored, batch.Length, min, max);
     }
 
@@ -102,35 +107,12 @@ internal sealed class PackWriter : IDisposable
             throw new InvalidOperationException("The pack is finished.");
         }
 
-        EndRun();
         _isFinished = true;
-        WriteIndexes();
-        return _output.End(_runs);
+        return _output.End(_runs, _index);
     }
 
     /// <summary>Returns the buffer. Does not dispose the file.</summary>
     public void Dispose() => _output.Dispose();
-
-    private BatchHeader CheckBatch(PartitionId partition, ReadOnlySpan<byte> batch, out EntryTimestamp min, out EntryTimestamp max)
-    {
-        min = new EntryTimestamp(long.MaxValue);
-        max = new EntryTimestamp(long.MinValue);
-        BatchFault fault = BatchCheck.Verify(batch);
-        BatchReader reader = new(batch);
-        while (fault == BatchFault.None && reader.MoveNext())
-        {
-            EntryTimestamp timestamp = reader.Current.Timestamp;
-            min = timestamp < min ? timestamp : min;
-            max = timestamp > max ? timestamp : max;
-        }
-
-        if (fault == BatchFault.None && reader.IsMalformed)
-        {
-            fault = reader.Header.IsCompressed ? BatchFault.Compressed : BatchFault.BadEntries;
-        }
-
-        return fault == BatchFault.None ? reader.Header : throw Refused(partition, fault, reader.Header);
-    }
 
     private StoreCorruptException Refused(PartitionId partition, BatchFault fault, in BatchHeader header) => new(
         _output.Path,
@@ -147,24 +129,23 @@ internal sealed class PackWriter : IDisposable
             throw new InvalidOperationException("The pack is finished.");
         }
 
-        if (_run is null || partition > _run.Partition)
+        if (_runs.Count == 0 || partition > _runs[^1].Partition)
         {
             if (partition == PartitionId.None)
             {
                 throw new InvalidOperationException("A batch belongs to a partition.");
             }
 
-            EndRun();
             Offset first = RunFirst is { } wanted ? Offset.Min(wanted, header.BaseOffset) : header.BaseOffset;
-            _run = new PackRunBuilder(partition, first, _output.Position, _index);
+            _runs.Add(new PackRun { Partition = partition, First = first, Position = Position, MinTimestamp = min, MaxTimestamp = max });
         }
-        else if (partition < _run.Partition || header.BaseOffset < _run.Next)
+        else if (partition < _runs[^1].Partition || header.BaseOffset < _runs[^1].Next)
         {
             throw new InvalidOperationException(
-                $"Batches come in order: partition {partition} offset {header.BaseOffset} after partition {_run.Partition} offset {_run.Next}.");
+                $"Batches come in order: partition {partition} offset {header.BaseOffset} after partition {_runs[^1].Partition} offset {_runs[^1].Next}.");
         }
 
-        _run.Add(header, plainBytes, _output.Position, min, max);
+        _runs[^1] = Count(_runs[^1], header, stored.Length, plainBytes, min, max);
         Span<byte> frame = stackalloc byte[RecordFrame.Bytes];
         RecordFrame.Write(frame, stored, RecordKind.Batch, partition, _header.Source, flushedTo: default, _header.Store.Salt);
         _output.Add(frame);
@@ -172,22 +153,30 @@ internal sealed class PackWriter : IDisposable
         _output.Align();
     }
 
-    private void EndRun()
+    /// <summary>The run with the batch that is written next, whose entries' times lie between the two; notes it in the sparse index.</summary>
+    private PackRun Count(in PackRun run, in BatchHeader batch, int storedBytes, int plainBytes, EntryTimestamp min, EntryTimestamp max)
     {
-        if (_run is not null)
+        bool beginsStretch = run.IndexItems == 0 || Position - _index[^1].Position >= Limits.PackIndexStrideBytes;
+        if (beginsStretch)
         {
-            _runs.Add(_run.ToRun(_output.Position));
+            _index.Add(new PackIndexItem(batch.BaseOffset, Position, max));
         }
-    }
+        else if (max > _index[^1].MaxTimestamp)
+        {
+            _index[^1] = _index[^1] with { MaxTimestamp = max };
+        }
 
-    private void WriteIndexes()
-    {
-        int item = 0;
-        for (int run = 0; run < _runs.Count; run++)
+        return run with
         {
-            _runs[run] = _output.AddIndex(_runs[run], CollectionsMarshal.AsSpan(_index).Slice(item, _runs[run].IndexItems));
-            item += _runs[run].IndexItems;
-        }
+            Next = batch.NextOffset,
+            Bytes = run.Bytes + RecordFrame.PaddedBytes(RecordFrame.Bytes + storedBytes),
+            PlainBytes = run.PlainBytes + RecordFrame.PaddedBytes(RecordFrame.Bytes + plainBytes),
+            Batches = run.Batches + 1,
+            Entries = run.Entries + batch.Count,
+            MinTimestamp = min < run.MinTimestamp ? min : run.MinTimestamp,
+            MaxTimestamp = max > run.MaxTimestamp ? max : run.MaxTimestamp,
+            IndexItems = run.IndexItems + (beginsStretch ? 1 : 0),
+        };
     }
 }
 

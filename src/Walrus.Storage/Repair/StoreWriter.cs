@@ -116,7 +116,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         string path = Path.Combine(folders.Packs, PackFile.Name(NextPack));
         _made.Add(path);
         _file = files.Open(path, FileOpening.NewOutput);
-        return PackWriter.Begin(_file, identity, NextPack, GenerationOf(NextPack));
+        return new PackWriter(_file, identity, NextPack, GenerationOf(NextPack));
     }
 
     private void EndPack()
@@ -139,7 +139,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
     {
         Generation generation = GenerationOf(NextPack);
         var checkpoint = new Checkpoint(plan.NextPartition, NextPack, plan.Values, _packs, plan.Topics);
-        IReadOnlyList<byte[]> records = CheckpointWriter.Records([.. checkpoint.Items()], generation, flushedTo: default, identity.Salt);
+        IReadOnlyList<byte[]> records = CheckpointWriter.Records(checkpoint.Items(), generation, flushedTo: default, identity.Salt);
         long checkpointBytes = records.Sum(record => (long)record.Length);
         while (checkpointBytes > fileBytes / Limits.CheckpointShareOfFile && fileBytes < Limits.JournalFileBytesMax)
         {

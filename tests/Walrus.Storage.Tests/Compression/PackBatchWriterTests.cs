@@ -72,12 +72,13 @@ public sealed class PackBatchWriterTests
         PackEncoding encoding = new(codecs, CodecChoice.Of(asked), () => pressure, new StorageLog(NullLogger.Instance));
         MemoryFile file = new();
         PackSummary summary;
-        using (PackWriter writer = PackWriter.Begin(file, Samples.Store, PackSamples.Id, Samples.Generation))
+        using (PackWriter writer = new(file, Samples.Store, PackSamples.Id, Samples.Generation))
         using (PackBatchWriter feed = new(writer, encoding))
         {
+            feed.Begin(Samples.One, Header(batches[0]).BaseOffset);
             foreach (byte[] batch in batches)
             {
-                feed.Add(Samples.One, batch);
+                feed.Add(batch);
             }
 
             feed.Flush();

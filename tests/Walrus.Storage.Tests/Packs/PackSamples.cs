@@ -11,7 +11,7 @@ internal static class PackSamples
 
     public static PackSummary Write(MemoryFile file, params (PartitionId Partition, byte[] Batch)[] batches)
     {
-        using PackWriter writer = PackWriter.Begin(file, Samples.Store, Id, Samples.Generation);
+        using PackWriter writer = new(file, Samples.Store, Id, Samples.Generation);
         foreach ((PartitionId partition, byte[] batch) in batches)
         {
             writer.Add(partition, batch);

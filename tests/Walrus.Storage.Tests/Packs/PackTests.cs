@@ -146,21 +146,21 @@ public sealed class PackTests
         {
             byte[] batch = Samples.GoldenBatch();
             batch[at] ^= 1;
-            using PackWriter writer = PackWriter.Begin(new MemoryFile(), Samples.Store, PackSamples.Id, Samples.Generation);
+            using PackWriter writer = new(new MemoryFile(), Samples.Store, PackSamples.Id, Samples.Generation);
             Should.Throw<StoreCorruptException>(() => writer.Add(Samples.One, batch)).Message.ShouldContain("generation 7");
         }
 
         byte[] badEntries = Samples.GoldenBatch();
         badEntries[61] ^= 2;
         Samples.Reseal(badEntries);
-        using PackWriter strict = PackWriter.Begin(new MemoryFile(), Samples.Store, PackSamples.Id, Samples.Generation);
+        using PackWriter strict = new(new MemoryFile(), Samples.Store, PackSamples.Id, Samples.Generation);
         Should.Throw<StoreCorruptException>(() => strict.Add(Samples.One, badEntries)).Offset.ShouldBe(new Offset(1000));
     }
 
     [Fact]
     public void Writer_WrongOrder_Throws()
     {
-        using PackWriter writer = PackWriter.Begin(new MemoryFile(), Samples.Store, PackSamples.Id, Samples.Generation);
+        using PackWriter writer = new(new MemoryFile(), Samples.Store, PackSamples.Id, Samples.Generation);
         Should.Throw<InvalidOperationException>(() => writer.Add(PartitionId.None, Small(0)));
         writer.Add(Samples.Two, Small(5));
         Should.Throw<InvalidOperationException>(() => writer.Add(Samples.Two, Small(5)));
@@ -172,7 +172,7 @@ public sealed class PackTests
 
     [Fact]
     public void Writer_FileThatIsNotEmpty_IsRefused() =>
-        Should.Throw<ArgumentException>(() => PackWriter.Begin(new MemoryFile { Content = [1] }, Samples.Store, PackSamples.Id, Samples.Generation));
+        Should.Throw<ArgumentException>(() => new PackWriter(new MemoryFile { Content = [1] }, Samples.Store, PackSamples.Id, Samples.Generation));
 
     [Fact]
     public void Reader_ManyThreads_ReadTheSame()

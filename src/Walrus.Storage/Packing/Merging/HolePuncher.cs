@@ -17,49 +17,35 @@ internal sealed class HolePuncher(IFileSystem files, MergeBounds bounds)
     /// <exception cref="StorageException">The file can not be opened for it, or refuses; what is left is tried again with the next call.</exception>
     public long Punch(PackReader pack, Func<PartitionId, Offset?> startOf)
     {
-        if (_isUnsupported)
+        PackRun[] due = _isUnsupported ? [] : [.. pack.Runs.Where(IsDue)];
+        if (due.Length == 0)
         {
             return 0;
         }
 
-        IFile? file = null;
+        using IFile file = files.Open(pack.BatchesPath, FileOpening.Existing);
         long punched = 0;
-        try
+        foreach (PackRun run in due)
         {
-            foreach (PackRun run in pack.Runs)
+            // What is scattered over a kept journal file goes when the rest of that is written again.
+            foreach ((long position, long bytes) in pack.RangesOf(run).Where(range => range.Bytes >= bounds.HoleBytesMin))
             {
-                bool isDead = startOf(run.Partition) is not { } start || run.Next <= start;
-                if (!isDead || run.Bytes < bounds.HoleBytesMin || _done.Contains((pack.Id, run.Partition)))
+                if (!file.PunchHole(position, bytes))
                 {
-                    continue;
+                    _isUnsupported = true;
+                    return punched;
                 }
 
-                file ??= files.Open(pack.BatchesPath, FileOpening.Existing);
-                foreach ((long position, long bytes) in pack.RangesOf(run))
-                {
-                    if (bytes < Math.Min(bounds.HoleBytesMin, run.Bytes))
-                    {
-                        continue; // Scattered over a kept journal file: that goes when the rest of it is written again.
-                    }
-
-                    if (!file.PunchHole(position, bytes))
-                    {
-                        _isUnsupported = true;
-                        return punched;
-                    }
-
-                    punched += bytes;
-                }
-
-                _ = _done.Add((pack.Id, run.Partition));
+                punched += bytes;
             }
-        }
-        finally
-        {
-            file?.Dispose();
+
+            _ = _done.Add((pack.Id, run.Partition));
         }
 
         return punched;
+
+        bool IsDue(PackRun run) =>
+            (startOf(run.Partition) is not { } start || run.Next <= start) && run.Bytes >= bounds.HoleBytesMin && !_done.Contains((pack.Id, run.Partition));
     }
 
     /// <summary>The pack is gone: forgets it.</summary>

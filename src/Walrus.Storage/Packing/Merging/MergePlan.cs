@@ -36,7 +36,7 @@ internal static class MergePlan
         for (int first = 0; first < packs.Count; first++)
         {
             (int count, long bytes) = LongestFrom(packs, first, Math.Min(bounds.MergedBytesMax, Limits.MergedPackBytesMax));
-            if (count >= bounds.PacksMin && bytes < bestBytes && (packs.Count > bounds.PacksLeftMax || HaveShortRuns(packs, first, count, bytes)))
+            if (count >= bounds.PacksMin && bytes < bestBytes && (packs.Count > bounds.PacksLeftMax || HaveShortRuns(packs.Skip(first).Take(count), bytes)))
             {
                 (best, bestBytes) = ((first, count), bytes);
             }
@@ -45,16 +45,8 @@ internal static class MergePlan
         return [.. Enumerable.Range(best.First, best.Count).Select(i => packs[i].Id)];
     }
 
-    private static bool HaveShortRuns(IReadOnlyList<PackFacts> packs, int first, int count, long bytes)
-    {
-        long inLongRuns = 0;
-        for (int i = first; i < first + count; i++)
-        {
-            inLongRuns += packs[i].LongRunBytes;
-        }
-
-        return (bytes - inLongRuns) * Limits.PackShortRunShare >= bytes;
-    }
+    private static bool HaveShortRuns(IEnumerable<PackFacts> packs, long bytes) =>
+        (bytes - packs.Sum(pack => pack.LongRunBytes)) * Limits.PackShortRunShare >= bytes;
 
     /// <summary>
     /// The most neighbours from <paramref name="first"/> on whose merge stays within bounds and of which none is larger than all others

@@ -18,7 +18,16 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
     /// <exception cref="StorageException">Nothing was replaced, as far as is known.</exception>
     public MergedPacks Replace(IReadOnlyList<PackReader> old, Action<long> breathe)
     {
-        PackReader? merged = Write(old, breathe, out PackPublishedBody? published);
+        PartitionLog[] alive = [.. PartitionsIn(old).Where(log => old.Any(pack => IsAliveIn(pack, log)))];
+        PackPublishedBody? published = null;
+        PackReader? merged = null;
+        if (alive.Length > 0)
+        {
+            // No room is taken in the checkpoint: the new pack has that of one of those it replaces.
+            PackId id = catalog.TakePack();
+            (published, merged) = shelf.Write(id, old[^1].Source, target => WriteFile(target, id, old, alive, breathe));
+        }
+
         var body = new PacksReplacedBody([.. old.Select(pack => pack.Id)], published);
         var work = new ReplacePacksCommand(body, catalog);
         committer.Submit(work, mayRunHere: false);
@@ -43,24 +52,9 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         return new MergedPacks(old.Count, old.Sum(pack => pack.FileBytes), published?.FileBytes ?? 0);
     }
 
-    private PackReader? Write(IReadOnlyList<PackReader> old, Action<long> breathe, out PackPublishedBody? published)
-    {
-        published = null;
-        PartitionLog[] alive = [.. PartitionsIn(old)];
-        if (alive.Length == 0)
-        {
-            return null;
-        }
-
-        // No room is taken in the checkpoint: the new pack has that of one of those it replaces.
-        PackId id = catalog.TakePack();
-        (published, PackReader merged) = shelf.Write(id, old[^1].Source, target => WriteFile(target, id, old, alive, breathe));
-        return merged;
-    }
-
     private PackSummary WriteFile(IFile target, PackId id, IReadOnlyList<PackReader> old, PartitionLog[] alive, Action<long> breathe)
     {
-        using PackWriter writer = PackWriter.Begin(target, shelf.Identity, id, old[^1].Source);
+        using PackWriter writer = new(target, shelf.Identity, id, old[^1].Source);
         using PackBatchWriter feed = new(writer, encoding);
 
         // One for all: there may be tens of thousands of partitions, with a few hundred bytes each.
@@ -74,15 +68,17 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         return writer.Finish();
     }
 
-    /// <summary>The partitions of which something is alive, in the order of packs.</summary>
+    /// <summary>The partitions that have a run in these packs and still exist, in the order of packs.</summary>
     private IEnumerable<PartitionLog> PartitionsIn(IReadOnlyList<PackReader> old) => old
         .SelectMany(pack => pack.Runs)
         .Select(run => run.Partition)
         .Distinct()
         .OrderBy(partition => partition.Value)
         .Select(catalog.FindPartition)
-        .OfType<PartitionLog>()
-        .Where(log => old.Any(pack => pack.FindRun(log.Id) is { } run && log.Index.Layout.AliveIn(pack, run, log.Start) is not null));
+        .OfType<PartitionLog>();
+
+    private static bool IsAliveIn(PackReader pack, PartitionLog log) =>
+        pack.FindRun(log.Id) is { } run && log.Index.Layout.AliveIn(pack, run, log.Start) is not null;
 
     private void Copy(PartitionLog log, IReadOnlyList<PackReader> old, PackBatchWriter feed, Action<long> breathe, ref byte[] buffer)
     {
@@ -114,14 +110,14 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
                     continue;
                 }
 
-                copied = AddLive(log, alive, read, feed, new PackedPlace(pack.BatchesPath, position, log.Topic));
+                copied = AddLive(alive, read, feed, new PackedPlace(pack.BatchesPath, position, log.Topic));
                 breathe(2L * read.BytesUsed);
                 position = read.Next;
             }
         }
     }
 
-    private Offset AddLive(PartitionLog log, OffsetRange alive, in PackBatches read, PackBatchWriter feed, PackedPlace at)
+    private Offset AddLive(OffsetRange alive, in PackBatches read, PackBatchWriter feed, PackedPlace at)
     {
         Offset next = alive.From;
         foreach (ReadOnlySpan<byte> batch in read)
@@ -131,11 +127,11 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
             if (header.BaseOffset < alive.To && next > alive.To)
             {
                 // A cut went through it, and its other entries are of another history than what follows.
-                feed.Add(log.Id, encoding.Before(batch, header, alive.To, at));
+                feed.Add(encoding.Before(batch, header, alive.To, at));
             }
             else if (header.BaseOffset < alive.To && next > alive.From)
             {
-                feed.Add(log.Id, batch, isChecked: true);
+                feed.Add(batch, isChecked: true);
             }
 
             at = at with { Position = at.Position + RecordFrame.PaddedBytes(RecordFrame.Bytes + batch.Length) };
@@ -147,12 +143,9 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
     private void MoveLayouts(IReadOnlyList<PackReader> old, PackReader? merged)
     {
         var replaced = old.ToHashSet();
-        foreach (PartitionId partition in old.SelectMany(pack => pack.Runs).Select(run => run.Partition).Distinct())
+        foreach (PartitionLog log in PartitionsIn(old))
         {
-            if (catalog.FindPartition(partition) is { } log)
-            {
-                log.Index.Repack(replaced, merged?.FindRow(partition) is { } row ? new PackedRun(merged, row) : null);
-            }
+            log.Index.Repack(replaced, merged?.FindRow(log.Id) is { } row ? new PackedRun(merged, row) : null);
         }
     }
 }

@@ -15,15 +15,7 @@ internal readonly record struct RetentionFacts(Offset Start, Offset DurableEnd)
     public Offset? Consumed { get; init; }
 
     /// <summary>Where the partition should start: all bounds hold, and only what is durable goes. Never below the present start.</summary>
-    public Offset NewStart
-    {
-        get
-        {
-            Offset wanted = Start;
-            wanted = Offset.Max(wanted, FirstYoung ?? Start);
-            wanted = Offset.Max(wanted, FirstWithinBytes ?? Start);
-            wanted = Offset.Max(wanted, Consumed ?? Start);
-            return Offset.Max(Start, Offset.Min(wanted, DurableEnd));
-        }
-    }
+    public Offset NewStart => Offset.Max(Start, Offset.Min(Wanted, DurableEnd));
+
+    private Offset Wanted => Offset.Max(FirstYoung ?? Start, Offset.Max(FirstWithinBytes ?? Start, Consumed ?? Start));
 }

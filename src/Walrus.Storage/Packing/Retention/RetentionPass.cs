@@ -2,7 +2,7 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing.Retention;
 
-/// <summary>Looks at the topics that do not keep everything, and says what is due.</summary>
+/// <summary>Looks at the topics that do not keep everything, and gives up what is due.</summary>
 internal static class RetentionPass
 {
     /// <summary>The partitions that do not keep everything, with what their topic keeps.</summary>
@@ -13,10 +13,24 @@ internal static class RetentionPass
         from log in topic.Partitions
         select (log, policy);
 
-    /// <summary>Where the partition should start now. May read the disk.</summary>
+    /// <summary>Trims the partition to where it should start now. May read the disk.</summary>
     /// <exception cref="StoreCorruptException">What stands at the boundary is damaged.</exception>
-    /// <exception cref="TopicDeletedException">There is nothing to keep any more.</exception>
-    public static Offset StartOf(PartitionLog log, RetentionPolicy policy) => Facts(log, policy).NewStart;
+    public static void Trim(PartitionLog log, RetentionPolicy policy)
+    {
+        try
+        {
+            CutHistory cuts = log.Index.Layout.Cuts;
+            Offset start = Facts(log, policy).NewStart;
+            if (start > log.Start)
+            {
+                log.Trim(start, cuts);
+            }
+        }
+        catch (TopicDeletedException)
+        {
+            // Faster than retention.
+        }
+    }
 
     private static RetentionFacts Facts(PartitionLog log, RetentionPolicy policy) => new(log.Start, log.DurableEnd)
     {

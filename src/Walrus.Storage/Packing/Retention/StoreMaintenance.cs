@@ -98,15 +98,11 @@ internal sealed class StoreMaintenance : IDisposable
         {
             // The engine closes, or packing needs the room that a merge was about to take: the next pack wakes the worker again.
         }
-        catch (StorageException fault) when (IsFinal(fault))
-        {
-            return false;
-        }
-        catch (StorageException fault)
+        catch (StorageException fault) when (!IsFinal(fault))
         {
             _context.Log.TendingFailed(fault.Message);
         }
-        catch (ObjectDisposedException) when (_context.Health.State == EngineState.Closed)
+        catch (Exception fault) when (fault is StorageException || (fault is ObjectDisposedException && _context.Health.State == EngineState.Closed))
         {
             return false;
         }
@@ -149,22 +145,7 @@ internal sealed class StoreMaintenance : IDisposable
         foreach ((PartitionLog log, RetentionPolicy policy) in RetentionPass.Bounded(_context.Catalog))
         {
             // One by one: damage in one topic must not let all others grow for ever.
-            Attempt(() =>
-            {
-                try
-                {
-                    CutHistory cuts = log.Index.Layout.Cuts;
-                    Offset start = RetentionPass.StartOf(log, policy);
-                    if (start > log.Start)
-                    {
-                        log.Trim(start, cuts);
-                    }
-                }
-                catch (TopicDeletedException)
-                {
-                    // Faster than retention.
-                }
-            });
+            Attempt(() => RetentionPass.Trim(log, policy));
             Rest(0);
         }
     }
