@@ -57,7 +57,8 @@ internal static class ReadPath
         }
 
         using StoreCopy copy = run.Copy();
-        using StoreScan scan = StoreScan.Run(new OsFileSystem(JournalBackend.Positioned), new StoreFolders(copy.Directory));
+        using StoreScan scan = new(new OsFileSystem(JournalBackend.Positioned), new StoreFolders(copy.Directory));
+        scan.Look();
         IReadOnlyList<ChainLink> chain = JournalChain.Link(copy.Directory, scan.JournalFiles);
         long scanned = 0;
         Measurement rounds = RepeatedRun.Throughput("recovery scan, one journal file", options.Time, 1, "scans/s", () =>

@@ -34,12 +34,7 @@ internal static class JournalChain
             }
         }
 
-        if (good.Count == 0)
-        {
-            return [];
-        }
-
-        return Follow(good);
+        return good.Count == 0 ? [] : Follow(good);
     }
 
     private static void Accept(string directory, Dictionary<Generation, ScannedFile> good, in ScannedFile file)
@@ -65,19 +60,14 @@ internal static class JournalChain
     {
         ScannedFile last = good.MaxBy(pair => pair.Key.Value).Value;
         List<ChainLink> chain = [new ChainLink(last, (int)last.Header.FileBytes)];
-        Generation oldest = last.Header.OldestLive;
-        while (true)
+        JournalFileHeader head = last.Header;
+        while (head.Generation > last.Header.OldestLive
+            && head.Previous != default
+            && good.TryGetValue(head.Previous.Generation, out ScannedFile before)
+            && before.Header.Generation < head.Generation)
         {
-            JournalFileHeader head = chain[^1].Scanned.Header;
-            if (head.Generation <= oldest
-                || head.Previous == default
-                || !good.TryGetValue(head.Previous.Generation, out ScannedFile before)
-                || before.Header.Generation >= head.Generation)
-            {
-                break;
-            }
-
             chain.Add(new ChainLink(before, head.Previous.Offset));
+            head = before.Header;
         }
 
         chain.Reverse();

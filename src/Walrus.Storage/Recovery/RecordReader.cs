@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
 
@@ -50,8 +49,7 @@ internal sealed class RecordReader(ByteWindow window, Generation generation, Rec
     public static int NextCandidate(ReadOnlySpan<byte> bytes, Generation first, Generation last)
     {
         int at = 0;
-        while (at + RecordFrame.Bytes <= bytes.Length
-            && BinaryPrimitives.ReadUInt64LittleEndian(bytes[(at + RecordFrame.GenerationAt)..]) - first.Value > last.Value - first.Value)
+        while (at + RecordFrame.Bytes <= bytes.Length && RecordFrame.GenerationOf(bytes[at..]).Value - first.Value > last.Value - first.Value)
         {
             at += RecordFrame.Alignment;
         }

@@ -20,4 +20,7 @@ internal sealed record StoreFolders(string Root)
     /// <summary>Whether a name in the root is ours. <c>lost+found</c> is the file system's own at the root of a volume.</summary>
     public static bool IsKnown(string name) =>
         name is JournalName or PacksName or "lost+found" || name.StartsWith(LockName, StringComparison.Ordinal);
+
+    /// <summary>The paths of those <paramref name="names"/> in the root that are not ours.</summary>
+    public IEnumerable<string> Foreign(IEnumerable<string> names) => names.Where(name => !IsKnown(name)).Select(name => Path.Combine(Root, name));
 }

@@ -16,9 +16,10 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     /// <exception cref="NotAStoreException">The files are of another store or format.</exception>
     public RecoveryOutcome Run()
     {
-        StoreScan scan = StoreScan.Run(files, folders);
+        var scan = new StoreScan(files, folders);
         try
         {
+            scan.Look();
             return Recover(scan);
         }
         catch
@@ -66,7 +67,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
                 Path.Combine(folders.Packs, PackFile.Name(scan.PackFiles.First())), 0, "there are packs here but no journal that names them");
         }
 
-        return new RecoveryOutcome(newIdentity(), null, Generations.First, scan);
+        return new RecoveryOutcome(newIdentity(), null, Generation.First, scan);
     }
 
     /// <summary>
@@ -82,7 +83,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         {
             foreach (ScannedFile file in suspects)
             {
-                if (SuspectFile.WasDurable(SuspectFile.Examine(file, next, salt), next))
+                if (SuspectFile.WasDurable(file, next, salt))
                 {
                     throw new StoreCorruptException(
                         file.File.Path, 0, $"the header is damaged ({file.Check}), and the records behind it were durable");
@@ -108,7 +109,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         var apart = history.Select(file => file.File).ToHashSet();
         replay = replay with { Files = [.. replay.Files.Where(file => !apart.Contains(file.File))] };
         scan.TakeOut([.. history, .. givenUp]);
-        scan.OpenIdle(files);
+        scan.OpenIdle();
         return [.. givenUp.Select(file => file.File.Path)];
     }
 

@@ -10,8 +10,6 @@ namespace Walrus.Storage.Recovery;
 /// </summary>
 internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, EngineContext context)
 {
-    private readonly Dictionary<PartitionId, List<PackedRun>> _packed = [];
-
     /// <summary>Fills the catalog.</summary>
     /// <exception cref="StoreCorruptException">A pack is damaged or missing, or entries are.</exception>
     /// <exception cref="CheckpointTooLargeException">The journal files are configured too small for this store.</exception>
@@ -24,38 +22,28 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
             context.Catalog.Values.Set(name, value);
         }
 
-        foreach (PackPublishedBody pack in store.Packs)
-        {
-            OpenPack(pack);
-        }
-
+        PackReader[] packs = [.. store.Packs.Select(OpenPack)];
+        ILookup<PartitionId, PackedRun> packed = packs
+            .SelectMany(pack => Enumerable.Range(0, pack.Runs.Count).Select(row => new PackedRun(pack, row)))
+            .ToLookup(run => run.Run.Partition);
         foreach (TopicCreatedBody created in store.Topics)
         {
-            context.Catalog.Add(Restore(created));
+            context.Catalog.Add(Restore(created, packed));
         }
 
         context.Catalog.CheckCheckpointRoom();
     }
 
-    private void OpenPack(in PackPublishedBody pack)
+    private PackReader OpenPack(PackPublishedBody pack)
     {
         PackReader reader = context.Packs.Open(pack);
         context.Packs.Add(reader);
         context.Catalog.Add(pack);
         context.Catalog.TakeCheckpointRoom(CheckpointSize.OfPack);
-        for (int row = 0; row < reader.Runs.Count; row++)
-        {
-            PartitionId owner = reader.RunAt(row).Partition;
-            if (!_packed.TryGetValue(owner, out List<PackedRun>? runs))
-            {
-                _packed[owner] = runs = [];
-            }
-
-            runs.Add(new PackedRun(reader, row));
-        }
+        return reader;
     }
 
-    private Topic Restore(in TopicCreatedBody created)
+    private Topic Restore(in TopicCreatedBody created, ILookup<PartitionId, PackedRun> packed)
     {
         context.Catalog.TakeCheckpointRoom(CheckpointSize.OfTopic(created.Name, created.Partitions));
         var partitions = new PartitionLog[created.Partitions];
@@ -63,7 +51,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
         {
             PartitionId id = created.IdOf(number);
             RecoveredPartition recovered = store[id];
-            var index = new PartitionIndex(id, recovered.Start, recovered.End, Layout(recovered))
+            var index = new PartitionIndex(id, recovered.Start, recovered.End, Layout(recovered, [.. packed[id]]))
             {
                 Times = recovered.Start == recovered.End ? context.Times.Began : recovered.Times.With(recovered.End, context.Times.Clock.Now),
                 TimedAt = context.Times.BeganAt,
@@ -95,10 +83,9 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
     ///   newest              [20 .......... 55)    counts to the end
     /// </code>
     /// </summary>
-    private PartitionLayout Layout(RecoveredPartition partition)
+    private PartitionLayout Layout(RecoveredPartition partition, PackedRun[] runs)
     {
-        List<PackedRun>? runs = _packed.GetValueOrDefault(partition.Id);
-        if (runs is null && partition.Runs is [{ } only] && only.First == partition.Start && only.Next == partition.End)
+        if (runs is [] && partition.Runs is [{ } only] && only.First == partition.Start && only.Next == partition.End)
         {
             return new PartitionLayout([], [only]); // Most of a hundred thousand are like this.
         }
@@ -108,10 +95,9 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
             return new PartitionLayout([whole], []);
         }
 
-        IEnumerable<PackedRun> known = runs ?? [];
         IEnumerable<(Generation Generation, Offset First, Offset Next, object Run)> all =
         [
-            .. known.Select(run => (run.Pack.Source, run.First, run.Next, (object)run)),
+            .. runs.Select(run => (run.Pack.Source, run.First, run.Next, (object)run)),
             .. partition.Runs.Select(run => (run.File.Generation, run.First, run.Next, (object)run)),
         ];
         Offset limit = partition.End;

@@ -7,15 +7,8 @@ using Walrus.Storage.Packs;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>What lies in a store's directory, before any record is read. The facts on which recovery decides.</summary>
-internal sealed class StoreScan : IDisposable
+internal sealed class StoreScan(IFileSystem files, StoreFolders folders) : IDisposable
 {
-    private StoreScan(StoreFolders folders)
-    {
-        Folders = folders;
-    }
-
-    public StoreFolders Folders { get; }
-
     /// <summary>Every file of the ring with what its header says.</summary>
     public List<ScannedFile> JournalFiles { get; } = [];
 
@@ -34,26 +27,20 @@ internal sealed class StoreScan : IDisposable
     /// <summary>What is not ours. Never touched.</summary>
     public List<string> ForeignFiles { get; } = [];
 
-    /// <summary>Looks at the directory, and makes what is missing.</summary>
-    public static StoreScan Run(IFileSystem files, StoreFolders folders)
+    /// <summary>Looks at the directory, and makes what is missing. Once; to be disposed also when it throws.</summary>
+    public void Look()
     {
-        var scan = new StoreScan(folders);
-        try
-        {
-            scan.Look(files);
-            return scan;
-        }
-        catch
-        {
-            scan.Dispose();
-            throw;
-        }
+        files.CreateDirectory(folders.Journal);
+        files.CreateDirectory(folders.Packs);
+        ForeignFiles.AddRange(folders.Foreign(files.List(folders.Root)));
+        ScanPacks();
+        ScanJournal();
     }
 
     /// <summary>Kept files, and those that are to go, are none of the ring's.</summary>
-    public void TakeOut(IReadOnlyCollection<ScannedFile> files)
+    public void TakeOut(IReadOnlyCollection<ScannedFile> apart)
     {
-        foreach (ScannedFile file in files)
+        foreach (ScannedFile file in apart)
         {
             _ = JournalFiles.Remove(file);
             file.File.Dispose();
@@ -61,7 +48,7 @@ internal sealed class StoreScan : IDisposable
     }
 
     /// <summary>Opens the files that are no part of the journal, for their next use.</summary>
-    public void OpenIdle(IFileSystem files)
+    public void OpenIdle()
     {
         for (int i = 0; i < JournalFiles.Count; i++)
         {
@@ -81,25 +68,9 @@ internal sealed class StoreScan : IDisposable
         }
     }
 
-    private void Look(IFileSystem files)
+    private void ScanPacks()
     {
-        files.CreateDirectory(Folders.Journal);
-        files.CreateDirectory(Folders.Packs);
-        foreach (string name in files.List(Folders.Root))
-        {
-            if (!StoreFolders.IsKnown(name))
-            {
-                ForeignFiles.Add(Path.Combine(Folders.Root, name));
-            }
-        }
-
-        ScanPacks(files);
-        ScanJournal(files);
-    }
-
-    private void ScanPacks(IFileSystem files)
-    {
-        foreach (string name in files.List(Folders.Packs))
+        foreach (string name in files.List(folders.Packs))
         {
             if (PackFile.TryParseName(name, out PackId id))
             {
@@ -107,23 +78,23 @@ internal sealed class StoreScan : IDisposable
             }
             else
             {
-                ForeignFiles.Add(Path.Combine(Folders.Packs, name));
+                ForeignFiles.Add(Path.Combine(folders.Packs, name));
             }
         }
     }
 
-    private void ScanJournal(IFileSystem files)
+    private void ScanJournal()
     {
         List<ScannedFile> found = [];
-        foreach (string name in files.List(Folders.Journal))
+        foreach (string name in files.List(folders.Journal))
         {
-            string path = Path.Combine(Folders.Journal, name);
+            string path = Path.Combine(folders.Journal, name);
             if (JournalFileName.TryParse(name, out int number))
             {
                 NextNumber = Math.Max(NextNumber, number + 1);
-                found.Add(ReadHeader(files, path));
+                found.Add(ReadHeader(path));
             }
-            else if (path == Folders.Stage)
+            else if (path == folders.Stage)
             {
                 Tail = StagedTail.Read(files, path);
             }
@@ -147,7 +118,7 @@ internal sealed class StoreScan : IDisposable
         }
     }
 
-    private static ScannedFile ReadHeader(IFileSystem files, string path)
+    private ScannedFile ReadHeader(string path)
     {
         using IFile file = files.Open(path, FileOpening.ExistingReadOnly);
         long length = file.Length;

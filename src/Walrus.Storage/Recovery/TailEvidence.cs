@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Recovery;
@@ -32,34 +31,5 @@ internal readonly record struct TailEvidence(JournalPosition FlushedTo, int Trac
         }
 
         return new TailEvidence(flushedTo, traceEnd);
-    }
-
-    /// <summary>
-    /// The newest generation from <paramref name="first"/> on of which a record stands in <paramref name="window"/>; default when there is none.
-    /// </summary>
-    public static Generation FindNewest(JournalWindow window, int position, Generation first, FrameSalt salt)
-    {
-        // All that a frame's checksum covers. No more: entries are full of small numbers, and each would have the window read again.
-        const int Covered = RecordFrame.Bytes + Limits.CheckpointPartBytesMax;
-        Generation newest = default;
-        while (position + RecordFrame.Bytes <= window.End)
-        {
-            position += RecordReader.NextCandidate(window.From(position, Covered), first, new Generation(uint.MaxValue));
-            ReadOnlySpan<byte> bytes = window.From(position, Covered);
-            if (bytes.Length < RecordFrame.Bytes)
-            {
-                break;
-            }
-
-            var named = new Generation(BinaryPrimitives.ReadUInt64LittleEndian(bytes[RecordFrame.GenerationAt..]));
-            if (named >= first && named > newest && RecordFrame.TryPeek(bytes, named, salt.At(position), RecordFrame.RecordBytesMax, out _) == FrameCheck.Good)
-            {
-                newest = named;
-            }
-
-            position += RecordFrame.Alignment;
-        }
-
-        return newest;
     }
 }

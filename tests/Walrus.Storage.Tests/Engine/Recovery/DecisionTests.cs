@@ -89,8 +89,8 @@ public sealed class DecisionTests
 
         static (bool WasDurable, int Newest) Judge(MemoryJournalFile file, ulong generation)
         {
-            TailEvidence evidence = SuspectFile.Examine(Suspect(file), new Generation(generation), Store.Salt);
-            return (SuspectFile.WasDurable(evidence, new Generation(generation)), (int)SuspectFile.FindNewest(Suspect(file), new Generation(generation), Store.Salt).Value);
+            bool wasDurable = SuspectFile.WasDurable(Suspect(file), new Generation(generation), Store.Salt);
+            return (wasDurable, (int)SuspectFile.FindNewest(Suspect(file), new Generation(generation), Store.Salt).Value);
         }
     }
 
