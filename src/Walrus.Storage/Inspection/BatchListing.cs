@@ -32,7 +32,7 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
 
     private static IEnumerable<BatchInspection> Walk(StoreSurvey survey, string path, Generation? generation, long end, RecordSalt salt, CancellationToken cancellation)
     {
-        using IFile? file = TryOpen(survey.Files, path);
+        using IFile? file = survey.Files.TryOpen(path, damages: []);
         using TolerantWindow? window = file is null ? null : new TolerantWindow(file, end, cancellation);
         if (window is null || (generation ?? LostHeader.FindGeneration(window, salt)) is not { } known)
         {
@@ -43,19 +43,6 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
         foreach (BatchHeader header in scan.Batches())
         {
             yield return Describe(path, scan, header, survey.State.Store.Find(scan.Frame.Partition));
-        }
-    }
-
-    /// <summary>Null for a file that is gone: an engine that has the store open merges packs while they are listed.</summary>
-    private static IFile? TryOpen(ReadOnlyFiles from, string path)
-    {
-        try
-        {
-            return from.Open(path, FileOpening.ExistingReadOnly);
-        }
-        catch (FileAccessException)
-        {
-            return null;
         }
     }
 

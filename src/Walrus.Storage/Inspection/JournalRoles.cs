@@ -49,23 +49,14 @@ internal static class JournalRoles
         return walked;
     }
 
-    private static JournalFileState StateOf(SurveyedJournal file, Guid? store, Generation oldest, SurveyedJournal[] headed)
+    private static JournalFileState StateOf(SurveyedJournal file, Guid? store, Generation oldest, SurveyedJournal[] headed) => file.Check switch
     {
-        if (file.Check == HeaderCheck.Blank)
-        {
-            return JournalFileState.Blank;
-        }
-
-        if (file.Check != HeaderCheck.Good)
-        {
-            return file.Generation is { } told && IsAlive(told, oldest, headed) ? JournalFileState.HeaderLost : JournalFileState.Unreadable;
-        }
-
-        return store is not null && file.Header.Store.Id != store ? JournalFileState.Foreign
-            : file.Header.Generation < oldest ? JournalFileState.Free
-            : IsAlive(file.Header.Generation, oldest, headed) ? JournalFileState.InUse
-            : JournalFileState.CutOff;
-    }
+        HeaderCheck.Blank => JournalFileState.Blank,
+        not HeaderCheck.Good => file.Generation is { } told && IsAlive(told, oldest, headed) ? JournalFileState.HeaderLost : JournalFileState.Unreadable,
+        _ when store is not null && file.Header.Store.Id != store => JournalFileState.Foreign,
+        _ when file.Header.Generation < oldest => JournalFileState.Free,
+        _ => IsAlive(file.Header.Generation, oldest, headed) ? JournalFileState.InUse : JournalFileState.CutOff,
+    };
 
     private static bool IsAlive(Generation generation, Generation oldest, SurveyedJournal[] headed) =>
         generation >= oldest

@@ -15,9 +15,6 @@ internal static class LostHeader
     /// <summary>The polynomial of CRC-32C, lowest power first.</summary>
     private const uint Polynomial = 0x82F63B78;
 
-    /// <summary>Records that have to agree on a salt: a chance agreement of two is one in four thousand million.</summary>
-    private const int VotesNeeded = 2;
-
     /// <summary>Candidates looked at: enough to pass over a damaged stretch, few enough to take no time.</summary>
     private const int CandidatesMax = 4_096;
 
@@ -44,11 +41,11 @@ internal static class LostHeader
 
     /// <summary>
     /// The salt from which the checksums of the file's records start. A checksum is a one-to-one function of what it starts from, so every
-    /// whole record gives one salt, and the right one is the one that two records give.
+    /// whole record gives one salt, and the right one is the one that two records give: a chance agreement of two is one in four thousand million.
     /// </summary>
     public static FrameSalt? FindSalt(ByteWindow window, bool isJournal)
     {
-        Dictionary<uint, int> votes = [];
+        HashSet<FrameSalt> given = [];
         int candidates = 0;
         for (long position = HeaderBlock.Bytes; position + RecordFrame.Bytes <= window.End && candidates < CandidatesMax; position += RecordFrame.Alignment)
         {
@@ -66,15 +63,12 @@ internal static class LostHeader
                 continue;
             }
 
-            uint start = Solve(bytes[..covered]);
-            uint salt = isJournal ? new FrameSalt(start).At((int)position).Value : start; // The same step leads back.
-            int count = votes.GetValueOrDefault(salt) + 1;
-            if (count == VotesNeeded)
+            var start = new FrameSalt(Solve(bytes[..covered]));
+            FrameSalt salt = isJournal ? start.At((int)position) : start; // The same step leads back.
+            if (!given.Add(salt))
             {
-                return new FrameSalt(salt);
+                return salt;
             }
-
-            votes[salt] = count;
         }
 
         return null;
@@ -82,22 +76,11 @@ internal static class LostHeader
 
     private static bool IsCandidate(ReadOnlySpan<byte> bytes, out Generation generation)
     {
-        generation = default;
-        if (bytes.Length < RecordFrame.Bytes)
-        {
-            return false;
-        }
-
-        ulong number = BinaryPrimitives.ReadUInt64LittleEndian(bytes[RecordFrame.GenerationAt..]);
-        if (number is 0 or > uint.MaxValue)
-        {
-            return false;
-        }
+        generation = bytes.Length >= RecordFrame.Bytes ? RecordFrame.GenerationOf(bytes) : default;
 
         // Everything but the checksum, which tells itself by being the only thing wrong.
-        generation = new Generation(number);
-        FrameCheck check = RecordFrame.TryPeek(bytes, generation, default, RecordFrame.RecordBytesMax, out _);
-        return check is FrameCheck.Good or FrameCheck.BadCrc or FrameCheck.Truncated;
+        return generation.Value is > 0 and <= uint.MaxValue
+            && RecordFrame.TryPeek(bytes, generation, default, RecordFrame.RecordBytesMax, out _) is FrameCheck.Good or FrameCheck.BadCrc or FrameCheck.Truncated;
     }
 
     private static long ValidBytes(ByteWindow window, long position, Generation generation, RecordSalt salt)

@@ -10,27 +10,28 @@ namespace Walrus.Storage.Inspection;
 /// Looks at one pack: its frame (header, footer, trailer) as opening does, and, when asked or when the footer is of no use, every batch. Where
 /// the batches lie goes into the <see cref="TolerantReplay"/>, and what is wrong into <paramref name="damages"/>.
 /// </summary>
-internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<FoundDamage> damages, StoreIdentity identity, EntryCheck entries, CancellationToken cancellation)
+internal sealed class PackSurvey(
+    SurveyedPack pack, ReadOnlyFiles files, TolerantReplay fold, List<FoundDamage> damages, StoreIdentity identity, EntryCheck entries,
+    CancellationToken cancellation)
 {
-    /// <summary>
-    /// Looks at <paramref name="pack"/>, of which there is a file, or the journal file that it kept; reads all batches when <paramref name="deep"/>.
-    /// </summary>
-    public void Look(SurveyedPack pack, bool deep)
+    private PieceRank Rank => pack.Published is null ? PieceRank.Unpublished : PieceRank.Published;
+
+    /// <summary>Looks at the pack, of which there is a file, or the journal file that it kept; reads all batches when <paramref name="deep"/>.</summary>
+    public void Look(bool deep)
     {
-        using IFile? file = pack.Length is null ? null : TryOpen(pack.Path);
-        using PackReader? reader = file is null ? null : TryOpen(file, pack);
+        using IFile? file = pack.Length is null ? null : files.TryOpen(pack.Path, damages);
+        using PackReader? reader = file is null ? null : TryOpen(file);
         pack.Runs = reader?.Runs;
-        PieceRank rank = pack.Published is null ? PieceRank.Unpublished : PieceRank.Published;
         if (deep || reader is null)
         {
             if (file is not null && reader is not { IsKept: true })
             {
-                Scan(file, pack.Path, pack, rank, reader, pack.Check == HeaderCheck.Good ? pack.Header.Source : null);
+                Scan(file, pack.Path, reader, pack.Check == HeaderCheck.Good ? pack.Header.Source : null);
             }
 
             if (pack.KeptPath is { } kept && (reader is null || reader.IsKept))
             {
-                ScanKept(kept, pack, rank, reader);
+                ScanKept(kept, reader);
             }
 
             return;
@@ -44,9 +45,9 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
                 continue; // Cut as a whole.
             }
 
-            fold.PiecesOf(run.Partition).Add(new Piece(reader.BatchesPath, rank, reader.Source, run.First, run.Position, Slots: null)
+            fold.PiecesOf(run.Partition).Add(new Piece(reader.BatchesPath, Rank, reader.Source, run.First, run.Position, Slots: null)
             {
-                Ranges = reader.IsKept ? RangesOf(pack, reader, run) : null,
+                Ranges = reader.IsKept ? RangesOf(reader, run) : null,
                 Next = Offset.Min(run.Next, limit),
                 End = run.End,
                 Bytes = run.Bytes,
@@ -56,25 +57,8 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
         }
     }
 
-    /// <summary>
-    /// Null, with the damage noted, when there is no file any more: an engine that has the store open merges packs, and each look at a large one takes its
-    /// time.
-    /// </summary>
-    private IFile? TryOpen(string path)
-    {
-        try
-        {
-            return files.Open(path, FileOpening.ExistingReadOnly);
-        }
-        catch (FileAccessException gone)
-        {
-            damages.Add(new FoundDamage(path, 0, gone.Message));
-            return null;
-        }
-    }
-
     /// <summary>The pack as opening checks it; null, with the damage noted, when it would be refused.</summary>
-    private PackReader? TryOpen(IFile file, SurveyedPack pack)
+    private PackReader? TryOpen(IFile file)
     {
         try
         {
@@ -85,11 +69,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
         }
         catch (StoreCorruptException damage)
         {
-            // A pack that was never published may be half written: no damage.
-            if (pack.Published is not null)
-            {
-                damages.Add(new FoundDamage(damage.Path, damage.Position, damage.Reason));
-            }
+            NoteIfPublished(new FoundDamage(damage.Path, damage.Position, damage.Reason));
         }
         catch (FileAccessException unreadable)
         {
@@ -111,7 +91,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
     /// Reads the batches in the pack itself or in its kept journal file. Without a footer, every place where a record may stand; with it, each run as far as it
     /// is still readable. Where <paramref name="generation"/> is unknown, the records tell it.
     /// </summary>
-    private void Scan(IFile file, string path, SurveyedPack pack, PieceRank rank, PackReader? reader, Generation? generation)
+    private void Scan(IFile file, string path, PackReader? reader, Generation? generation)
     {
         RecordSalt salts = path == pack.Path ? RecordSalt.OfPack(identity.Salt) : RecordSalt.OfJournal(identity.Salt);
         using var window = new TolerantWindow(file, long.MaxValue, cancellation);
@@ -123,23 +103,23 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
         pack.IsScanned = true;
         if (reader is null)
         {
-            _ = ScanRange(pack, rank, path, new RecordScan(window, HeaderBlock.Bytes, source, salts, entries), end: null, first: null);
+            _ = ScanRange(path, new RecordScan(window, HeaderBlock.Bytes, source, salts, entries), end: null, first: null);
         }
 
         long unreadable = window.UnreadableBytes;
         foreach (PackRun run in reader?.Runs ?? [])
         {
-            Offset? first = FirstNeeded(run);
-            if (first is null)
+            if (FirstNeeded(run) is not { } needed)
             {
                 continue; // Trimmed or deleted: perhaps given back to the disk already.
             }
 
-            long from = CheckIndex(pack, reader!, run, first.Value);
-            foreach ((long begin, long end) in RangesOf(pack, reader!, run).Where(range => range.To > from))
+            Offset? first = needed;
+            long from = AskIndex(run, () => reader!.Seek(run, needed), otherwise: run.Position);
+            foreach ((long begin, long end) in RangesOf(reader!, run).Where(range => range.To > from))
             {
                 using var part = new TolerantWindow(file, end, cancellation);
-                first = ScanRange(pack, rank, path, new RecordScan(part, Math.Max(begin, from), source, salts, entries), end, first);
+                first = ScanRange(path, new RecordScan(part, Math.Max(begin, from), source, salts, entries), end, first);
                 unreadable += part.UnreadableBytes;
             }
         }
@@ -151,28 +131,18 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
     }
 
     /// <summary>Scans the journal file that the pack keeps. Nothing in it was ever cut, so all batches of a partition count in their order.</summary>
-    private void ScanKept(string path, SurveyedPack pack, PieceRank rank, PackReader? reader)
+    private void ScanKept(string path, PackReader? reader)
     {
-        using IFile? file = TryOpen(path);
+        using IFile? file = files.TryOpen(path, damages);
         if (file is not null && (reader?.Source ?? pack.Published?.Generation) is { } source)
         {
-            Scan(file, path, pack, rank, reader, source);
+            Scan(file, path, reader, source);
         }
     }
 
     /// <summary>Where the run's batches stand together; from its first to its last when the index that says so is damaged, which is noted.</summary>
-    private List<(long From, long To)> RangesOf(SurveyedPack pack, PackReader reader, in PackRun run)
-    {
-        try
-        {
-            return [.. reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes))];
-        }
-        catch (StorageException damage)
-        {
-            NoteIndex(pack, run, damage);
-            return [(run.Position, run.End)];
-        }
-    }
+    private List<(long From, long To)> RangesOf(PackReader reader, PackRun run) =>
+        AskIndex(run, () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(), [(run.Position, run.End)]);
 
     /// <summary>The first offset of the run that its partition still has; null when it has none.</summary>
     private Offset? FirstNeeded(in PackRun run)
@@ -187,7 +157,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
 
     /// <summary>Takes over what can be read. Nothing is missing from <paramref name="first"/> to the first batch, unless there is damage between.</summary>
     /// <returns>The offset after the last batch, when nothing was damaged behind that.</returns>
-    private Offset? ScanRange(SurveyedPack pack, PieceRank rank, string path, RecordScan scan, long? end, Offset? first)
+    private Offset? ScanRange(string path, RecordScan scan, long? end, Offset? first)
     {
         PartitionId partition = PartitionId.None;
         for (ScanStep step = scan.Step(); step != ScanStep.End; step = scan.Step())
@@ -197,15 +167,12 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
                 // Without a footer the runs of several partitions are walked in one go.
                 first = scan.Frame.Partition == partition || end is not null ? first : null;
                 partition = scan.Frame.Partition;
-                first = TakeRecord(pack, rank, path, scan, first);
+                first = TakeRecord(path, scan, first);
                 continue;
             }
 
             first = null;
-            if (pack.Published is not null)
-            {
-                damages.Add(new FoundDamage(path, scan.Position, scan.Reason, scan.Owner, scan.Base));
-            }
+            NoteIfPublished(new FoundDamage(path, scan.Position, scan.Reason, scan.Owner, scan.Base));
         }
 
         if (end is { } wanted && scan.Position < wanted && pack.Published is not null)
@@ -218,7 +185,7 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
     }
 
     /// <summary>Takes over a batch; gives the offset after it, null when it is no batch.</summary>
-    private Offset? TakeRecord(SurveyedPack pack, PieceRank rank, string path, RecordScan scan, Offset? from)
+    private Offset? TakeRecord(string path, RecordScan scan, Offset? from)
     {
         FrameHeader frame = scan.Frame;
         bool isKept = path != pack.Path;
@@ -236,13 +203,13 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
         pack.ValidBatches++;
         pack.ValidEntries += batch.Count;
         Offset limit = fold.LimitOf(frame.Partition, frame.Generation);
-        if (!fold.PiecesOf(frame.Partition).Add(path, rank, batch, scan.Position, frame, limit, from, isKept))
+        if (!fold.PiecesOf(frame.Partition).Add(path, Rank, batch, scan.Position, frame, limit, from, isKept))
         {
             damages.Add(new FoundDamage(path, scan.Position, "a batch is out of its place", frame.Partition, batch.BaseOffset));
         }
-        else if (!scan.IsPaddingZero && pack.Published is not null)
+        else if (!scan.IsPaddingZero)
         {
-            damages.Add(new FoundDamage(path, scan.Position, "the padding after a batch is not zero", frame.Partition, batch.BaseOffset));
+            NoteIfPublished(new FoundDamage(path, scan.Position, "the padding after a batch is not zero", frame.Partition, batch.BaseOffset));
         }
 
         if (pack.Published is not null && batch.BaseOffset < limit)
@@ -253,27 +220,27 @@ internal sealed class PackSurvey(IFileSystem files, TolerantReplay fold, List<Fo
         return batch.NextOffset;
     }
 
-    /// <summary>Where reading the run from <paramref name="first"/> on begins; its start when the index that says so is damaged.</summary>
-    private long CheckIndex(SurveyedPack pack, PackReader reader, in PackRun run, Offset first)
+    /// <summary>What the run's index says; <paramref name="otherwise"/> when that is damaged, which is noted.</summary>
+    private T AskIndex<T>(PackRun run, Func<T> ask, T otherwise)
     {
         try
         {
-            return reader.Seek(run, first);
+            return ask();
         }
-        catch (StorageException damage)
+        catch (StorageException fault)
         {
-            NoteIndex(pack, run, damage);
-            return run.Position;
+            var corrupt = fault as StoreCorruptException;
+            NoteIfPublished(new FoundDamage(pack.Path, corrupt?.Position ?? run.IndexPosition, corrupt?.Reason ?? fault.Message, run.Partition));
+            return otherwise;
         }
     }
 
-    private void NoteIndex(SurveyedPack pack, in PackRun run, StorageException damage)
+    /// <summary>A pack that was never published may be half written: no damage.</summary>
+    private void NoteIfPublished(FoundDamage damage)
     {
         if (pack.Published is not null)
         {
-            long position = (damage as StoreCorruptException)?.Position ?? run.IndexPosition;
-            string reason = (damage as StoreCorruptException)?.Reason ?? damage.Message;
-            damages.Add(new FoundDamage(pack.Path, position, reason, run.Partition));
+            damages.Add(damage);
         }
     }
 }

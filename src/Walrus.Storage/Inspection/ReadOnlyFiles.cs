@@ -29,6 +29,20 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
         ? throw new InvalidOperationException($"'{path}' cannot be created: the store is opened for inspection only.")
         : new ReadOnlyFile(inner.Open(path, FileOpening.ExistingReadOnly), _written.GetValueOrDefault(path) ?? (_written[path] = []));
 
+    /// <summary>Null, with the damage noted, for a file that is gone: an engine that has the store open merges packs while they are looked at.</summary>
+    public IFile? TryOpen(string path, List<FoundDamage> damages)
+    {
+        try
+        {
+            return Open(path, FileOpening.ExistingReadOnly);
+        }
+        catch (FileAccessException gone)
+        {
+            damages.Add(new FoundDamage(path, 0, gone.Message));
+            return null;
+        }
+    }
+
     /// <inheritdoc/>
     public void Delete(string path)
     {

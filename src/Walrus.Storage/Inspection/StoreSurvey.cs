@@ -63,7 +63,7 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
 
     private void Look(bool deep, bool keepsTorn)
     {
-        _foreign.AddRange(Files.List(folders.Root).Where(name => !StoreFolders.IsKnown(name)).Select(name => Path.Combine(folders.Root, name)));
+        _foreign.AddRange(folders.Foreign(Files.List(folders.Root)));
         ReadJournalHeaders();
         ReadPackHeaders();
         CheckVersions();
@@ -83,10 +83,9 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
         var entries = new EntryCheck(codecs);
         new JournalSurvey(Files, State, _damages, identity.Salt, deep ? entries : null, cancellation).Run(walked, keepsTorn);
         MatchPacks();
-        var packs = new PackSurvey(Files, State, _damages, identity, entries, cancellation);
         foreach (SurveyedPack pack in _packs.Where(pack => (pack.Length is not null || pack.KeptPath is not null) && !pack.IsForeign))
         {
-            packs.Look(pack, deep);
+            new PackSurvey(pack, Files, State, _damages, identity, entries, cancellation).Look(deep);
         }
     }
 

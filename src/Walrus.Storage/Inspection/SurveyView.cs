@@ -26,29 +26,23 @@ internal sealed class SurveyView(StoreSurvey survey, TopicName? only)
     /// <summary>Entries that should be there and are nowhere, and entries whose topic is unknown; of all topics, whatever is shown.</summary>
     public IEnumerable<StoreDamage> MissingEntries(string root)
     {
-        foreach (RecoveredPartition partition in survey.State.Store.Partitions)
-        {
-            foreach (OffsetRange range in survey.State.SequenceOf(partition).Missing)
+        IEnumerable<StoreDamage> missing =
+            from partition in survey.State.Store.Partitions
+            from range in survey.State.SequenceOf(partition).Missing
+            select new StoreDamage(root, 0, $"entries from {range} are in no pack and no journal file")
             {
-                yield return new StoreDamage(root, 0, $"entries from {range} are in no pack and no journal file")
-                {
-                    Topic = partition.Topic,
-                    Partition = partition.Number,
-                    Offset = range.From,
-                };
-            }
-        }
-
-        foreach (PartitionPieces pieces in survey.State.Orphans)
-        {
-            foreach (Stretch stretch in PartitionSequence.Of(pieces, Offset.Zero, Offset.Zero).Stretches)
+                Topic = partition.Topic,
+                Partition = partition.Number,
+                Offset = range.From,
+            };
+        IEnumerable<StoreDamage> nameless =
+            from pieces in survey.State.Orphans
+            from stretch in PartitionSequence.Of(pieces, Offset.Zero, Offset.Zero).Stretches
+            select new StoreDamage(root, 0, $"entries from {stretch.Offsets} belong to partition {pieces.Id.Value}, which no readable record creates")
             {
-                yield return new StoreDamage(root, 0, $"entries from {stretch.Offsets} belong to partition {pieces.Id.Value}, which no readable record creates")
-                {
-                    Offset = stretch.Offsets.From,
-                };
-            }
-        }
+                Offset = stretch.Offsets.From,
+            };
+        return missing.Concat(nameless);
     }
 
     private static JournalFileInspection OfJournal(SurveyedJournal file)
@@ -136,24 +130,12 @@ internal sealed class SurveyView(StoreSurvey survey, TopicName? only)
             EntriesInPacks = takes.Where(take => take.Piece.Rank != PieceRank.Journal).Sum(take => take.Entries),
             Bytes = takes.Select(take => take.Piece).Distinct(ReferenceEqualityComparer.Instance).Sum(piece => ((Piece)piece!).Bytes),
             Missing = sequence.Missing,
-            Segments = SegmentsOf(partition),
+            Segments = [.. SegmentsOf(partition)],
             Cursors = [.. partition.Cursors.OrderBy(pair => pair.Key.Value, StringComparer.Ordinal).Select(pair => new CursorInspection(pair.Key, pair.Value))],
         };
     }
 
-    private static List<SegmentSpan> SegmentsOf(RecoveredPartition partition)
-    {
-        List<SegmentSpan> segments = [];
-        SegmentNumber number = partition.FirstSegment;
-        Offset at = partition.FirstBase;
-        foreach (Offset end in partition.SealedEnds)
-        {
-            segments.Add(new SegmentSpan(number, at, end));
-            number = number.Next;
-            at = end;
-        }
-
-        segments.Add(new SegmentSpan(number, at, null));
-        return segments;
-    }
+    /// <summary>Each begins where the one before it ends; the last is open.</summary>
+    private static IEnumerable<SegmentSpan> SegmentsOf(RecoveredPartition partition) => partition.SealedEnds.Prepend(partition.FirstBase).Select(
+        (first, i) => new SegmentSpan(new SegmentNumber(partition.FirstSegment.Value + i), first, i < partition.SealedEnds.Count ? partition.SealedEnds[i] : null));
 }

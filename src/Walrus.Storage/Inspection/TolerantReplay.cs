@@ -36,16 +36,8 @@ internal sealed class TolerantReplay
     /// Where what a pack of <paramref name="source"/> holds of the partition ends at the latest: a cut in a later generation took what lies beyond, and
     /// a later checkpoint tells of all cuts before it. Cuts of its own generation and before were made when it was written.
     /// </summary>
-    public Offset LimitOf(PartitionId id, Generation source)
-    {
-        long limit = long.MaxValue;
-        foreach ((Generation since, Offset end) in _ends.GetValueOrDefault(id) ?? [])
-        {
-            limit = since > source ? Math.Min(limit, end.Value) : limit;
-        }
-
-        return new Offset(limit);
-    }
+    public Offset LimitOf(PartitionId id, Generation source) =>
+        _ends.GetValueOrDefault(id)?.Where(limit => limit.Since > source).Min(limit => (Offset?)limit.End) ?? new Offset(long.MaxValue);
 
     /// <summary>Something of the journal cannot be read here: where offsets are left out across this place, entries may be missing.</summary>
     public void Damaged(JournalPosition at) => _damagedAt = at;

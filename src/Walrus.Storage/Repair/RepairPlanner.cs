@@ -29,23 +29,16 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
         List<RepairedTopic> report = [];
         foreach (TopicCreatedBody created in state.Store.Topics.OrderBy(topic => topic.FirstPartition.Value))
         {
-            var partitions = new CheckpointPartition[created.Partitions];
-            var repaired = new RepairedPartition[created.Partitions];
-            for (int number = 0; number < partitions.Length; number++)
-            {
-                RecoveredPartition old = state.Store[created.IdOf(number)];
-                (partitions[number], repaired[number]) = PlanPartition(old, created, number);
-            }
-
-            topics.Add(new CheckpointTopic(created.Name, state.Store.RetentionOf(created), partitions));
-            report.Add(new RepairedTopic(created.Name, IsNameLost: false, repaired));
+            (CheckpointPartition New, RepairedPartition Report)[] planned = [.. state.Store.PartitionsOf(created).Select(old => PlanPartition(old, created))];
+            topics.Add(new CheckpointTopic(created.Name, state.Store.RetentionOf(created), [.. planned.Select(partition => partition.New)]));
+            report.Add(new RepairedTopic(created.Name, IsNameLost: false, [.. planned.Select(partition => partition.Report)]));
         }
 
         report.AddRange(state.Orphans.Select(PlanOrphan));
         return new RepairPlan([.. topics, .. _salvaged], _takes, state.Store.Values, report, _next);
     }
 
-    private (CheckpointPartition New, RepairedPartition Report) PlanPartition(RecoveredPartition old, TopicCreatedBody topic, int number)
+    private (CheckpointPartition New, RepairedPartition Report) PlanPartition(RecoveredPartition old, TopicCreatedBody topic)
     {
         PartitionSequence sequence = state.SequenceOf(old, tighten);
         Stretch? kept = sequence.Stretches.ElementAtOrDefault(keep == RepairKeep.Oldest ? 0 : ^1);
@@ -54,7 +47,7 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
         OffsetRange offsets = kept?.Offsets ?? new OffsetRange(sequence.End, sequence.End);
         SavedRange[] saved = [.. sequence.Stretches
             .Where(stretch => stretch != kept)
-            .Select(stretch => Salvage(_names.For(topic.Name, topic.Partitions > 1 ? number : null, stretch.Offsets.From), stretch))];
+            .Select(stretch => Salvage(_names.For(topic.Name, topic.Partitions > 1 ? old.Number : null, stretch.Offsets.From), stretch))];
         List<CursorMovedBody> cursors = [];
         List<MovedCursor> moved = [];
         foreach ((CursorName name, Offset position) in old.Cursors.OrderBy(pair => pair.Key.Value, StringComparer.Ordinal))
@@ -73,7 +66,7 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
         CheckpointPartition planned = Segmented(new CheckpointPartition(old.Id, offsets) { Cursors = cursors }, old);
         return (planned, new RepairedPartition
         {
-            Number = number,
+            Number = old.Number,
             Before = new OffsetRange(old.Start, sequence.End),
             Kept = offsets,
             Saved = saved,
@@ -112,16 +105,9 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
     /// <summary>The old segments as far as they lie in what was kept.</summary>
     private static CheckpointPartition Segmented(CheckpointPartition planned, RecoveredPartition old)
     {
-        SegmentNumber first = old.FirstSegment;
-        Offset firstBase = Offset.Min(old.FirstBase, planned.Offsets.From);
-        List<Offset> ends = [.. old.SealedEnds.Where(end => end <= planned.Offsets.To)];
-        while (ends.Count > 0 && ends[0] <= planned.Offsets.From)
-        {
-            firstBase = ends[0];
-            first = first.Next;
-            ends.RemoveAt(0);
-        }
-
-        return planned with { FirstSegment = first, FirstBase = firstBase, SealedEnds = ends };
+        Offset[] ends = [.. old.SealedEnds.Where(end => end <= planned.Offsets.To)];
+        int gone = ends.TakeWhile(end => end <= planned.Offsets.From).Count();
+        Offset firstBase = gone > 0 ? ends[gone - 1] : Offset.Min(old.FirstBase, planned.Offsets.From);
+        return planned with { FirstSegment = new SegmentNumber(old.FirstSegment.Value + gone), FirstBase = firstBase, SealedEnds = ends[gone..] };
     }
 }
