@@ -41,6 +41,30 @@ public sealed class GoneEntriesTests
         (await Place(cluster[3])).ShouldBe(new GroupPlace(PartitionNumber.First, new Offset(3), 0, 0));
     });
 
+    /// <summary>
+    /// A new owner has only the segment of the last acknowledgement from the log. A trim moved the group beyond that segment's end, which looked like a cut: it
+    /// went back, and forgot what had been acknowledged since.
+    /// </summary>
+    [Fact]
+    public void ReceiveAsync_AfterATrimMovedTheGroupIntoANewerSegment_DoesNotHandOutAcknowledgedEntries() => FakeCluster.Run(() => FakeCluster.WithCursors(3, level: 1), async cluster =>
+    {
+        cluster.Put(Logs, 1, 2);
+        (await Acknowledge(cluster[2], await Receive(cluster[2], 9))).Late.ShouldBeEmpty();
+        cluster.Roll(Logs, 1);
+        cluster.Put(Logs, 3, 4, 5);
+        cluster.TellAll();
+        GroupAnswer held = await Receive(cluster[2], 2);
+        Values(held).ShouldBe([3, 4]);
+        cluster.Roll(Moves, 2);
+        cluster.Scene.Does(new AdvanceStarts([new PartitionStart(Logs, new Offset(3))]));
+        cluster.TellAll();
+        (await Place(cluster[2])).Position.ShouldBe(new Offset(3));
+
+        (await Acknowledge(cluster[2], held)).Late.ShouldBeEmpty();
+
+        Values(await Receive(cluster[2], 9)).ShouldBe([5]);
+    });
+
     [Fact]
     public void ReceiveAsync_ByANewGroupOfATrimmedTopic_BeginsItAtTheStart() => Run(async cluster =>
     {

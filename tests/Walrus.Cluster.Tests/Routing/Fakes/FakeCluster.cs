@@ -32,9 +32,9 @@ internal sealed class FakeCluster : IAsyncDisposable
     public FakeNode this[NodeId node] => _nodes[node];
 
     /// <summary>A cluster with a topic of one partition led by node 1 (topic 1), and the topic of cursors (topic 2), one partition, led by <paramref name="owner"/>.</summary>
-    public static FakeCluster WithCursors(int nodes, int owner = 1)
+    public static FakeCluster WithCursors(int nodes, int owner = 1, int level = 0)
     {
-        FakeCluster cluster = new(nodes);
+        FakeCluster cluster = new(nodes, level);
         cluster.Create("logs", 1);
         cluster.Create(CursorTopic.Name.Value, owner);
         return cluster;
