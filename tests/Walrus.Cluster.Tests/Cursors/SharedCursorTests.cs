@@ -67,6 +67,28 @@ public sealed class SharedCursorTests
         MovesIn(cluster).Last().To.Position.ShouldBe(new Offset(4));
     });
 
+    /// <summary>The segment is noted before the trim moves the cursor, so neither its owners nor a backup find it behind a cut.</summary>
+    [Fact]
+    public void NextAsync_AfterATrimMovedTheCursorIntoANewerSegment_NeverGoesBack() => FakeCluster.Run(() => FakeCluster.WithCursors(3, level: 1), async cluster =>
+    {
+        cluster.Put(Logs, 1, 2);
+        (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
+        cluster.Roll(Logs, 1);
+        cluster.Put(Logs, 3, 4, 5);
+        cluster.Scene.Does(new AdvanceStarts([new PartitionStart(Logs, new Offset(3))]));
+        cluster.Roll(Moves, 2);
+        cluster.TellAll();
+
+        (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([4]);
+
+        cluster.All(Moves).Select(bytes => CursorRecordCodec.Decode(bytes)).OfType<CursorPlaced>().ShouldBeEmpty();
+        PositionSurvey survey = new(new StateSurvey(cluster[3].Reader, cluster[3].View), cluster[3].View);
+        (await survey.ReadAsync(0, CancellationToken.None)).Cursors.ShouldHaveSingleItem().Position.ShouldBe(new Offset(4));
+        cluster.Roll(Moves, 3);
+        cluster.TellAll();
+        (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([5]);
+    });
+
     /// <summary>A topic with one replica goes on where its lost disk left it. What came then was handed out to nobody until there was as much of it as had been lost: up to a segment.</summary>
     [Fact]
     public void NextAsync_AfterEntriesWereLostThatHadBeenHandedOut_HandsOutThoseThatTakeTheirPlace() => Run(async cluster =>
