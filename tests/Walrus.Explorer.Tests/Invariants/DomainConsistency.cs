@@ -1,4 +1,5 @@
 using Walrus.Explorer.Tests.Cluster;
+using Walrus.Simulation.Cluster;
 
 namespace Walrus.Explorer.Tests.Invariants;
 

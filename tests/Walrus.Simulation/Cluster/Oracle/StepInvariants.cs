@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
+using Walrus.Cluster;
 
-namespace Walrus.Cluster;
+namespace Walrus.Simulation.Cluster;
 
-/// <summary>What holds between a state and a later one, whatever happened in between.</summary>
-public static class StepInvariants
+/// <summary>What holds between a state and a later one, whatever happened in between. Also compiled into the tests of the metadata and the explorer.</summary>
+internal static class StepInvariants
 {
     /// <summary>What is broken from <paramref name="before"/> to <paramref name="after"/>, as <see cref="MetadataInvariants.Check"/> says it.</summary>
     public static ImmutableArray<string> Check(ClusterMetadata before, ClusterMetadata after)
