@@ -1,34 +1,26 @@
 namespace Walrus.Consensus;
 
 /// <summary>What every part of one node shares.</summary>
-internal sealed class NodeContext(RaftOptions options, SafetyRules rules, Standing standing, RaftLog log)
+/// <param name="Options">How the node behaves.</param>
+/// <param name="Rules">The rules that safety rests on.</param>
+/// <param name="Standing">Term, vote and role.</param>
+/// <param name="Log">The log and what is committed of it.</param>
+internal sealed record NodeContext(RaftOptions Options, SafetyRules Rules, Standing Standing, RaftLog Log)
 {
-    /// <summary>How the node behaves.</summary>
-    public RaftOptions Options => options;
-
-    /// <summary>The rules that safety rests on.</summary>
-    public SafetyRules Rules => rules;
-
-    /// <summary>Term, vote and role.</summary>
-    public Standing Standing => standing;
-
-    /// <summary>The log and what is committed of it.</summary>
-    public RaftLog Log => log;
-
     /// <summary>Messages for the next <see cref="Ready"/>.</summary>
-    public Outbox Outbox { get; } = new();
+    public List<Message> Outbox { get; } = [];
 
     /// <summary>This node.</summary>
-    public NodeId Id => options.Id;
+    public NodeId Id => Options.Id;
 
     /// <summary>The membership in force.</summary>
-    public MemberSet Members => log.Memberships.Current;
+    public MemberSet Members => Log.Memberships.Current;
 
     /// <summary>
     /// True when this node may stand for election: as a voter, and also when the change that took its vote is not committed yet (thesis 4.2.2). The other
     /// voters may not hold that change; then this node's log is the longest, and no other node can be elected.
     /// </summary>
-    public bool IsElectable => options.MayVote && (IsVoterIn(Members) || IsVoterIn(log.Memberships.At(log.Committed)));
+    public bool IsElectable => Options.MayVote && (IsVoterIn(Members) || IsVoterIn(Log.Memberships.At(Log.Committed)));
 
     /// <summary>
     /// Tells a leader that everything up to <paramref name="index"/> is here and equals its log: a promise, or, from a node that may make none, only word
@@ -36,11 +28,11 @@ internal sealed class NodeContext(RaftOptions options, SafetyRules rules, Standi
     /// </summary>
     public void Acknowledge(NodeId leader, LogIndex index)
     {
-        bool isPromise = rules.MayPromise(options.MayVote);
-        Outbox.Send(isPromise
-            ? new AppendReply(Id, leader, standing.Term, index, IsRejected: false, LogPosition.Zero)
-            : new AppendReply(Id, leader, standing.Term, LogIndex.Zero, IsRejected: true, log.LastAtMost(index, standing.Term)));
+        bool isPromise = Rules.MayPromise(Options.MayVote);
+        Outbox.Add(isPromise
+            ? new AppendReply(Id, leader, Standing.Term, index, IsRejected: false, LogPosition.Zero)
+            : new AppendReply(Id, leader, Standing.Term, LogIndex.Zero, IsRejected: true, Log.LastAtMost(index, Standing.Term)));
     }
 
-    private bool IsVoterIn(MemberSet members) => rules.Electorate(members).Contains(options.Id);
+    private bool IsVoterIn(MemberSet members) => Rules.Electorate(members).Contains(Options.Id);
 }

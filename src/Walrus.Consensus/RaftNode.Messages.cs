@@ -47,20 +47,23 @@ public sealed partial class RaftNode
         {
             case VoteRequest request:
                 _voting.Answer(request);
-                return StepOutcome.Taken;
-            case VoteReply reply:
-                OnVoteReply(reply);
-                return StepOutcome.Taken;
+                break;
+            case VoteReply reply when Role is Role.PreCandidate or Role.Candidate:
+                Conclude(_candidacy.OnReply(reply));
+                break;
+            case TimeoutNow when MayStand && _leadership is null:
+                // The leader hands over: no pre-vote, because it is alive and wants it so.
+                Conclude(_candidacy.StandForElection(isTransfer: true));
+                break;
             case AppendReply or HeartbeatReply or SnapshotReply:
                 bool? isMember = _leadership?.OnReply(message);
                 StepDownIfRemoved();
                 return isMember == false ? StepOutcome.UnknownSender : StepOutcome.Taken;
-            case TimeoutNow:
-                OnTimeoutNow();
-                return StepOutcome.Taken;
-            default:
+            case AppendRequest or Heartbeat or SnapshotChunk:
                 return OnLeadersMessage(message);
         }
+
+        return StepOutcome.Taken;
     }
 
     private static bool IsFromLeader(Message message) => message is AppendRequest or Heartbeat or SnapshotChunk or TimeoutNow;
@@ -99,24 +102,7 @@ public sealed partial class RaftNode
         }
         else if (message is AppendRequest or Heartbeat or SnapshotChunk)
         {
-            _parts.Outbox.Send(new AppendReply(Id, message.From, Term, LogIndex.Zero, IsRejected: true, LogPosition.Zero));
-        }
-    }
-
-    private void OnVoteReply(VoteReply reply)
-    {
-        if (Role is Role.PreCandidate or Role.Candidate)
-        {
-            Conclude(_candidacy.OnReply(reply));
-        }
-    }
-
-    /// <summary>The leader hands over: no pre-vote, because it is alive and wants it so.</summary>
-    private void OnTimeoutNow()
-    {
-        if (MayStand && _leadership is null)
-        {
-            Conclude(_candidacy.StandForElection(isTransfer: true));
+            _parts.Outbox.Add(new AppendReply(Id, message.From, Term, LogIndex.Zero, IsRejected: true, LogPosition.Zero));
         }
     }
 

@@ -11,6 +11,9 @@ public sealed partial class RaftNode
     private SoftState _told;
     private bool _isReadyOut;
 
+    /// <summary>True when the disk has this node's term and vote.</summary>
+    private bool IsTermDurable => Term == _persisted.Term && Vote == _persisted.Vote;
+
     /// <summary>
     /// The next thing to do; false when there is nothing. Everything that was put in since the last one is in it, so many inputs share one flush.
     /// </summary>
@@ -22,8 +25,7 @@ public sealed partial class RaftNode
         _leadership?.Dispatch(_endedReads);
         FillPersistence();
         _snapshots.MoveTo(_ready);
-        bool hasDurableTerm = _ready.HardState is not { } hard || (hard.Term == _persisted.Term && hard.Vote == _persisted.Vote);
-        _parts.Outbox.MoveTo(_ready, mayBeEarly: _leadership is not null && hasDurableTerm);
+        FillMessages();
         FillCommitted();
         _ready.ReadList.AddRange(_endedReads);
         _endedReads.Clear();
@@ -63,10 +65,25 @@ public sealed partial class RaftNode
         RaftLog log = _parts.Log;
         LogIndex durablyCommitted = LogIndex.Max(_persisted.Committed, LogIndex.Min(log.Committed, log.Stable));
         HardState hard = new(Term, Vote, durablyCommitted);
-        bool isPromise = hard.Term != _persisted.Term || hard.Vote != _persisted.Vote;
         _ready.HardState = hard == _persisted ? null : hard;
         _ready.EntryList.AddRange(log.Unstable);
-        _ready.MustFlush = isPromise || log.Unstable.Count > 0;
+        _ready.MustFlush = !IsTermDurable || log.Unstable.Count > 0;
+    }
+
+    /// <summary>
+    /// While this node leads, and its term and vote are durable, what a leader says need not wait for its own disk (thesis 10.2.1): it counts its own copy only
+    /// when that is durable.
+    /// </summary>
+    private void FillMessages()
+    {
+        bool mayBeEarly = _leadership is not null && IsTermDurable;
+        foreach (Message message in _parts.Outbox)
+        {
+            bool isEarly = mayBeEarly && message is (AppendRequest or Heartbeat or SnapshotChunk);
+            (isEarly ? _ready.EarlyMessageList : _ready.MessageList).Add(message);
+        }
+
+        _parts.Outbox.Clear();
     }
 
     private void FillCommitted()

@@ -74,11 +74,8 @@ public sealed partial class RaftNode
     /// <summary>This node's vote in <see cref="Term"/>.</summary>
     internal NodeId Vote => _parts.Standing.Vote;
 
-    /// <summary>Where the log was compacted.</summary>
-    internal LogPosition Base => _parts.Log.Base;
-
-    /// <summary>What this node does as a leader; null while it is none.</summary>
-    internal Leadership? Leadership => _leadership;
+    /// <summary>The log, for tests and oracles to look at.</summary>
+    internal RaftLog Log => _parts.Log;
 
     /// <summary>The membership at <paramref name="index"/>, applied and not compacted: what a snapshot taken there records.</summary>
     public MemberSet MembersAt(LogIndex index) => _parts.Log.Memberships.At(index);
@@ -108,15 +105,6 @@ public sealed partial class RaftNode
         Leave();
         return isAllowed;
     }
-
-    /// <summary>True when the log holds that very entry.</summary>
-    internal bool Holds(LogPosition position) => _parts.Log.Holds(position);
-
-    /// <summary>The term of an entry of the log.</summary>
-    internal bool TryGetTerm(LogIndex index, out Term term) => _parts.Log.TryGetTerm(index, out term);
-
-    /// <summary>The newest membership entry before <paramref name="index"/>.</summary>
-    internal LogIndex MembershipBefore(LogIndex index) => _parts.Log.Memberships.IndexAt(index.Previous);
 
     private void Enter()
     {

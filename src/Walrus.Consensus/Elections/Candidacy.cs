@@ -1,9 +1,24 @@
+using System.Collections.Immutable;
+
 namespace Walrus.Consensus;
+
+/// <summary>How an election stands.</summary>
+internal enum ElectionState
+{
+    /// <summary>Neither a majority for nor one against.</summary>
+    Open = 0,
+
+    /// <summary>A majority is for it.</summary>
+    Won = 1,
+
+    /// <summary>A majority is against it.</summary>
+    Lost = 2,
+}
 
 /// <summary>The candidate's side of an election: first the question whether it would be elected (thesis 9.6), then the election (paper, section 5.2).</summary>
 internal sealed class Candidacy(NodeContext parts)
 {
-    private readonly Ballot _ballot = new(parts.Rules);
+    private readonly Dictionary<NodeId, bool> _votes = []; // The first answer of each node.
     private bool _isTransfer;
 
     /// <summary>Asks the other voters whether they would elect this node.</summary>
@@ -32,22 +47,36 @@ internal sealed class Candidacy(NodeContext parts)
             return ElectionState.Open;
         }
 
-        _ballot.Note(reply.From, reply.IsGranted);
-        return _ballot.Count(parts.Members);
+        _votes.TryAdd(reply.From, reply.IsGranted);
+        return Count();
     }
 
     private ElectionState Ask(Term term, bool isPreVote)
     {
-        _ballot.Clear();
-        _ballot.Note(parts.Id, isGranted: true);
+        _votes.Clear();
+        _votes.Add(parts.Id, true);
         foreach (NodeId voter in parts.Rules.Electorate(parts.Members))
         {
             if (voter != parts.Id)
             {
-                parts.Outbox.Send(new VoteRequest(parts.Id, voter, term, parts.Log.Last, isPreVote, _isTransfer && !isPreVote));
+                parts.Outbox.Add(new VoteRequest(parts.Id, voter, term, parts.Log.Last, isPreVote, _isTransfer && !isPreVote));
             }
         }
 
-        return _ballot.Count(parts.Members);
+        return Count();
+    }
+
+    /// <summary>Counts the voters of the membership in force now: it can change while votes come in.</summary>
+    private ElectionState Count()
+    {
+        ImmutableArray<NodeId> electorate = parts.Rules.Electorate(parts.Members);
+        int majority = parts.Rules.Majority(electorate.Length);
+        if (electorate.Count(_votes.GetValueOrDefault) >= majority)
+        {
+            return ElectionState.Won;
+        }
+
+        int possible = electorate.Count(voter => _votes.GetValueOrDefault(voter, true));
+        return possible < majority ? ElectionState.Lost : ElectionState.Open;
     }
 }

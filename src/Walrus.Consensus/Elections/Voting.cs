@@ -31,7 +31,7 @@ internal sealed class Voting(NodeContext parts)
         Term term = isGranted ? request.Term : parts.Standing.Term;
         if (term > Term.Zero)
         {
-            parts.Outbox.Send(new VoteReply(parts.Id, request.From, term, request.IsPreVote, isGranted));
+            parts.Outbox.Add(new VoteReply(parts.Id, request.From, term, request.IsPreVote, isGranted));
         }
     }
 }

@@ -111,9 +111,9 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     {
         Invariant.Holds(from > Base.Index, "compacted entries are not read");
         int before = into.Count;
-        if (from <= _tail.Stable && from <= through)
+        LogIndex stable = LogIndex.Min(through, _tail.Stable);
+        if (from <= stable)
         {
-            LogIndex stable = LogIndex.Min(through, _tail.Stable);
             reader.Read(from, stable, bytesMax, into);
             for (int i = before; i < into.Count; i++)
             {
@@ -121,14 +121,9 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
                 bytesMax -= into[i].Bytes;
                 from = from.Next;
             }
-
-            if (from <= stable)
-            {
-                return;
-            }
         }
 
-        if (from > _tail.Stable && from <= through)
+        if (from > _tail.Stable)
         {
             _tail.Read(from, through, bytesMax, into);
         }

@@ -6,14 +6,16 @@ namespace Walrus.Consensus;
 /// </summary>
 internal sealed class TermRuns
 {
-    private readonly List<LogPosition> _runs = [];
+    private static readonly Comparer<LogPosition> ByIndex = Comparer<LogPosition>.Create(static (left, right) => left.Index.CompareTo(right.Index));
+
+    private readonly List<LogPosition> _runs = []; // Where each begins; the first one at the base.
     private LogIndex _last;
 
     /// <summary>Runs of an empty log behind <paramref name="start"/>.</summary>
     public TermRuns(LogPosition start) => Reset(start);
 
     /// <summary>The position before the first entry.</summary>
-    public LogPosition Base { get; private set; }
+    public LogPosition Base => _runs[0];
 
     /// <summary>The last entry's position, or <see cref="Base"/>.</summary>
     public LogPosition Last => new(_last, _runs[^1].Term);
@@ -23,7 +25,6 @@ internal sealed class TermRuns
     {
         _runs.Clear();
         _runs.Add(start);
-        Base = start;
         _last = start.Index;
     }
 
@@ -52,21 +53,15 @@ internal sealed class TermRuns
     public void Truncate(LogIndex first)
     {
         Invariant.Holds(first > Base.Index, "what was compacted is never truncated");
-        while (_runs.Count > 1 && _runs[^1].Index >= first)
-        {
-            _runs.RemoveAt(_runs.Count - 1);
-        }
-
+        _runs.RemoveAll(run => run.Index >= first);
         _last = first.Previous;
     }
 
     /// <summary>Forgets the terms before <paramref name="through"/>, which becomes the new <see cref="Base"/>.</summary>
     public void Compact(LogIndex through)
     {
-        int run = RunOf(through);
-        Base = new LogPosition(through, _runs[run].Term);
-        _runs.RemoveRange(0, run);
-        _runs[0] = Base;
+        _runs.RemoveRange(0, RunOf(through));
+        _runs[0] = _runs[0] with { Index = through };
     }
 
     /// <summary>
@@ -96,21 +91,7 @@ internal sealed class TermRuns
 
     private int RunOf(LogIndex index)
     {
-        int low = 0;
-        int high = _runs.Count - 1;
-        while (low < high)
-        {
-            int middle = (low + high + 1) / 2;
-            if (_runs[middle].Index <= index)
-            {
-                low = middle;
-            }
-            else
-            {
-                high = middle - 1;
-            }
-        }
-
-        return low;
+        int found = _runs.BinarySearch(new LogPosition(index, Term.Zero), ByIndex);
+        return found >= 0 ? found : Math.Max(0, ~found - 1);
     }
 }

@@ -24,15 +24,8 @@ internal sealed class UnstableTail(LogIndex stable)
     /// <summary>Forgets everything from <paramref name="first"/> on, durable or not.</summary>
     public void Truncate(LogIndex first)
     {
-        if (first <= Stable)
-        {
-            Stable = first.Previous;
-            _entries.Clear();
-            return;
-        }
-
-        int kept = (int)(first - Stable) - 1;
-        _entries.RemoveRange(kept, _entries.Count - kept);
+        Stable = LogIndex.Min(Stable, first.Previous);
+        _entries.RemoveAll(entry => entry.Index >= first);
     }
 
     /// <summary>

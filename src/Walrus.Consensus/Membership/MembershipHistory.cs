@@ -34,21 +34,12 @@ internal sealed class MembershipHistory
     /// <summary>The entries from <paramref name="first"/> on are gone.</summary>
     public void Truncate(LogIndex first)
     {
-        while (_known.Count > 1 && _known[^1].Index >= first)
-        {
-            _known.RemoveAt(_known.Count - 1);
-        }
+        int kept = Find(first.Previous) + 1;
+        _known.RemoveRange(kept, _known.Count - kept);
     }
 
     /// <summary>Forgets memberships before <paramref name="through"/>.</summary>
-    public void Compact(LogIndex through)
-    {
-        int kept = _known.FindLastIndex(item => item.Index <= through);
-        if (kept > 0)
-        {
-            _known.RemoveRange(0, kept);
-        }
-    }
+    public void Compact(LogIndex through) => _known.RemoveRange(0, Find(through));
 
     /// <summary>The membership that was newest at <paramref name="index"/>; what a snapshot taken there records.</summary>
     public MemberSet At(LogIndex index) => _known[Find(index)].Members;

@@ -63,16 +63,8 @@ internal sealed class ReadRounds(SafetyRules rules)
     /// <summary>Leadership is lost: none of them can be answered here.</summary>
     public void Refuse(List<ReadResult> into)
     {
-        foreach (ReadRequest request in _beforeFirstCommit)
-        {
-            into.Add(new ReadResult(request, IsConfirmed: false, LogIndex.Zero));
-        }
-
-        foreach ((ReadRequest request, _, _) in _asked)
-        {
-            into.Add(new ReadResult(request, IsConfirmed: false, LogIndex.Zero));
-        }
-
+        IEnumerable<ReadRequest> all = _beforeFirstCommit.Concat(_asked.Select(static read => read.Request));
+        into.AddRange(all.Select(static request => new ReadResult(request, IsConfirmed: false, LogIndex.Zero)));
         _beforeFirstCommit.Clear();
         _asked.Clear();
     }

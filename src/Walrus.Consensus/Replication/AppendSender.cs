@@ -45,7 +45,7 @@ internal sealed class AppendSender(NodeContext parts)
         }
 
         LogIndex committed = parts.Log.Committed;
-        parts.Outbox.Send(new AppendRequest(parts.Id, to.Id, parts.Standing.Term, new LogPosition(previous, previousTerm), entries, committed));
+        parts.Outbox.Add(new AppendRequest(parts.Id, to.Id, parts.Standing.Term, new LogPosition(previous, previousTerm), entries, committed));
         to.Sent(previous + entries.Length, entries.Length, bytes, committed);
         return true;
     }
@@ -53,11 +53,6 @@ internal sealed class AppendSender(NodeContext parts)
     private LogEntry[] ReadEntries(LogIndex next)
     {
         LogIndex through = LogIndex.Min(parts.Log.Last.Index, next + (Limits.AppendEntriesMax - 1));
-        if (next > through)
-        {
-            return [];
-        }
-
         _piece.Clear();
         parts.Log.Read(next, through, parts.Options.AppendBytes, _piece);
         return [.. _piece];
@@ -81,7 +76,7 @@ internal sealed class AppendSender(NodeContext parts)
             Invariant.Holds(data is not null, "the newest snapshot is there");
         }
 
-        parts.Outbox.Send(new SnapshotChunk(parts.Id, to.Id, parts.Standing.Term, transfer.Snapshot, transfer.Next, data));
+        parts.Outbox.Add(new SnapshotChunk(parts.Id, to.Id, parts.Standing.Term, transfer.Snapshot, transfer.Next, data));
         transfer.Sent();
     }
 }

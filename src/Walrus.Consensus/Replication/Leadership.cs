@@ -88,7 +88,7 @@ internal sealed class Leadership
     {
         if (Transfer.IsReady(progress.Id, progress.Matched, _parts.Log.Last.Index))
         {
-            _parts.Outbox.Send(new TimeoutNow(_parts.Id, progress.Id, _parts.Standing.Term));
+            _parts.Outbox.Add(new TimeoutNow(_parts.Id, progress.Id, _parts.Standing.Term));
         }
     }
 
@@ -155,7 +155,7 @@ internal sealed class Leadership
             if (sendsHeartbeats)
             {
                 LogIndex committed = _parts.Rules.CommittedFor(_parts.Log.Committed, progress.Matched);
-                _parts.Outbox.Send(new Heartbeat(_parts.Id, progress.Id, _parts.Standing.Term, committed, Reads.Round));
+                _parts.Outbox.Add(new Heartbeat(_parts.Id, progress.Id, _parts.Standing.Term, committed, Reads.Round));
             }
 
             _sender.Send(progress);

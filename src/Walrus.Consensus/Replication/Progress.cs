@@ -73,7 +73,6 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
         else if ((State == ProgressState.Probe && index == Matched) || (State == ProgressState.Snapshot && isNews && Matched >= logBase))
         {
             Become(ProgressState.Replicate);
-            Next = Matched.Next;
         }
     }
 
@@ -90,7 +89,6 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
         else if (State == ProgressState.Probe || index >= logBase)
         {
             Become(ProgressState.Replicate);
-            Next = Matched.Next;
         }
 
         Next = LogIndex.Max(Next, index.Next);
@@ -106,7 +104,6 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
         if (State == ProgressState.Replicate && rejected > Matched)
         {
             Become(ProgressState.Probe);
-            Next = Matched.Next;
         }
         else if (State == ProgressState.Probe && rejected > Matched && rejected == Next.Previous)
         {
@@ -118,7 +115,6 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
     /// <summary>It answered a heartbeat: what was sent before may be lost, if something is still missing.</summary>
     public void Answered(LogIndex last)
     {
-        IsActive = true;
         _isProbeOut = false;
         IsProbeDue = Matched < last || State == ProgressState.Probe;
     }
@@ -129,7 +125,6 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
         if (State == ProgressState.Replicate)
         {
             Become(ProgressState.Probe);
-            Next = Matched.Next;
         }
 
         Transfer?.Lost();
@@ -142,9 +137,11 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
         Transfer = new SnapshotTransfer(snapshot);
     }
 
+    /// <summary>Forgets what is on its way; entries go on behind what is known to be there.</summary>
     private void Become(ProgressState state)
     {
         State = state;
+        Next = state == ProgressState.Snapshot ? Next : Matched.Next;
         Transfer = null;
         _isProbeOut = false;
         IsProbeDue = false;

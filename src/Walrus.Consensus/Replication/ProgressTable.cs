@@ -5,39 +5,19 @@ namespace Walrus.Consensus;
 /// <summary>The progress of every other member, by id. Follows the membership in force.</summary>
 internal sealed class ProgressTable(NodeContext parts)
 {
-    private readonly List<Progress> _others = [];
+    private SortedList<NodeId, Progress> _others = [];
 
     /// <summary>All of them, by id.</summary>
-    public IReadOnlyList<Progress> Others => _others;
+    public IEnumerable<Progress> Others => _others.Values;
 
     /// <summary>The progress of <paramref name="node"/>; null for a non-member.</summary>
-    public Progress? Find(NodeId node)
-    {
-        foreach (Progress progress in _others)
-        {
-            if (progress.Id == node)
-            {
-                return progress;
-            }
-        }
-
-        return null;
-    }
+    public Progress? Find(NodeId node) => _others.GetValueOrDefault(node);
 
     /// <summary>Adds new members and drops removed ones.</summary>
     public void FollowMembership()
     {
-        MemberSet members = parts.Members;
-        _others.RemoveAll(progress => !members.Contains(progress.Id));
-        foreach (NodeId node in members.All)
-        {
-            if (node != parts.Id && Find(node) is null)
-            {
-                _others.Add(new Progress(node, parts.Log.Last.Index.Next, parts.Options));
-            }
-        }
-
-        _others.Sort((left, right) => left.Id.CompareTo(right.Id));
+        IEnumerable<NodeId> others = parts.Members.All.Where(node => node != parts.Id);
+        _others = new(others.ToDictionary(static node => node, node => Find(node) ?? new Progress(node, parts.Log.Last.Index.Next, parts.Options)));
     }
 
     /// <summary>The highest value that a majority of the voters has reached. <paramref name="own"/>: this node's, which counts if it votes.</summary>

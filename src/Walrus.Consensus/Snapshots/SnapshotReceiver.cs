@@ -98,5 +98,5 @@ internal sealed class SnapshotReceiver(NodeContext parts)
     private void AnswerInstalled(NodeId leader) => parts.Acknowledge(leader, parts.Log.Committed);
 
     private void AnswerNext(NodeId leader, Snapshot snapshot) =>
-        parts.Outbox.Send(new SnapshotReply(parts.Id, leader, parts.Standing.Term, snapshot.Position, _receiving == snapshot ? _received : 0));
+        parts.Outbox.Add(new SnapshotReply(parts.Id, leader, parts.Standing.Term, snapshot.Position, _receiving == snapshot ? _received : 0));
 }

@@ -46,7 +46,7 @@ public sealed class Section5ForgottenPromiseTests
             cluster.Settle(without: 3);
         }
 
-        cluster.Core(1).Base.Index.ShouldBeGreaterThan(cluster.Core(3).Last.Index);
+        cluster.Core(1).Log.Base.Index.ShouldBeGreaterThan(cluster.Core(3).Last.Index);
         for (int tick = 0; tick < 3; tick++)
         {
             cluster.Tick(1);

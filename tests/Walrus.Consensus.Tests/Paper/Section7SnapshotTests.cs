@@ -170,7 +170,7 @@ public sealed class Section7SnapshotTests
         LogIndex covered = cluster.Host(1).Disk.Snapshot!.Position.Index;
         cluster.PutMany(1, 1);
         cluster.Core(1).Compact(covered.Next).ShouldBeFalse("the snapshot ends before");
-        cluster.Core(1).Compact(cluster.Core(1).Base.Index).ShouldBeFalse("that is gone already");
+        cluster.Core(1).Compact(cluster.Core(1).Log.Base.Index).ShouldBeFalse("that is gone already");
     }
 
     [Fact]

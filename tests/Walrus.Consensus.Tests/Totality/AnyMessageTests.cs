@@ -81,7 +81,7 @@ public sealed class AnyMessageTests
                     break;
             }
 
-            node.Base.Index.ShouldBeLessThanOrEqualTo(node.Applied);
+            node.Log.Base.Index.ShouldBeLessThanOrEqualTo(node.Applied);
             node.Applied.ShouldBeLessThanOrEqualTo(node.Committed);
             node.Committed.ShouldBeLessThanOrEqualTo(node.Last.Index);
         }

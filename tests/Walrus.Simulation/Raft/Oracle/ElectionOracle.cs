@@ -42,7 +42,7 @@ internal sealed class ElectionOracle
         }
 
         bool isNew = !_leading.TryGetValue(core.Id, out (Term Term, LogPosition Last) leading) || leading.Term != core.Term;
-        if (!isNew && (core.Last.Index < leading.Last.Index || !core.Holds(leading.Last)))
+        if (!isNew && (core.Last.Index < leading.Last.Index || !core.Log.Holds(leading.Last)))
         {
             throw new SafetyViolationException("Leader Append-Only", $"node {core.Id} leads term {core.Term} and dropped {leading.Last}");
         }

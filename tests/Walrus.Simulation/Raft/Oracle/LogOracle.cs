@@ -59,7 +59,7 @@ internal sealed class LogOracle
     {
         foreach (LogEntry entry in entries)
         {
-            host.Core.TryGetTerm(entry.Index.Previous, out Term previous);
+            host.Core.Log.TryGetTerm(entry.Index.Previous, out Term previous);
             if (_entries.TryGetValue(entry.Position, out (LogEntry Entry, Term Previous) known)
                 && (!ReferenceEquals(known.Entry, entry) || known.Previous != previous))
             {
@@ -74,12 +74,12 @@ internal sealed class LogOracle
         for (int i = _committed.Count - 1; i >= 0; i--)
         {
             (LogPosition position, Term committedIn, _) = _committed[i];
-            if (position.Index <= leader.Base.Index)
+            if (position.Index <= leader.Log.Base.Index)
             {
                 return;
             }
 
-            if (committedIn < leader.Term && !leader.Holds(position))
+            if (committedIn < leader.Term && !leader.Log.Holds(position))
             {
                 throw new SafetyViolationException("Leader Completeness", $"node {leader.Id} leads term {leader.Term} without {position} of term {committedIn}");
             }
@@ -100,9 +100,9 @@ internal sealed class LogOracle
         }
 
         LogIndex known = Committed;
-        for (LogIndex index = LogIndex.Max(before.Next, core.Base.Index.Next); index <= core.Committed; index = index.Next)
+        for (LogIndex index = LogIndex.Max(before.Next, core.Log.Base.Index.Next); index <= core.Committed; index = index.Next)
         {
-            core.TryGetTerm(index, out Term term);
+            core.Log.TryGetTerm(index, out Term term);
             LogPosition position = new(index, term);
             if (index > Committed)
             {

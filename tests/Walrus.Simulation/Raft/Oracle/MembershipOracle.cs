@@ -23,7 +23,7 @@ internal sealed class MembershipOracle(LogOracle log)
             before ??= host.Core.MembersAt(entry.Index.Previous);
             if (_seen.Add(entry.Position))
             {
-                CheckNew(entry.Position, host.Core.MembershipBefore(entry.Index), before, members);
+                CheckNew(entry.Position, host.Core.Log.Memberships.IndexAt(entry.Index.Previous), before, members);
             }
 
             before = members;

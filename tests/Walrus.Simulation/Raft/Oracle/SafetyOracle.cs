@@ -90,7 +90,7 @@ internal sealed class SafetyOracle
         NodeHost? leader = _hosts.Find(other => other.Id == reply.To && other.IsUp && other.Core.Role == Role.Leader && other.Core.Term == reply.Term);
         bool isDurable = reply.Index <= disk.Last;
         bool isLeaders = leader is null || reply.Index <= disk.Base.Index || !isDurable
-            || reply.Index <= leader.Core.Base.Index || leader.Core.Holds(disk.At(reply.Index).Position);
+            || reply.Index <= leader.Core.Log.Base.Index || leader.Core.Log.Holds(disk.At(reply.Index).Position);
         if (!isDurable || !isLeaders)
         {
             throw new SafetyViolationException("Acknowledgements", $"node {host.Id} acknowledges {reply.Index} of {disk.Last}, {(isDurable ? "which its leader has not" : "not durable")}");
