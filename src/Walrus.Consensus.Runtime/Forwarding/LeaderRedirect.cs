@@ -37,9 +37,7 @@ internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
         switch (answer.End)
         {
             case RaftEnd.Done or RaftEnd.TooLarge:
-                return RedirectStep.End;
             case RaftEnd.Unknown when !isRepeatable:
-                return RedirectStep.End;
             case RaftEnd.Stopped when asked == self:
                 return RedirectStep.End;
             case RaftEnd.NotLeader when !answer.Leader.IsNone && answer.Leader != asked && _hops < Limits.ForwardHopsMax:

@@ -12,29 +12,15 @@ namespace Walrus.Consensus.Runtime;
 /// <para>To be put together in this order: <see cref="RegisterWith"/> the services, make the network, start the host, <see cref="Join"/>, start the
 /// network. Lives as long as the host.</para>
 /// </remarks>
-public sealed class RaftClient
+/// <param name="channel">Carries the requests: the same on all nodes, used for nothing else, and of a lane that bulk data does not fill.</param>
+/// <param name="codec">The machine's answers as bytes.</param>
+/// <param name="time">The clock of the pauses between tries.</param>
+public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProvider time)
 {
-    private readonly PeerChannel _channel;
-    private readonly IAnswerCodec _codec;
-    private readonly TimeProvider _time;
-    private readonly ForwardService _service;
+    private readonly ForwardService _service = new(codec);
     private readonly ChangeSignal _news = new();
     private PeerNetwork? _network;
     private RaftHost? _host;
-
-    /// <summary>A client whose requests go by <paramref name="channel"/>, the same on all nodes and used for nothing else.</summary>
-    /// <param name="channel">Of a lane that bulk data does not fill.</param>
-    /// <param name="codec">The machine's answers as bytes.</param>
-    /// <param name="time">The clock of the pauses between tries.</param>
-    public RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProvider time)
-    {
-        ArgumentNullException.ThrowIfNull(codec);
-        ArgumentNullException.ThrowIfNull(time);
-        _channel = channel;
-        _codec = codec;
-        _time = time;
-        _service = new ForwardService(codec);
-    }
 
     /// <summary>The kind of proposals on the channel.</summary>
     public static Peers.MessageKind ProposalKind { get; } = new(1);
@@ -49,7 +35,7 @@ public sealed class RaftClient
     public void RegisterWith(PeerServices services)
     {
         ArgumentNullException.ThrowIfNull(services);
-        services.OnRequest(_channel, ProposalKind, _service).OnRequest(_channel, ReadKind, _service);
+        services.OnRequest(channel, ProposalKind, _service).OnRequest(channel, ReadKind, _service);
     }
 
     /// <summary>From here on this node's host is <paramref name="host"/>, and the others are reached by <paramref name="network"/>. Once.</summary>
@@ -138,7 +124,7 @@ public sealed class RaftClient
             if (step == RedirectStep.Pause)
             {
                 // Briefly, or until the leader changes.
-                await news.WaitAsync(Limits.ForwardPause, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                await news.WaitAsync(Limits.ForwardPause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }
         }
     }
@@ -154,7 +140,7 @@ public sealed class RaftClient
             return new RaftAnswer(to.IsNone ? RaftEnd.NotLeader : RaftEnd.Busy);
         }
 
-        using PeerAnswer answer = await link.RequestAsync(_channel, kind, new PeerPayload(ForwardFormat.RequestHead, command), Timeout, cancellationToken);
+        using PeerAnswer answer = await link.RequestAsync(channel, kind, new PeerPayload(ForwardFormat.RequestHead, command), Timeout, cancellationToken);
         return answer.IsAnswered ? Read(answer.Payload.Span, to, kind) : new RaftAnswer(EndOf(answer));
     }
 
@@ -162,7 +148,7 @@ public sealed class RaftClient
     {
         object? decoded = null;
         if (ForwardFormat.TryReadAnswer(bytes, out RaftAnswer answer, out ReadOnlySpan<byte> machine)
-            && (answer.End != RaftEnd.Done || kind == ReadKind || _codec.TryDecode(machine, out decoded)))
+            && (answer.End != RaftEnd.Done || kind == ReadKind || codec.TryDecode(machine, out decoded)))
         {
             return answer with { Answer = decoded };
         }

@@ -28,18 +28,15 @@ internal sealed class Inbox
     /// <summary>False when it was dropped, because too many or too large ones wait, or because the loop has stopped.</summary>
     public bool TryAdd(Message message)
     {
-        long bytes = Interlocked.Add(ref _messageBytes, BytesOf(message));
-        bool isTaken = bytes <= Limits.RaftInboxBytesMax && _messages.Writer.TryWrite(message);
-        if (isTaken)
+        long bytes = BytesOf(message);
+        if (Interlocked.Add(ref _messageBytes, bytes) > Limits.RaftInboxBytesMax || !_messages.Writer.TryWrite(message))
         {
-            Wake();
-        }
-        else
-        {
-            _ = Interlocked.Add(ref _messageBytes, -BytesOf(message));
+            _ = Interlocked.Add(ref _messageBytes, -bytes);
+            return false;
         }
 
-        return isTaken;
+        Wake();
+        return true;
     }
 
     /// <summary>Completes when the request waits for the loop; false when there is none any more.</summary>

@@ -145,16 +145,7 @@ internal sealed partial class EngineStore : IRaftStore
     public async Task<IWrittenSnapshot> WriteSnapshotAsync(Snapshot snapshot, ReadOnlyMemory<byte> bytes)
     {
         SnapshotTopic topic = await NewSnapshotAsync(snapshot);
-        try
-        {
-            await topic.AppendAsync(bytes);
-        }
-        catch (StorageException fault) when (StoreRefusal.Is(fault))
-        {
-            await DropAsync(topic); // What is there of it takes space that is short; letting go works on a full disk.
-            throw;
-        }
-
+        await DropIfRefusedAsync(topic, topic.AppendAsync(bytes));
         return topic;
     }
 
@@ -169,16 +160,7 @@ internal sealed partial class EngineStore : IRaftStore
         }
 
         SnapshotTopic? old = _snapshot;
-        try
-        {
-            await SetAsync(_state with { HardState = _hardState, Snapshot = (topic.Number, topic.Snapshot) });
-        }
-        catch (StorageException fault) when (StoreRefusal.Is(fault))
-        {
-            await DropAsync(topic);
-            throw;
-        }
-
+        await DropIfRefusedAsync(topic, SetAsync(_state with { HardState = _hardState, Snapshot = (topic.Number, topic.Snapshot) }));
         _snapshot = topic;
         await DropAsync(old);
         if (_receiving is { } overtaken && overtaken.Snapshot.Position.Index <= topic.Snapshot.Position.Index)
@@ -213,12 +195,7 @@ internal sealed partial class EngineStore : IRaftStore
     /// </summary>
     private async ValueTask<int> WriteAllButLastBatchAsync(IReadOnlyList<LogEntry> entries)
     {
-        if (entries.Count == 0)
-        {
-            return 0;
-        }
-
-        if (entries[0].Index <= _log.Last)
+        if (entries.Count > 0 && entries[0].Index <= _log.Last)
         {
             await _log.CutAsync(entries[0].Index);
         }
@@ -292,6 +269,20 @@ internal sealed partial class EngineStore : IRaftStore
         PartitionLog log = topic.Partitions[0];
         log.UsesDiskReserve = true;
         return log;
+    }
+
+    /// <summary>Awaits a step towards a snapshot. Without room for it, what is there of the snapshot takes space that is short; letting go works on a full disk.</summary>
+    private async ValueTask DropIfRefusedAsync(SnapshotTopic topic, ValueTask step)
+    {
+        try
+        {
+            await step;
+        }
+        catch (StorageException fault) when (StoreRefusal.Is(fault))
+        {
+            await DropAsync(topic);
+            throw;
+        }
     }
 
     private async ValueTask DropAsync(SnapshotTopic? topic)
