@@ -4,12 +4,7 @@ namespace Walrus.Cluster;
 /// A proposed change to the metadata. Each names the state that it expects, so that a retry is recognised as applied and a late rival is refused; see
 /// <see cref="MetadataResult"/>.
 /// </summary>
-public abstract record MetadataCommand
-{
-    private protected MetadataCommand()
-    {
-    }
-}
+public abstract record MetadataCommand;
 
 /// <summary>The first byte of an encoded command. Numbers are never used again for something else.</summary>
 internal enum CommandKind : byte

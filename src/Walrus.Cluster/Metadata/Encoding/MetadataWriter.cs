@@ -69,11 +69,7 @@ internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
     }
 
     /// <summary>Length and ASCII bytes. What is written here has been checked to be ASCII.</summary>
-    public MetadataWriter Text(string value)
-    {
-        Number(value.Length);
-        return Advance(Encoding.ASCII.GetBytes(value, into.GetSpan(value.Length)));
-    }
+    public MetadataWriter Text(string value) => Blob(Encoding.ASCII.GetBytes(value));
 
     /// <summary>The count, and the items.</summary>
     public MetadataWriter List<T>(IEnumerable<T> items, ItemWriter<T> write) => Number(items.Count()).Items(items, write);

@@ -27,26 +27,20 @@ internal static class SegmentRecordCodec
     /// <param name="before">The one before it, when the reader knows that; null otherwise.</param>
     public static void WriteRecord(this MetadataWriter into, SegmentMetadata segment, SegmentMetadata? before)
     {
-        bool isUsualEpoch = segment.LeaderEpoch == UsualEpoch(segment.Number, before);
+        long? gap = GapOf(segment, before) is > 0 and var offsets ? offsets : null;
+        long? leaderEpoch = segment.LeaderEpoch == UsualEpoch(segment.Number, before) ? null : segment.LeaderEpoch.Value;
+        long? holes = segment.Holes > 0 ? segment.Holes : null;
         into.Byte((byte)((byte)segment.Status
             | (segment.IsSequenced ? IsSequenced : 0)
-            | (isUsualEpoch ? 0 : HasLeaderEpoch)
-            | (segment.Holes > 0 ? HasHoles : 0)
+            | (leaderEpoch is null ? 0 : HasLeaderEpoch)
+            | (holes is null ? 0 : HasHoles)
             | (segment.Facts.IsUnknown ? 0 : HasFacts)
-            | (GapOf(segment, before) > 0 ? HasGap : 0)));
-        if (GapOf(segment, before) > 0)
-        {
-            into.Number(GapOf(segment, before));
-        }
-
+            | (gap is null ? 0 : HasGap)));
+        into.NumberIfAny(gap);
         into.Number(segment.Serial.Value - (before?.Serial.Value ?? 0));
         into.Number(segment.Epoch.Value - (before?.Epoch.Value ?? 0));
         into.Write(segment.Leader);
-        if (!isUsualEpoch)
-        {
-            into.Number(segment.LeaderEpoch.Value);
-        }
-
+        into.NumberIfAny(leaderEpoch);
         bool isMoved = !segment.Replicas.Equals(before?.Replicas);
         into.Byte(isMoved ? OnNodes : (byte)0);
         if (isMoved)
@@ -63,11 +57,7 @@ internal static class SegmentRecordCodec
             into.Number(segment.SealedLength);
         }
 
-        if (segment.Holes > 0)
-        {
-            into.Number(segment.Holes);
-        }
-
+        into.NumberIfAny(holes);
         if (!segment.Facts.IsUnknown)
         {
             into.Write(segment.Facts, LastOf(before));

@@ -4,12 +4,7 @@ namespace Walrus.Cluster;
 /// A transition of the metadata, as traces and the specification name it. A command that changes something gives one or more, in order; one that is
 /// refused or already so gives none.
 /// </summary>
-public abstract record MetadataEvent
-{
-    private protected MetadataEvent()
-    {
-    }
-}
+public abstract record MetadataEvent;
 
 /// <summary>The cluster has its id.</summary>
 public sealed record ClusterFounded(ClusterId Cluster) : MetadataEvent;

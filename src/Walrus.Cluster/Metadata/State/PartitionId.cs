@@ -16,11 +16,7 @@ public readonly record struct PartitionId(TopicId Topic, PartitionNumber Number)
     public static bool operator >=(PartitionId left, PartitionId right) => left.CompareTo(right) >= 0;
 
     /// <summary>By topic, then by number: the order that everything deterministic goes through partitions in.</summary>
-    public int CompareTo(PartitionId other)
-    {
-        int byTopic = Topic.CompareTo(other.Topic);
-        return byTopic != 0 ? byTopic : Number.CompareTo(other.Number);
-    }
+    public int CompareTo(PartitionId other) => (Topic, Number).CompareTo((other.Topic, other.Number));
 
     /// <summary>Topic and number with a slash between them.</summary>
     public override string ToString() => $"{Topic}/{Number}";

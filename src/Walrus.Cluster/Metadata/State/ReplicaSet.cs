@@ -40,16 +40,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     public override bool Equals(object? obj) => Equals(obj as ReplicaSet);
 
     /// <inheritdoc/>
-    public override int GetHashCode()
-    {
-        HashCode hash = default;
-        foreach (NodeId node in Nodes)
-        {
-            hash.Add(node);
-        }
-
-        return hash.ToHashCode();
-    }
+    public override int GetHashCode() => Nodes.Aggregate(0, HashCode.Combine);
 
     /// <summary>The ids in braces.</summary>
     public override string ToString() => $"{{{string.Join(' ', Nodes)}}}";
