@@ -4,23 +4,15 @@ namespace Walrus.Cluster;
 /// Reference-counted memory that holds the values of a read; it is reused after the last reference is released. A missed release costs a garbage collection,
 /// never a use after free. Thread-safe.
 /// </summary>
-public sealed class PooledValues
+/// <remarks>Its maker holds the first reference.</remarks>
+/// <param name="lender">Disposed when the last reference is released.</param>
+/// <param name="bytes">See <see cref="Bytes"/>.</param>
+public sealed class PooledValues(IDisposable lender, long bytes)
 {
-    private readonly IDisposable _lender;
     private int _holders = 1;
 
-    /// <summary>Held by the caller.</summary>
-    /// <param name="lender">Disposed when the last reference is released.</param>
-    /// <param name="bytes">See <see cref="Bytes"/>.</param>
-    public PooledValues(IDisposable lender, long bytes)
-    {
-        ArgumentNullException.ThrowIfNull(lender);
-        _lender = lender;
-        Bytes = bytes;
-    }
-
     /// <summary>How much memory it is, with what lies between the values and after them.</summary>
-    public long Bytes { get; }
+    public long Bytes => bytes;
 
     /// <summary>Adds a reference. The caller must already hold one.</summary>
     public void Hold() => Interlocked.Increment(ref _holders);
@@ -30,7 +22,7 @@ public sealed class PooledValues
     {
         if (Interlocked.Decrement(ref _holders) == 0)
         {
-            _lender.Dispose();
+            lender.Dispose();
         }
     }
 }

@@ -167,7 +167,14 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
         }
         finally
         {
-            EndLoad(owned, cancellation);
+            // A load that did not lead to serving is tried again after a pause, unless another took its place.
+            lock (_gate)
+            {
+                if (owned.Loading == cancellation)
+                {
+                    Fail(owned);
+                }
+            }
         }
     }
 
@@ -185,32 +192,16 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
         }
     }
 
-    /// <summary>A load that did not lead to serving is tried again after a pause, unless another took its place.</summary>
-    private void EndLoad(OwnedPartition<TOwner> owned, CancellationTokenSource cancellation)
-    {
-        lock (_gate)
-        {
-            if (owned.State == OwnershipState.Loading && owned.Loading == cancellation)
-            {
-                Fail(owned);
-            }
-        }
-    }
-
     /// <summary>Gives up the segments before the one that begins with a whole snapshot.</summary>
     private async Task TrimAsync(OwnedPartition<TOwner> owned, SegmentNumber through)
     {
-        string? problem = null;
+        string? problem;
         try
         {
-            using CancellationTokenSource timeout = new(Limits.CursorTrimMax, parts.Time);
-            using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
-            ProposalOutcome outcome = await parts.Proposer.ProposeAsync(new TrimSegments(owned.Partition, through), either.Token);
-            problem = outcome.IsSuccess ? null : outcome.Describe();
-        }
-        catch (OperationCanceledException)
-        {
-            problem = "no answer in time";
+            ProposalOutcome outcome = default;
+            TrimSegments trim = new(owned.Partition, through);
+            bool isAnswered = await parts.Time.WithinAsync(Limits.CursorTrimMax, async bound => outcome = await parts.Proposer.ProposeAsync(trim, bound), _stopping.Token);
+            problem = !isAnswered ? "no answer in time" : outcome.IsSuccess ? null : outcome.Describe();
         }
         catch (Exception e)
         {

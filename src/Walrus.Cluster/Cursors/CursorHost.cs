@@ -19,7 +19,6 @@ internal sealed class CursorHost : IAsyncDisposable
     public CursorHost(
         IClusterView view, IPartitionAppender appender, IPartitionReader reader, IMetadataProposer proposer, TimeProvider time, ILoggerFactory loggers, CommittedEnds? ends = null)
     {
-        ArgumentNullException.ThrowIfNull(view);
         ILogger logger = loggers.CreateLogger<CursorHost>();
         _parts = new OwnerContext(view, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
         _parts = ends is null ? _parts : _parts with { IsLed = ends.IsLedAsync };

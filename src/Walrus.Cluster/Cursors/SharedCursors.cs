@@ -16,8 +16,6 @@ internal sealed class SharedCursors : IAsyncDisposable
     /// <summary>Asks <paramref name="host"/> where this node is the owner, and other nodes by <paramref name="calls"/>.</summary>
     public SharedCursors(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(host);
         ILogger<SharedCursors> logger = loggers.CreateLogger<SharedCursors>();
         _gates = new RouteGates<CursorKey>(view, calls, ClusterChannels.Cursors.Lane, time, new RoutingLog(logger, view.Own.Node));
         _route = new OwnerRoute(view, host, calls, time, new CursorLog(logger, view.Own.Node), _gates.Stopping);
@@ -28,11 +26,7 @@ internal sealed class SharedCursors : IAsyncDisposable
     public IPeerRequestHandler Service { get; }
 
     /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
-    public void RegisterWith(PeerServices services)
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        services.OnRequest(ClusterChannels.Cursors, CursorService.Kind, Service);
-    }
+    public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Cursors, CursorService.Kind, Service);
 
     /// <summary>
     /// The next committed entry at the cursor, which has moved past it for good: no other caller gets it. A cursor that is not there begins at the partition's
@@ -47,11 +41,8 @@ internal sealed class SharedCursors : IAsyncDisposable
     /// they have nothing it is tried again for up to <see cref="Limits.RouteWaitMax"/>, and then the call ends as unavailable: empty is answered only when
     /// every partition is. Calls for several partitions keep no order.
     /// </summary>
-    public ValueTask<CursorAnswer> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name)
-    {
-        ArgumentNullException.ThrowIfNull(topic);
-        return topic.Partitions.Length == 1 ? NextAsync(topic.PartitionId(0), name, CancellationToken.None) : NextOfSeveralAsync(topic, first, name);
-    }
+    public ValueTask<CursorAnswer> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name) =>
+        topic.Partitions.Length == 1 ? NextAsync(topic.PartitionId(0), name, CancellationToken.None) : NextOfSeveralAsync(topic, first, name);
 
     /// <summary>
     /// Puts a cursor at <paramref name="position"/>, forwards or back: the next offset that it hands out. Refused beyond the committed end; below the start it

@@ -34,9 +34,6 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     /// <summary>Serves the leaders of <paramref name="segments"/>, whose copies are in <paramref name="engine"/>.</summary>
     public ProducerHost(LogEngine engine, SegmentHost segments, IClusterView view, IMetadataProposer proposer, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(segments);
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(loggers);
         _view = view;
         _proposer = proposer;
         _calls = calls;
@@ -49,12 +46,9 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     }
 
     /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
-    public void RegisterWith(PeerServices services)
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        services.OnRequest(ClusterChannels.Appends, ProducerService.Ask, _service)
-            .OnRequest(ClusterChannels.Appends, ProducerService.Keep, _service);
-    }
+    public void RegisterWith(PeerServices services) => services
+        .OnRequest(ClusterChannels.Appends, ProducerService.Ask, _service)
+        .OnRequest(ClusterChannels.Appends, ProducerService.Keep, _service);
 
     /// <summary>Reads what was kept. Before the network starts.</summary>
     /// <exception cref="StorageException">The store cannot be read.</exception>
@@ -63,7 +57,6 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     /// <summary>Deletes what was kept for topics that are gone. One caller at a time.</summary>
     public void Reconcile(ClusterMetadata state)
     {
-        ArgumentNullException.ThrowIfNull(state);
         ClusterMetadata before = _known;
         _known = state;
         long made = state.NextTopic.Value - before.NextTopic.Value;
@@ -175,20 +168,15 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             return false;
         }
 
-        if (!await KeepAsync(leader.Lease, ProducerTableCodec.Encode(table, state.Level, ProducerClock.Now(_time)), patience, stop))
+        bool isKept = await KeepAsync(leader.Lease, ProducerTableCodec.Encode(table, state.Level, ProducerClock.Now(_time)), patience, stop);
+        if (!isKept || await MarkAsync(leader, stop) is not { IsSuccess: true })
         {
             return false;
         }
 
-        ProposalOutcome? marked = await MarkAsync(leader, stop);
-        if (marked is { IsSuccess: true })
-        {
-            leader.OpenSequences(table, _meter);
-            _log.Opened(leader.Segment, table.Count, last?.Number ?? default);
-            return true;
-        }
-
-        return false;
+        leader.OpenSequences(table, _meter);
+        _log.Opened(leader.Segment, table.Count, last?.Number ?? default);
+        return true;
     }
 
     /// <summary>Null when no answer comes in time.</summary>

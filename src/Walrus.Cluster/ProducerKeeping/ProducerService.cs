@@ -65,20 +65,16 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
 
     private async Task<ProducerAnswer> AnswerAsync(ProducerAsk ask, (SegmentNumber Segment, ProducerTable Table)? kept, CancellationToken cancellationToken)
     {
-        if (kept is not var (segment, table) || segment.Value < ask.Segment.Number.Value)
+        if (kept is { } later && later.Segment.Value > ask.Segment.Number.Value)
         {
-            table = new ProducerTable();
-            bool hasBatches = await segments.AddProducersAsync(ask.Segment, ask.End, table, cancellationToken);
-            return new ProducerAnswer(hasBatches ? ProducerKnowledge.Batches : ProducerKnowledge.None, table);
+            return new ProducerAnswer(ProducerKnowledge.All, later.Table); // No producer wrote in between, or a later segment would have been asked for.
         }
 
-        if (segment.Value > ask.Segment.Number.Value)
-        {
-            return new ProducerAnswer(ProducerKnowledge.All, table); // No producer wrote in between, or a later segment would have been asked for.
-        }
-
-        bool isWhole = await segments.AddProducersAsync(ask.Segment, ask.End, table, cancellationToken);
-        return new ProducerAnswer(isWhole ? ProducerKnowledge.All : ProducerKnowledge.Base, table);
+        (ProducerKnowledge known, ProducerTable table) = kept is { } same && same.Segment == ask.Segment.Number
+            ? (ProducerKnowledge.Base, same.Table)
+            : (ProducerKnowledge.None, new ProducerTable());
+        bool hasBatches = await segments.AddProducersAsync(ask.Segment, ask.End, table, cancellationToken);
+        return new ProducerAnswer(hasBatches ? known | ProducerKnowledge.Batches : known, table);
     }
 
     /// <summary>Keeps it; false when this node knows of a later segment.</summary>

@@ -39,7 +39,7 @@ public sealed class CursorBoundTests
         CursorTable table = new(isWhole: true);
         for (int i = 0; i < Limits.CursorsPerOwnerMax; i++)
         {
-            table.Move(new CursorPosition(new CursorKey(Logs, new CursorName($"cursor-{i}")), Offset.Zero));
+            table.Apply(SegmentNumber.First, new CursorMoved(SegmentNumber.First, new CursorPosition(new CursorKey(Logs, new CursorName($"cursor-{i}")), Offset.Zero)));
         }
 
         FakeNode node = cluster[1];

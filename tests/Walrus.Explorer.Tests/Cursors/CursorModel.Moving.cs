@@ -57,7 +57,7 @@ internal sealed partial class CursorModel
             CursorTable table = new(isWhole: true);
             if (node.Position >= 0)
             {
-                table.Place(new CursorPosition(Key, new Offset(node.Position)));
+                table.Apply(SegmentNumber.First, new CursorPlaced(SegmentNumber.First, new CursorPosition(Key, new Offset(node.Position))));
             }
 
             table.Apply(new SegmentNumber(node.Segment), new CursorMoved(new SegmentNumber(node.Segment), new CursorPosition(Key, new Offset(move.Entry + 1))));

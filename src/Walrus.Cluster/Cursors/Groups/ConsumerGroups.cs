@@ -22,8 +22,6 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     /// <summary>Asks <paramref name="host"/> where this node is the owner, and other nodes by <paramref name="calls"/>.</summary>
     public ConsumerGroups(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(host);
         ILogger<ConsumerGroups> logger = loggers.CreateLogger<ConsumerGroups>();
         _gates = new RouteGates<GroupGate>(view, calls, ClusterChannels.Groups.Lane, time, new RoutingLog(logger, view.Own.Node));
         _route = new OwnerRoute(view, host, calls, time, new CursorLog(logger, view.Own.Node), _gates.Stopping);
@@ -35,11 +33,8 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     public IPeerRequestHandler Service { get; }
 
     /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
-    public void RegisterWith(PeerServices services)
-    {
-        ArgumentNullException.ThrowIfNull(services);
+    public void RegisterWith(PeerServices services) =>
         services.OnRequest(ClusterChannels.Groups, GroupService.Kind, Service).OnRequest(ClusterChannels.Groups, GroupService.EndWaits, Service);
-    }
 
     /// <summary>
     /// The next entries of a group, handed out for good: their move is acknowledged before this completes. A group that is not there begins at the topic's

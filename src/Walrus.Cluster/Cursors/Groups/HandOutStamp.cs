@@ -24,9 +24,5 @@ public readonly record struct HandOutStamp(SegmentNumber Segment, long Number) :
     public static bool operator >=(HandOutStamp left, HandOutStamp right) => left.CompareTo(right) >= 0;
 
     /// <summary>Later ones are greater.</summary>
-    public int CompareTo(HandOutStamp other)
-    {
-        int bySegment = Segment.Value.CompareTo(other.Segment.Value);
-        return bySegment != 0 ? bySegment : Number.CompareTo(other.Number);
-    }
+    public int CompareTo(HandOutStamp other) => (Segment.Value, Number).CompareTo((other.Segment.Value, other.Number));
 }

@@ -162,32 +162,26 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         }
 
         Offset position = turn.Question.Position;
+        CursorAnswer? refusal = null;
         if (position > Offset.Zero)
         {
             PartitionRead read = await _reads.ReadOnceAsync(_key.Partition.Number, new Offset(position.Value - 1), bytesMax: 1, owner.Over);
-            CursorAnswer? refusal = read.Fate switch
+            refusal = read.Fate switch
             {
                 ReadFate.Entries or ReadFate.OutOfRange => null,
                 ReadFate.AtEnd => new CursorAnswer(CursorFate.Refused, Reason: $"offset {position} is beyond the committed end of partition {_key.Partition}"),
                 _ => Unread(read, position),
             };
-            if (refusal is { } answer)
-            {
-                turn.Complete(answer);
-                return;
-            }
-
             position = read.Fate == ReadFate.OutOfRange ? Offset.Max(position, read.Start) : position;
         }
 
-        if (!owner.HasRoomFor(_key))
+        if (refusal is not null || !owner.HasRoomFor(_key))
         {
-            turn.Complete(TooMany());
+            turn.Complete(refusal ?? TooMany());
+            return;
         }
-        else
-        {
-            _ = TryPlace(new CursorPosition(_key, position, NewestOf(owner.Parts.View.State.FindPartition(_key.Partition))), [turn]);
-        }
+
+        _ = TryPlace(new CursorPosition(_key, position, NewestOf(owner.Parts.View.State.FindPartition(_key.Partition))), [turn]);
     }
 
     /// <summary>Appends that the cursor is put there; false when that was refused at once, and nothing has changed.</summary>

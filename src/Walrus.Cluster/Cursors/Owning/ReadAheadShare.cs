@@ -10,9 +10,6 @@ internal sealed class ReadAheadShare(ReadAheadBudget node) : IDisposable
     private long _bytes;
     private bool _isOver;
 
-    /// <inheritdoc cref="ReadAheadBudget.ReadBytes"/>
-    public int ReadBytes(int usual) => node.ReadBytes(usual);
-
     /// <summary>More, or with a negative number less, is held. Does not count once this is disposed.</summary>
     public void Add(long bytes)
     {

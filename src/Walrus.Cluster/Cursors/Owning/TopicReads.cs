@@ -39,7 +39,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
         }
 
         TimeSpan patience = _slow.Contains(partition) ? Limits.SlowPartitionReadPatience : Limits.PartitionReadPatience;
-        Task<PartitionRead> read = ReadOnceAsync(partition, at, owner.ReadAhead.ReadBytes(bytesMax), cancellationToken).AsTask();
+        Task<PartitionRead> read = ReadOnceAsync(partition, at, owner.Parts.Budget.ReadBytes(bytesMax), cancellationToken).AsTask();
         if (read.IsCompleted || owner.Parts.View.State.FindTopic(topic) is { Partitions.Length: 1 })
         {
             return await read;

@@ -24,21 +24,6 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
     /// <summary>Where the cursor is; null when there is none.</summary>
     public CursorPosition? Find(in CursorKey key) => _positions.TryGetValue(key, out CursorPosition position) ? position : null;
 
-    /// <summary>Everything below the position was handed out.</summary>
-    public void Move(in CursorPosition to)
-    {
-        if (Find(to.Key) is not { } before || to.Position >= before.Position)
-        {
-            Place(to);
-        }
-    }
-
-    /// <summary>The cursor was put there.</summary>
-    public void Place(in CursorPosition to) => _positions[to.Key] = to;
-
-    /// <summary>The cursor is gone.</summary>
-    public void Drop(in CursorKey key) => _positions.Remove(key);
-
     /// <inheritdoc/>
     public bool TryApply(SegmentNumber segment, ReadOnlyMemory<byte> record)
     {
@@ -56,7 +41,7 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
     {
         foreach (CursorKey gone in _positions.Keys.Where(key => key.Partition.Topic < metadata.NextTopic && metadata.FindPartition(key.Partition) is null).ToArray())
         {
-            Drop(gone);
+            _positions.Remove(gone);
         }
 
         foreach (GroupKey gone in Groups.Keys.Where(group => group.Topic < metadata.NextTopic && metadata.FindTopic(group.Topic) is null).ToArray())
@@ -79,14 +64,14 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
 
         switch (record)
         {
-            case CursorMoved moved:
-                Move(moved.To);
+            case CursorMoved { To: var to } when Find(to.Key) is not { } before || to.Position >= before.Position:
+                _positions[to.Key] = to;
                 break;
             case CursorPlaced placed:
-                Place(placed.To);
+                _positions[placed.To.Key] = placed.To;
                 break;
             case CursorDropped dropped:
-                Drop(dropped.Key);
+                _positions.Remove(dropped.Key);
                 break;
             case CursorsBegin begin:
                 _pending = new PendingSnapshot(begin.Snapshot, begin.Cursors, []);

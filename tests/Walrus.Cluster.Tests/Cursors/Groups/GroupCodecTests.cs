@@ -141,7 +141,7 @@ public sealed class GroupCodecTests
             }
         }
 
-        table.Move(new CursorPosition(Key(1, "cursor"), new Offset(3), Segment(4)));
+        table.Apply(Segment(1), new CursorMoved(Segment(1), new CursorPosition(Key(1, "cursor"), new Offset(3), Segment(4))));
         CursorTable copy = new(isWhole: false);
         foreach (CursorRecord record in CursorSnapshot.Records(segment, 1, [.. table.Cursors], [.. table.Groups.Items], pieceBytes: random.Next(1, 500)))
         {

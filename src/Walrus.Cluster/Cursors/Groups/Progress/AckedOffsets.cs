@@ -49,7 +49,7 @@ internal sealed class AckedOffsets(Offset start)
         }
 
         // Those that it overlaps or touches become one with it.
-        int first = range.From == Offset.Zero ? 0 : FirstEndingBeyond(new Offset(range.From.Value - 1));
+        int first = FirstEndingBeyond(new Offset(range.From.Value - 1));
         int behind = first;
         Offset from = range.From;
         Offset to = range.To;

@@ -5,23 +5,14 @@ namespace Walrus.Cluster;
 internal sealed record GroupState(HandOutStamp Created)
 {
     /// <summary>Partitions of which the log says something.</summary>
-    public Dictionary<PartitionNumber, GroupProgress> Partitions { get; } = [];
+    public Dictionary<PartitionNumber, GroupProgress> Partitions { get; private init; } = [];
 
     /// <summary>How far it is in a partition.</summary>
     public GroupProgress Of(PartitionNumber partition) =>
         Partitions.TryGetValue(partition, out GroupProgress? progress) ? progress : new GroupProgress(Created, new AckedOffsets(Offset.Zero));
 
     /// <summary>One of its own that changes alone.</summary>
-    public GroupState Copy()
-    {
-        GroupState copy = new(Created);
-        foreach ((PartitionNumber partition, GroupProgress progress) in Partitions)
-        {
-            copy.Partitions.Add(partition, progress with { Acked = progress.Acked.Copy() });
-        }
-
-        return copy;
-    }
+    public GroupState Copy() => this with { Partitions = Partitions.ToDictionary(static part => part.Key, static part => part.Value with { Acked = part.Value.Acked.Copy() }) };
 }
 
 /// <summary>How far a group is in one partition, as the log says it.</summary>
