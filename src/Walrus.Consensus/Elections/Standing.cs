@@ -1,29 +1,16 @@
 namespace Walrus.Consensus;
 
 /// <summary>Where the node stands in the election of leaders: term, vote, role, known leader, and the ticks that count towards the next election.</summary>
-internal sealed class Standing
+/// <remarks>It begins as a follower in the restored term.</remarks>
+internal sealed class Standing(RaftOptions options, SafetyRules rules, ElectionJitter jitter, Term restoredTerm, NodeId restoredVote)
 {
-    private readonly RaftOptions _options;
-    private readonly ElectionJitter _jitter;
-    private readonly SafetyRules _rules;
-    private int _electionTimeout;
-
-    /// <summary>A follower in the restored term.</summary>
-    public Standing(RaftOptions options, SafetyRules rules, ElectionJitter jitter, Term term, NodeId vote)
-    {
-        _options = options;
-        _rules = rules;
-        _jitter = jitter;
-        Term = term;
-        Vote = vote;
-        RestartElectionTimer();
-    }
+    private int _electionTimeout = DrawTimeout(options.ElectionTicks, jitter);
 
     /// <summary>The newest term seen.</summary>
-    public Term Term { get; private set; }
+    public Term Term { get; private set; } = restoredTerm;
 
     /// <summary>This node's vote in <see cref="Term"/>.</summary>
-    public NodeId Vote { get; private set; }
+    public NodeId Vote { get; private set; } = restoredVote;
 
     /// <summary>The present role.</summary>
     public Role Role { get; private set; }
@@ -38,13 +25,13 @@ internal sealed class Standing
     /// True while the leader was heard from recently: vote requests are not even considered (thesis 4.2.3), so a node that was cut off, or removed without
     /// knowing it, cannot force an election.
     /// </summary>
-    public bool HoldsToLeader => !Leader.IsNone && ElectionTicksElapsed < _options.ElectionTicks;
+    public bool HoldsToLeader => !Leader.IsNone && ElectionTicksElapsed < options.ElectionTicks;
 
     /// <summary>True when a follower or candidate has waited long enough.</summary>
     public bool IsElectionDue => ElectionTicksElapsed >= _electionTimeout;
 
     /// <summary>True when a leader has to look whether a majority is still there.</summary>
-    public bool IsQuorumCheckDue => ElectionTicksElapsed >= _options.ElectionTicks;
+    public bool IsQuorumCheckDue => ElectionTicksElapsed >= options.ElectionTicks;
 
     /// <summary>One tick has passed.</summary>
     public void Tick() => ElectionTicksElapsed = Math.Min(ElectionTicksElapsed + 1, 2 * Limits.ElectionTicksMax);
@@ -53,7 +40,7 @@ internal sealed class Standing
     public void RestartElectionTimer()
     {
         ElectionTicksElapsed = 0;
-        _electionTimeout = _options.ElectionTicks + Math.Clamp(_jitter(_options.ElectionTicks), 0, _options.ElectionTicks - 1);
+        _electionTimeout = DrawTimeout(options.ElectionTicks, jitter);
     }
 
     /// <summary>Follows <paramref name="leader"/>, or no leader yet, in <paramref name="term"/>.</summary>
@@ -70,7 +57,7 @@ internal sealed class Standing
     public void StandForElection()
     {
         Enter(Term.Next);
-        Vote = _options.Id;
+        Vote = options.Id;
         Become(Role.Candidate, NodeId.None);
     }
 
@@ -78,7 +65,7 @@ internal sealed class Standing
     public void Lead()
     {
         Invariant.Holds(Role == Role.Candidate, "only candidates become leaders");
-        Become(Role.Leader, _options.Id);
+        Become(Role.Leader, options.Id);
     }
 
     /// <summary>Gives its vote to <paramref name="candidate"/>, and the candidate time to win.</summary>
@@ -88,13 +75,15 @@ internal sealed class Standing
         RestartElectionTimer();
     }
 
+    private static int DrawTimeout(int ticks, ElectionJitter jitter) => ticks + Math.Clamp(jitter(ticks), 0, ticks - 1);
+
     private void Enter(Term term)
     {
         Invariant.Holds(term >= Term, "terms never go back");
         if (term > Term)
         {
             Term = term;
-            Vote = _rules.VoteOnNewTerm(Vote);
+            Vote = rules.VoteOnNewTerm(Vote);
         }
     }
 
