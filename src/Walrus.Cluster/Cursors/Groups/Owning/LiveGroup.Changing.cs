@@ -82,10 +82,7 @@ internal sealed partial class LiveGroup
         bool wasFull = _book.Tracked >= Limits.GroupInFlightMax;
         foreach (AckedPart part in parts)
         {
-            foreach (OffsetRange range in part.Ranges)
-            {
-                _book.Of(part.Partition).Acknowledge(range);
-            }
+            _book.Acknowledge(part);
         }
 
         Account();
@@ -181,11 +178,8 @@ internal sealed partial class LiveGroup
                 turn.Complete(GroupAnswer.Refused(tooMany));
                 break;
             case GroupVerb.Place:
-                HandOutStamp stamp = NextStamp();
                 SegmentNumber newest = _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, question.Partition))?.Last.Number ?? default;
-                _moves.Write(new GroupPlaced(_owner.Segment, _key, question.Partition, stamp, question.Position, newest), turn, GroupAnswer.Done);
-                _book.Place(question.Partition, question.Position, stamp);
-                _book.Of(question.Partition).Newest = newest;
+                Place(question.Partition, question.Position, newest, turn);
                 break;
             case GroupVerb.Drop when _book.IsCreated:
                 _moves.Write(new GroupDropped(_owner.Segment, _key), turn, GroupAnswer.Done);
@@ -202,6 +196,15 @@ internal sealed partial class LiveGroup
 
         Account();
         Wake();
+    }
+
+    /// <summary>Writes that the group is put there and takes it for done, under the lock; answers <paramref name="turn"/> when that holds.</summary>
+    private void Place(PartitionNumber partition, Offset position, SegmentNumber newest, GroupTurn? turn)
+    {
+        HandOutStamp stamp = NextStamp();
+        _moves.Write(new GroupPlaced(_owner.Segment, _key, partition, stamp, position, newest), turn, GroupAnswer.Done);
+        _book.Place(partition, position, stamp);
+        _book.Of(partition).Newest = newest;
     }
 
     /// <summary>A call that hands nothing out does not read, so it learns from the metadata what retention has removed.</summary>

@@ -193,16 +193,9 @@ internal sealed partial class LiveGroup
             _owner.Parts.Log.WasCut(new PartitionId(_key.Topic, partition), book.Reached, end);
             _entries.Forget(partition);
             AckedPart done = book.Acked.Below(partition, end) with { Newest = newest };
-            HandOutStamp stamp = NextStamp();
-            _moves.Write(new GroupPlaced(_owner.Segment, _key, partition, stamp, done.Position, newest), null, GroupAnswer.Done);
+            Place(partition, done.Position, newest, turn: null);
             _moves.Write(new GroupAcknowledged(_owner.Segment, _key, [done]), null, GroupAnswer.Done);
-            _book.Place(partition, done.Position, stamp);
-            book.Newest = newest;
-            foreach (OffsetRange range in done.Ranges)
-            {
-                book.Acknowledge(range);
-            }
-
+            _book.Acknowledge(done);
             Account();
             return true;
         }

@@ -48,7 +48,7 @@ internal sealed class Deliveries
     public AckedOffsets Acked { get; private set; }
 
     /// <summary>When the group was put where it began: receipts from before say nothing.</summary>
-    public HandOutStamp Era { get; private set; }
+    public HandOutStamp Era { get; set; }
 
     /// <summary>Everything below was handed out by this owner, or is done with.</summary>
     public Offset Next { get; private set; }

@@ -62,19 +62,19 @@ internal sealed class GroupDeliveries(GroupState? logged)
     /// <summary>The group is made. What was found to be gone, or never there, when it looked for its first entries stays done with.</summary>
     public void Create(HandOutStamp stamp)
     {
-        (PartitionNumber Partition, Deliveries Before)[] known = [.. _parts.Select(static part => (part.Key, part.Value))];
-        _parts.Clear();
         _state = new GroupState(stamp);
-        foreach ((PartitionNumber partition, Deliveries before) in known)
+        foreach (Deliveries part in _parts.Values)
         {
-            Deliveries part = Of(partition);
-            part.TrimTo(before.Acked.Position);
-            foreach (OffsetRange none in before.Acked.Above)
-            {
-                part.Acknowledge(none);
-            }
+            part.Era = stamp;
+        }
+    }
 
-            part.Newest = before.Newest;
+    /// <summary>The ranges of <paramref name="done"/> are acknowledged, whichever consumer has them.</summary>
+    public void Acknowledge(in AckedPart done)
+    {
+        foreach (OffsetRange range in done.Ranges)
+        {
+            Of(done.Partition).Acknowledge(range);
         }
     }
 
