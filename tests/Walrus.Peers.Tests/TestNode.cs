@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -46,7 +47,7 @@ internal sealed class TestNode : IAsyncDisposable
     /// <summary>A node on a free port of this machine; it listens, and is not started.</summary>
     public static TestNode OnSockets(PeerOptions options, TimeProvider? time = null)
     {
-        TestNode node = Create(new SocketConnectionFactory(), options, time ?? TimeProvider.System, 1);
+        TestNode node = Create(new LoopbackOnly(), options, time ?? TimeProvider.System, 1);
         node._listener = new PeerListener(new IPEndPoint(IPAddress.Loopback, 0), time ?? TimeProvider.System, NullLoggerFactory.Instance);
         node._listener.Serve(node.Network);
         return node;
@@ -94,5 +95,14 @@ internal sealed class TestNode : IAsyncDisposable
         Recorder recorder = new();
         PeerServices services = new PeerServices().Observe(recorder);
         return new TestNode(new PeerNetwork(options, services, connections, new Random(seed), time, NullLoggerFactory.Instance), services, recorder, time);
+    }
+
+    /// <summary>A node calls back where its caller says that it is, and tests make those addresses up: no name is looked up, and nothing leaves this machine.</summary>
+    private sealed class LoopbackOnly : IConnectionFactory
+    {
+        public ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
+            endpoint is IPEndPoint known && IPAddress.IsLoopback(known.Address)
+                ? new SocketConnectionFactory().ConnectAsync(endpoint, cancellationToken)
+                : ValueTask.FromException<ConnectionContext>(new SocketException((int)SocketError.HostUnreachable));
     }
 }
