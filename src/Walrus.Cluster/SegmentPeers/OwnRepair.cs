@@ -13,17 +13,9 @@ internal sealed class OwnRepair(ISegmentReplicas replicas, RepairProgress progre
         IReadOnlyList<SegmentId> damaged = replicas.Damaged;
         (int moves, int underWay, long done, long bytes) = progress.Read();
         ImmutableArray<SegmentId> segments = [.. gaps.Where(gap => gap.From < gap.SealedEnd).Select(gap => gap.Segment).Concat(damaged).Distinct()];
-        return new CopyReport
-        {
-            IsSettled = replicas.IsSettled,
-            Lacking = segments.Length,
-            Waiting = Math.Max(0, segments.Length + moves - underWay),
-            UnderWay = underWay,
-            Done = done,
-            Bytes = bytes,
-            Damaged = damaged.Count,
-            Segments = segments.Length <= Limits.RepairReportSegmentsMax ? segments : segments[..Limits.RepairReportSegmentsMax],
-        };
+        int waiting = Math.Max(0, segments.Length + moves - underWay);
+        ImmutableArray<SegmentId> named = [.. segments.Take(Limits.RepairReportSegmentsMax)];
+        return new CopyReport(replicas.IsSettled, Lacking: segments.Length, waiting, underWay, done, bytes, damaged.Count, named);
     }
 
     /// <inheritdoc/>

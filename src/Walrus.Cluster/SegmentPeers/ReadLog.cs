@@ -6,27 +6,21 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>What reading copies counts (meter <see cref="MeterName"/>) and logs.</summary>
-internal sealed partial class ReadLog : IDisposable
+internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDisposable
 {
     public const string MeterName = "Walrus.Cluster.Reading";
 
-    private readonly ILogger _log;
-    private readonly Meter _meter;
-    private readonly Counter<long> _damaged;
-    private readonly Counter<long> _remote;
+    private readonly ILogger _log = loggers.CreateLogger("Walrus.Cluster.PartitionReader");
+    private readonly Counter<long> _damaged = meter.CreateCounter<long>("walrus.reading.copies.unreadable", "{read}", "Reads of a local copy that failed and were served from another node.");
+    private readonly Counter<long> _remote = meter.CreateCounter<long>("walrus.reading.remote", "{read}", "Reads sent to another node, by outcome.");
     private long _damages;
     private long _nonsense;
 
-    public ReadLog(NodeId node, ILoggerFactory loggers)
-    {
-        _log = loggers.CreateLogger("Walrus.Cluster.PartitionReader");
-        _meter = Meters.Of(MeterName, node);
-        _damaged = _meter.CreateCounter<long>("walrus.reading.copies.unreadable", "{read}", "Reads of a local copy that failed and were served from another node.");
-        _remote = _meter.CreateCounter<long>("walrus.reading.remote", "{read}", "Reads sent to another node, by outcome.");
-    }
-
     /// <summary>Reads of copies here that failed so far.</summary>
     public long Damages => Volatile.Read(ref _damages);
+
+    /// <summary>That of a node; the caller disposes it.</summary>
+    public static ReadLog Of(NodeId node, ILoggerFactory loggers) => new(Meters.Of(MeterName, node), loggers);
 
     /// <summary>A copy here cannot be read. Logged less and less often, because each reader meets it again.</summary>
     public void Unreadable(SegmentId segment, Offset from, StorageException failure)
@@ -58,7 +52,7 @@ internal sealed partial class ReadLog : IDisposable
         _ => "none",
     }));
 
-    public void Dispose() => _meter.Dispose();
+    public void Dispose() => meter.Dispose();
 
     [LoggerMessage(2100, LogLevel.Error, "The local copy of segment {Segment} cannot be read from offset {From}; readers are served from another node: {Reason} ({Count} such reads)")]
     private static partial void LogUnreadable(ILogger logger, SegmentId segment, Offset from, string reason, long count);

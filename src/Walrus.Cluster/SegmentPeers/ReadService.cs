@@ -8,42 +8,21 @@ internal sealed class ReadService(OwnCopies copies) : IPeerRequestHandler, IDisp
     /// <summary>What bounds the memory of answers that wait for the network.</summary>
     private readonly SemaphoreSlim _served = new(Limits.SegmentReadsServedMax);
 
-    public void RegisterWith(PeerServices services) => services
-        .OnRequest(ClusterChannels.Reading, SegmentMessages.Read, this)
-        .OnRequest(ClusterChannels.Reading, SegmentMessages.Wait, this)
-        .OnRequest(ClusterChannels.Reading, SegmentMessages.Size, this)
-        .OnRequest(ClusterChannels.Reading, SegmentMessages.Ages, this)
-        .OnRequest(ClusterChannels.Reading, SegmentMessages.Time, this);
-
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
         // A read goes to the disk: not on the thread that takes the channel's requests.
         await Task.Yield();
-        if (request.Kind == SegmentMessages.Read && ReadRequest.TryDecode(request.Payload.Span, out ReadRequest read))
+        ReadOnlyMemory<byte> payload = request.Payload;
+        return request.Kind.Value switch
         {
-            return await ReadAsync(read, cancellationToken);
-        }
-
-        if (request.Kind == SegmentMessages.Wait && WaitRequest.TryDecode(request.Payload.Span, out WaitRequest wait))
-        {
-            CopyHeader header = await copies.WaitAsync(wait, cancellationToken);
-            return PeerReply.Answer(header.Encode());
-        }
-
-        if (request.Kind == SegmentMessages.Ages && AgesRequest.TryDecode(request.Payload.Span, out AgesRequest ages))
-        {
-            return PeerReply.Answer(CopyAges.Encode(copies.AgesOf(ages)));
-        }
-
-        if (request.Kind == SegmentMessages.Time && TimeRequest.TryDecode(request.Payload.Span, out TimeRequest time))
-        {
-            return PeerReply.Answer(TimeAnswer.Encode(copies.FindTime(time)));
-        }
-
-        return request.Kind == SegmentMessages.Size && SizeRequest.TryDecode(request.Payload.Span, out SizeRequest size)
-            ? PeerReply.Answer(SegmentSize.Encode(copies.Measure(size)))
-            : PeerReply.Refuse(SegmentMessages.Malformed, "the request about a segment cannot be read");
+            SegmentMessages.Read when ReadRequest.TryDecode(payload.Span) is { } read => await ReadAsync(read, cancellationToken),
+            SegmentMessages.Wait when WaitRequest.TryDecode(payload.Span) is { } wait => PeerReply.Answer((await copies.WaitAsync(wait, cancellationToken)).Encode()),
+            SegmentMessages.Ages when AgesRequest.TryDecode(payload.Span) is { } ages => PeerReply.Answer(CopyAges.Encode(copies.AgesOf(ages))),
+            SegmentMessages.Time when TimeRequest.TryDecode(payload.Span) is { } time => PeerReply.Answer(TimeAnswer.Encode(copies.FindTime(time))),
+            SegmentMessages.Size when SizeRequest.TryDecode(payload.Span) is { } size => PeerReply.Answer(SegmentSize.Encode(copies.Measure(size))),
+            _ => PeerReply.Refuse(SegmentMessages.Malformed, "the request about a segment cannot be read"),
+        };
     }
 
     public void Dispose() => _served.Dispose();

@@ -13,31 +13,16 @@ internal sealed class RepairProgress
     private long _done;
     private long _bytes;
 
-    /// <summary>A copy, or a move, is being made.</summary>
-    public void Begun()
+    /// <summary>Counts <paramref name="work"/>, a copy or a move, while it runs, and as done when it says so.</summary>
+    public async Task<bool> CountAsync(Func<Task<bool>> work)
     {
+        bool isDone = false;
         lock (_gate)
         {
             Awaken();
             _underWay++;
         }
-    }
 
-    /// <summary>It ended.</summary>
-    public void Ended(bool isDone)
-    {
-        lock (_gate)
-        {
-            _underWay--;
-            _done += isDone ? 1 : 0;
-        }
-    }
-
-    /// <summary>Counts <paramref name="work"/> while it runs, and as done when it says so.</summary>
-    public async Task<bool> CountAsync(Func<Task<bool>> work)
-    {
-        bool isDone = false;
-        Begun();
         try
         {
             isDone = await work();
@@ -45,7 +30,11 @@ internal sealed class RepairProgress
         }
         finally
         {
-            Ended(isDone);
+            lock (_gate)
+            {
+                _underWay--;
+                _done += isDone ? 1 : 0;
+            }
         }
     }
 

@@ -11,42 +11,23 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
 {
     private readonly ILogger _log = loggers.CreateLogger<SealService>();
 
-    public void RegisterWith(PeerServices services) => services
-        .OnRequest(ClusterChannels.Sealing, SegmentMessages.Seal, this)
-        .OnRequest(ClusterChannels.Sealing, SegmentMessages.Complete, this)
-        .OnRequest(ClusterChannels.Sealing, SegmentMessages.Copy, this)
-        .OnRequest(ClusterChannels.Sealing, SegmentMessages.Stand, this)
-        .OnRequest(ClusterChannels.Sealing, SegmentMessages.Content, this);
-
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> payload = request.Payload;
         try
         {
-            if (request.Kind == SegmentMessages.Seal && SealRequest.TryDecode(payload.Span, out SealRequest seal))
+            byte[]? answer = request.Kind.Value switch
             {
-                return PeerReply.Answer(SealAnswerCodec.Encode(await SealAsync(seal, cancellationToken)));
-            }
-
-            if (request.Kind == SegmentMessages.Complete && CompleteHeader.TryDecode(payload.Span, out CompleteHeader complete))
-            {
-                return PeerReply.Answer(SealAnswerCodec.Encode(await CompleteAsync(complete, payload[CompleteHeader.Bytes..], cancellationToken)));
-            }
-
-            if (request.Kind == SegmentMessages.Stand && StandRequest.TryDecode(payload.Span, out StandRequest stand))
-            {
-                return PeerReply.Answer(StandRequest.EncodeAnswer(AcceptsLeader(stand)));
-            }
-
-            if (request.Kind == SegmentMessages.Content && ContentRequest.TryDecode(payload.Span, out ContentRequest content))
-            {
-                return PeerReply.Answer(ContentRequest.EncodeAnswer(Describe(content)));
-            }
-
-            return request.Kind == SegmentMessages.Copy && CopyRequest.TryDecode(payload.Span, out CopyRequest copy)
-                ? PeerReply.Answer((await CopyAsync(copy, cancellationToken)).Encode())
-                : PeerReply.Refuse(SegmentMessages.Malformed, "the request about a segment cannot be read");
+                SegmentMessages.Seal when SealRequest.TryDecode(payload.Span) is { } seal => SealAnswerCodec.Encode(await SealAsync(seal, cancellationToken)),
+                SegmentMessages.Complete when CompleteHeader.TryDecode(payload.Span) is { } complete =>
+                    SealAnswerCodec.Encode(await CompleteAsync(complete, payload[CompleteHeader.Bytes..], cancellationToken)),
+                SegmentMessages.Stand when StandRequest.TryDecode(payload.Span) is { } stand => StandRequest.EncodeAnswer(AcceptsLeader(stand)),
+                SegmentMessages.Content when ContentRequest.TryDecode(payload.Span) is { } content => ContentRequest.EncodeAnswer(Describe(content)),
+                SegmentMessages.Copy when CopyRequest.TryDecode(payload.Span) is { } copy => (await CopyAsync(copy, cancellationToken)).Encode(),
+                _ => null,
+            };
+            return answer is null ? PeerReply.Refuse(SegmentMessages.Malformed, "the request about a segment cannot be read") : PeerReply.Answer(answer);
         }
         catch (StorageException failure)
         {

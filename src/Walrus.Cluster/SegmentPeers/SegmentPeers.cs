@@ -12,7 +12,6 @@ namespace Walrus.Cluster;
 public sealed class SegmentPeers : ISegmentPeers, IDisposable
 {
     private readonly NodeId _own;
-    private readonly ReadLog _log;
     private readonly OwnCopies _copies;
     private readonly ReadService _reads;
     private readonly CopyWork _copyWork;
@@ -29,32 +28,31 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         ArgumentNullException.ThrowIfNull(replicas);
         _own = view.Own.Node;
         _left = _leaving.Token;
-        _log = new ReadLog(_own, loggers);
-        _copies = new OwnCopies(replicas, _log, time);
+        Log = ReadLog.Of(_own, loggers);
+        _copies = new OwnCopies(replicas, Log, time);
         _reads = new ReadService(_copies);
-        Progress = new RepairProgress();
         _repair = new OwnRepair(replicas, Progress);
-        Fill = new SegmentFill(view, replicas, this, new RepairPace(Limits.RepairBytesPerSecond, time), _log, time) { Progress = Progress };
+        Fill = new SegmentFill(view, replicas, this, new RepairPace(Limits.RepairBytesPerSecond, time), Log, time) { Progress = Progress };
         _copyWork = new CopyWork(replicas, Fill, time);
         _seals = new SealService(view, replicas, _copyWork, loggers);
     }
 
     /// <summary>What reading counts and logs.</summary>
-    internal ReadLog Log => _log;
+    internal ReadLog Log { get; }
 
     /// <summary>Fills copies here; all that do share its rate.</summary>
     internal SegmentFill Fill { get; }
 
     /// <summary>How far this node is with the copies that it makes.</summary>
-    internal RepairProgress Progress { get; }
+    internal RepairProgress Progress { get; } = new();
 
     /// <summary>Registers what this node does for others.</summary>
     public void RegisterWith(PeerServices services)
     {
         ArgumentNullException.ThrowIfNull(services);
-        _reads.RegisterWith(services);
-        _seals.RegisterWith(services);
-        services.OnRequest(ClusterChannels.Reading, SegmentMessages.Report, _repair);
+        Register(services, ClusterChannels.Reading, _reads, SegmentMessages.Read, SegmentMessages.Wait, SegmentMessages.Size, SegmentMessages.Ages, SegmentMessages.Time);
+        Register(services, ClusterChannels.Sealing, _seals, SegmentMessages.Seal, SegmentMessages.Complete, SegmentMessages.Copy, SegmentMessages.Stand, SegmentMessages.Content);
+        Register(services, ClusterChannels.Reading, _repair, SegmentMessages.Report);
     }
 
     /// <summary>Asks through <paramref name="network"/> from here on.</summary>
@@ -80,14 +78,14 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             return _copies.Read(request);
         }
 
-        NodeAnswer answer = await _calls.AskAsync(node, ClusterChannels.Reading, SegmentMessages.Read, request.Encode(), Limits.SegmentReadPatience, cancellationToken);
-        if (answer.Fate == NodeAnswerFate.Answered && CopyHeader.TryDecode(answer.Payload.Span, out CopyHeader header))
+        NodeAnswer answer = await _calls.AskAsync(node, ClusterChannels.Reading, new MessageKind(SegmentMessages.Read), request.Encode(), Limits.SegmentReadPatience, cancellationToken);
+        if (answer.Fate == NodeAnswerFate.Answered && CopyHeader.TryDecode(answer.Payload.Span) is { } header)
         {
-            _log.Remote(header.Fate);
+            Log.Remote(header.Fate);
             return new SegmentPiece(header, answer.Payload[CopyHeader.Bytes..], answer.Owner);
         }
 
-        _log.Remote(null);
+        Log.Remote(null);
         answer.Dispose();
         return null;
     }
@@ -103,9 +101,9 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _left);
         try
         {
-            return await AskAsync<CopyHeader?>(
+            return await AskAsync(
                 node, ClusterChannels.Reading, SegmentMessages.Wait, request.Encode(), request.Patience + Limits.SegmentReadPatience,
-                static bytes => CopyHeader.TryDecode(bytes, out CopyHeader header) ? header : null, either.Token);
+                CopyHeader.TryDecode, either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -116,12 +114,12 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     /// <inheritdoc/>
     ValueTask<CopyAges?> ISegmentPeers.AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => node == _own
         ? new(_copies.AgesOf(request))
-        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Ages, request.Encode(), Limits.SegmentReadPatience, ReadAges, cancellationToken);
+        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Ages, request.Encode(), Limits.SegmentReadPatience, CopyAges.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
     ValueTask<TimeAnswer?> ISegmentPeers.FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => node == _own
         ? new(_copies.FindTime(request))
-        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Time, request.Encode(), Limits.SegmentReadPatience, ReadTime, cancellationToken);
+        : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Time, request.Encode(), Limits.SegmentReadPatience, TimeAnswer.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
     ValueTask<bool?> ISegmentPeers.StandAsync(NodeId node, StandRequest request, CancellationToken cancellationToken) => node == _own
@@ -136,17 +134,17 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     /// <inheritdoc/>
     ValueTask<SealAnswer?> ISegmentPeers.SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => node == _own
         ? OwnAsync(_seals.SealAsync(request, cancellationToken))
-        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Seal, request.Encode(), Limits.SealPatience, ReadSeal, cancellationToken);
+        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Seal, request.Encode(), Limits.SealPatience, SealAnswerCodec.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
     ValueTask<SealAnswer?> ISegmentPeers.CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) => node == _own
         ? OwnAsync(_seals.CompleteAsync(header, batches, cancellationToken))
-        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Complete, new PeerPayload(header.Encode(), batches), Limits.SealPatience, ReadSeal, cancellationToken);
+        : AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Complete, new PeerPayload(header.Encode(), batches), Limits.SealPatience, SealAnswerCodec.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
     async ValueTask<CopyAnswer?> ISegmentPeers.CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken) => node == _own
         ? await _seals.CopyAsync(request, cancellationToken)
-        : await AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Copy, request.Encode(), Limits.CopyPatience, ReadCopy, cancellationToken);
+        : await AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Copy, request.Encode(), Limits.CopyPatience, CopyAnswer.TryDecode, cancellationToken);
 
     /// <summary>Releases what it holds.</summary>
     public void Dispose()
@@ -154,16 +152,11 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         _leaving.Dispose();
         _copyWork.Dispose();
         _reads.Dispose();
-        _log.Dispose();
+        Log.Dispose();
     }
 
-    private static CopyAges? ReadAges(ReadOnlySpan<byte> bytes) => CopyAges.TryDecode(bytes, out CopyAges? answer) ? answer : null;
-
-    private static TimeAnswer? ReadTime(ReadOnlySpan<byte> bytes) => TimeAnswer.TryDecode(bytes, out TimeAnswer? answer) ? answer : null;
-
-    private static SealAnswer? ReadSeal(ReadOnlySpan<byte> bytes) => SealAnswerCodec.TryDecode(bytes, out SealAnswer answer) ? answer : null;
-
-    private static CopyAnswer? ReadCopy(ReadOnlySpan<byte> bytes) => CopyAnswer.TryDecode(bytes, out CopyAnswer answer) ? answer : null;
+    private static void Register(PeerServices services, PeerChannel channel, IPeerRequestHandler handler, params ushort[] kinds) =>
+        Array.ForEach(kinds, kind => services.OnRequest(channel, new MessageKind(kind), handler));
 
     private static async ValueTask<SealAnswer?> OwnAsync(ValueTask<SealAnswer> own)
     {
@@ -178,9 +171,9 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     private async ValueTask<T?> AskAsync<T>(
-        NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan patience, Func<ReadOnlySpan<byte>, T?> read, CancellationToken cancellationToken)
+        NodeId node, PeerChannel channel, ushort kind, PeerPayload question, TimeSpan patience, Func<ReadOnlySpan<byte>, T?> read, CancellationToken cancellationToken)
     {
-        using NodeAnswer answer = await _calls.AskAsync(node, channel, kind, question, patience, cancellationToken);
+        using NodeAnswer answer = await _calls.AskAsync(node, channel, new MessageKind(kind), question, patience, cancellationToken);
         return answer.Fate == NodeAnswerFate.Answered ? read(answer.Payload.Span) : default;
     }
 }

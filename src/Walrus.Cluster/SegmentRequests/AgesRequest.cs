@@ -7,11 +7,7 @@ internal readonly record struct AgesRequest(SegmentId Segment, long Bytes)
 {
     public byte[] Encode() => SegmentWire.Request(0, Segment, Bytes);
 
-    /// <summary>False when the bytes are no such request.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out AgesRequest request)
-    {
-        SpanReader reader = SegmentWire.Open(bytes);
-        request = new AgesRequest(reader.Segment(), reader.Number());
-        return reader.IsComplete;
-    }
+    /// <summary>Null when the bytes are no such request.</summary>
+    public static AgesRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
+        SegmentWire.Read(bytes, 0, static (ref reader, _) => new AgesRequest(reader.Segment(), reader.Number()));
 }

@@ -14,11 +14,11 @@ internal readonly record struct CompleteHeader(SegmentId Segment, SegmentEpoch E
 
     public byte[] Encode() => SegmentWire.Request(0, Segment, Epoch.Value, Expected.Value);
 
-    /// <summary>False when the bytes do not begin so, or no batches follow.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out CompleteHeader header)
+    /// <summary>Null when the bytes do not begin so, or no batches follow.</summary>
+    public static CompleteHeader? TryDecode(ReadOnlySpan<byte> bytes)
     {
-        SpanReader reader = SegmentWire.Open(bytes);
-        header = new CompleteHeader(reader.Segment(), new SegmentEpoch(reader.Number()), reader.Offset());
-        return !reader.IsFailed && reader.Remaining > 0;
+        SpanReader reader = SegmentWire.Open(bytes, 0, out _);
+        CompleteHeader header = new(reader.Segment(), new SegmentEpoch(reader.Number()), reader.Offset());
+        return !reader.IsFailed && reader.Remaining > 0 ? header : null;
     }
 }

@@ -11,13 +11,9 @@ internal readonly record struct ContentRequest(SegmentId Segment)
 
     public byte[] Encode() => SegmentWire.Request(0, Segment);
 
-    /// <summary>False when the bytes are no such request.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out ContentRequest request)
-    {
-        SpanReader reader = SegmentWire.Open(bytes);
-        request = new ContentRequest(reader.Segment());
-        return reader.IsComplete;
-    }
+    /// <summary>Null when the bytes are no such request.</summary>
+    public static ContentRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
+        SegmentWire.Read(bytes, 0, static (ref reader, _) => new ContentRequest(reader.Segment()));
 
     /// <summary>The answer of a replica; null when it has no copy.</summary>
     public static byte[] EncodeAnswer(CopyContent? content) => SegmentWire.Answer(

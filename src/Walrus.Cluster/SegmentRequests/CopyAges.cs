@@ -43,8 +43,8 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
         return bytes;
     }
 
-    /// <summary>False when the bytes are no such answer.</summary>
-    internal static bool TryDecode(ReadOnlySpan<byte> bytes, out CopyAges? ages)
+    /// <summary>Null when the bytes are no such answer, or there is no copy.</summary>
+    internal static CopyAges? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);
         bool isThere = code == 1;
@@ -58,8 +58,7 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
             all.Add(new StoredAge(reader.Offset(), TimeSpan.FromMilliseconds(reader.Natural(MillisecondsMax))));
         }
 
-        ages = isThere ? new CopyAges(end, length, within, all.ToImmutable()) : null;
-        return reader.IsComplete && (isThere || (count == 0 && end == Offset.Zero && length == 0 && within == Offset.Zero));
+        return reader.IsComplete && isThere ? new CopyAges(end, length, within, all.ToImmutable()) : null;
     }
 
     private StoredAge? FirstWithin(TimeSpan age) => Ages.Where(stored => stored.Age <= age).Cast<StoredAge?>().FirstOrDefault();

@@ -23,11 +23,7 @@ internal readonly record struct CopyAnswer(CopyProgress Progress, Offset End)
 {
     public byte[] Encode() => SegmentWire.Answer((byte)Progress, End.Value);
 
-    /// <summary>False when the bytes are no such answer.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out CopyAnswer answer)
-    {
-        SpanReader reader = SegmentWire.Open(bytes, (byte)CopyProgress.SourceFailed, out byte code);
-        answer = new CopyAnswer((CopyProgress)code, reader.Offset());
-        return reader.IsComplete;
-    }
+    /// <summary>Null when the bytes are no such answer.</summary>
+    public static CopyAnswer? TryDecode(ReadOnlySpan<byte> bytes) =>
+        SegmentWire.Read(bytes, (byte)CopyProgress.SourceFailed, static (ref reader, code) => new CopyAnswer((CopyProgress)code, reader.Offset()));
 }

@@ -30,12 +30,11 @@ internal readonly record struct CopyHeader(CopyFate Fate, Offset Committed, Offs
 
     public byte[] Encode() => SegmentWire.Answer((byte)Fate, Committed.Value, End.Value);
 
-    /// <summary>False when the bytes do not begin so, or something follows that has no place there.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out CopyHeader header)
+    /// <summary>Null when the bytes do not begin so, or something follows that has no place there.</summary>
+    public static CopyHeader? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, (byte)CopyFate.Unreadable, out byte code);
-        CopyFate fate = (CopyFate)code;
-        header = new CopyHeader(fate, reader.Offset(), reader.Offset());
-        return !reader.IsFailed && (fate == CopyFate.Batches) == (reader.Remaining > 0);
+        CopyHeader header = new((CopyFate)code, reader.Offset(), reader.Offset());
+        return !reader.IsFailed && (header.Fate == CopyFate.Batches) == (reader.Remaining > 0) ? header : null;
     }
 }

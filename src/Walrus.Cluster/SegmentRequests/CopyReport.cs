@@ -3,36 +3,21 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>What a node says of its own copies of sealed segments: <c>CLUSTER</c> puts these together (docs/formats/segment-requests.md).</summary>
-public sealed record CopyReport
+/// <param name="IsSettled">False while it does not know the metadata yet, so that it cannot know what it lacks.</param>
+/// <param name="Lacking">Copies that it should hold and does not hold whole, damaged ones included.</param>
+/// <param name="Waiting">Copies and moves that are to be made and are not begun.</param>
+/// <param name="UnderWay">Those that are being made.</param>
+/// <param name="Done">Those made since the present work began.</param>
+/// <param name="Bytes">Bytes taken in since then.</param>
+/// <param name="Damaged">Copies that are damaged and not replaced yet.</param>
+/// <param name="Segments">Which it lacks, at most <see cref="Limits.RepairReportSegmentsMax"/>.</param>
+public sealed record CopyReport(
+    bool IsSettled, long Lacking, long Waiting, long UnderWay, long Done, long Bytes, long Damaged, ImmutableArray<SegmentId> Segments)
 {
     private const int HeadBytes =
         SegmentWire.HeaderBytes +
         (6 * sizeof(long)) + // lacking, waiting, under way, done, bytes, damaged
         sizeof(int); // segments that follow
-
-    /// <summary>False while it does not know the metadata yet, so that it cannot know what it lacks.</summary>
-    public required bool IsSettled { get; init; }
-
-    /// <summary>Copies that it should hold and does not hold whole, damaged ones included.</summary>
-    public required long Lacking { get; init; }
-
-    /// <summary>Copies and moves that are to be made and are not begun.</summary>
-    public required long Waiting { get; init; }
-
-    /// <summary>Those that are being made.</summary>
-    public required long UnderWay { get; init; }
-
-    /// <summary>Those made since the present work began.</summary>
-    public required long Done { get; init; }
-
-    /// <summary>Bytes taken in since then.</summary>
-    public required long Bytes { get; init; }
-
-    /// <summary>Copies that are damaged and not replaced yet.</summary>
-    public required long Damaged { get; init; }
-
-    /// <summary>Which it lacks, at most <see cref="Limits.RepairReportSegmentsMax"/>.</summary>
-    public required ImmutableArray<SegmentId> Segments { get; init; }
 
     /// <summary>The bytes.</summary>
     internal byte[] Encode()
@@ -53,17 +38,7 @@ public sealed record CopyReport
     {
         SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);
         bool isSettled = code == 1;
-        CopyReport report = new()
-        {
-            IsSettled = isSettled,
-            Lacking = reader.Number(),
-            Waiting = reader.Number(),
-            UnderWay = reader.Number(),
-            Done = reader.Number(),
-            Bytes = reader.Number(),
-            Damaged = reader.Number(),
-            Segments = [],
-        };
+        CopyReport report = new(isSettled, reader.Number(), reader.Number(), reader.Number(), reader.Number(), reader.Number(), reader.Number(), []);
         int count = reader.Int32(Limits.RepairReportSegmentsMax);
         ImmutableArray<SegmentId>.Builder segments = ImmutableArray.CreateBuilder<SegmentId>(Math.Min(count, reader.Remaining / ClusterFields.SegmentBytes));
         for (int i = 0; i < count && !reader.IsFailed; i++)

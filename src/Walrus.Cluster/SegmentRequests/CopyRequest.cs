@@ -8,11 +8,7 @@ internal readonly record struct CopyRequest(SegmentId Segment, NodeId Source, Of
 {
     public byte[] Encode() => SegmentWire.Request(0, Segment, Source.Value, SealedEnd.Value);
 
-    /// <summary>False when the bytes are no such request.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out CopyRequest request)
-    {
-        SpanReader reader = SegmentWire.Open(bytes);
-        request = new CopyRequest(reader.Segment(), new NodeId(reader.Number()), reader.Offset());
-        return reader.IsComplete;
-    }
+    /// <summary>Null when the bytes are no such request.</summary>
+    public static CopyRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
+        SegmentWire.Read(bytes, 0, static (ref reader, _) => new CopyRequest(reader.Segment(), new NodeId(reader.Number()), reader.Offset()));
 }

@@ -32,8 +32,8 @@ internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offs
         return bytes;
     }
 
-    /// <summary>False when the bytes are no such request.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out ReadRequest request)
+    /// <summary>Null when the bytes are no such request.</summary>
+    public static ReadRequest? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, HasUntil | StoredFlag, out byte flags);
         bool hasUntil = (flags & HasUntil) != 0;
@@ -41,7 +41,7 @@ internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offs
         Offset from = reader.Offset();
         Offset until = reader.Offset();
         int bytesMax = reader.Int32(int.MaxValue);
-        request = new ReadRequest(segment, from, hasUntil ? until : null, bytesMax) { AreStored = (flags & StoredFlag) != 0 };
-        return reader.IsComplete && (hasUntil || until == Offset.Zero);
+        ReadRequest request = new(segment, from, hasUntil ? until : null, bytesMax) { AreStored = (flags & StoredFlag) != 0 };
+        return reader.IsComplete && (hasUntil || until == Offset.Zero) ? request : null;
     }
 }

@@ -7,11 +7,7 @@ internal readonly record struct SealRequest(SegmentId Segment, SegmentEpoch Epoc
 {
     public byte[] Encode() => SegmentWire.Request(0, Segment, Epoch.Value);
 
-    /// <summary>False when the bytes are no such request.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out SealRequest request)
-    {
-        SpanReader reader = SegmentWire.Open(bytes);
-        request = new SealRequest(reader.Segment(), new SegmentEpoch(reader.Number()));
-        return reader.IsComplete;
-    }
+    /// <summary>Null when the bytes are no such request.</summary>
+    public static SealRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
+        SegmentWire.Read(bytes, 0, static (ref reader, _) => new SealRequest(reader.Segment(), new SegmentEpoch(reader.Number())));
 }

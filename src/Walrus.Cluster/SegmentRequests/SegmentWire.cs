@@ -14,6 +14,9 @@ internal static class SegmentWire
 
     private const byte Version = 1;
 
+    /// <summary>Reads what follows the header of a message.</summary>
+    public delegate T Fields<out T>(ref SpanReader reader, byte code);
+
     /// <summary>A whole request.</summary>
     public static byte[] Request(byte code, SegmentId segment, params ReadOnlySpan<long> numbers)
     {
@@ -53,8 +56,14 @@ internal static class SegmentWire
         return reader;
     }
 
-    /// <summary>The same for a message whose code is always 0.</summary>
-    public static SpanReader Open(ReadOnlySpan<byte> bytes) => Open(bytes, 0, out _);
+    /// <summary>A whole message; null when <see cref="Open"/> or a field fails, or bytes are left over.</summary>
+    public static T? Read<T>(ReadOnlySpan<byte> bytes, byte codeMax, Fields<T> fields)
+        where T : struct
+    {
+        SpanReader reader = Open(bytes, codeMax, out byte code);
+        T message = fields(ref reader, code);
+        return reader.IsComplete ? message : null;
+    }
 
     public static void Numbers(this ref SpanWriter writer, params scoped ReadOnlySpan<long> numbers)
     {

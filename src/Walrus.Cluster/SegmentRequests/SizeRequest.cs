@@ -7,11 +7,7 @@ internal readonly record struct SizeRequest(SegmentId Segment, Offset SealedEnd)
 {
     public byte[] Encode() => SegmentWire.Request(0, Segment, SealedEnd.Value);
 
-    /// <summary>False when the bytes are no such request.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out SizeRequest request)
-    {
-        SpanReader reader = SegmentWire.Open(bytes);
-        request = new SizeRequest(reader.Segment(), reader.Offset());
-        return reader.IsComplete;
-    }
+    /// <summary>Null when the bytes are no such request.</summary>
+    public static SizeRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
+        SegmentWire.Read(bytes, 0, static (ref reader, _) => new SizeRequest(reader.Segment(), reader.Offset()));
 }

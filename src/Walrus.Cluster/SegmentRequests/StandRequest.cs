@@ -10,21 +10,13 @@ internal readonly record struct StandRequest(SegmentId Segment, SegmentEpoch Epo
 {
     public byte[] Encode() => SegmentWire.Request(0, Segment, Epoch.Value);
 
-    /// <summary>False when the bytes are no such request.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out StandRequest request)
-    {
-        SpanReader reader = SegmentWire.Open(bytes);
-        request = new StandRequest(reader.Segment(), new SegmentEpoch(reader.Number()));
-        return reader.IsComplete;
-    }
+    /// <summary>Null when the bytes are no such request.</summary>
+    public static StandRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
+        SegmentWire.Read(bytes, 0, static (ref reader, _) => new StandRequest(reader.Segment(), new SegmentEpoch(reader.Number())));
 
     /// <summary>The answer of a replica.</summary>
     public static byte[] EncodeAnswer(bool standsBy) => SegmentWire.Answer(standsBy ? (byte)1 : (byte)0);
 
     /// <summary>Null when the bytes are no such answer.</summary>
-    public static bool? TryDecodeAnswer(ReadOnlySpan<byte> bytes)
-    {
-        SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);
-        return reader.IsComplete ? code == 1 : null;
-    }
+    public static bool? TryDecodeAnswer(ReadOnlySpan<byte> bytes) => SegmentWire.Read(bytes, 1, static (ref _, code) => code == 1);
 }

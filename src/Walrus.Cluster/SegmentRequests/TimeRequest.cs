@@ -14,16 +14,15 @@ internal readonly record struct TimeRequest(SegmentId Segment, EntryTimestamp Ti
     public byte[] Encode() =>
         SegmentWire.Request(SealedEnd is null ? (byte)0 : (byte)1, Segment, Time.UnixMilliseconds, SealedEnd?.Value ?? 0);
 
-    /// <summary>False when the bytes are no such request.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out TimeRequest request)
+    /// <summary>Null when the bytes are no such request.</summary>
+    public static TimeRequest? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);
         bool isSealed = code == 1;
         SegmentId segment = reader.Segment();
         EntryTimestamp time = new(reader.Int64());
         Offset end = reader.Offset();
-        request = new TimeRequest(segment, time, isSealed ? end : null);
-        return reader.IsComplete;
+        return reader.IsComplete ? new TimeRequest(segment, time, isSealed ? end : null) : null;
     }
 }
 
@@ -39,13 +38,12 @@ internal readonly record struct TimeAnswer((Offset Offset, EntryTimestamp Time)?
     public static byte[] Encode(TimeAnswer? answer) => SegmentWire.Answer(
         answer is not { } known ? NoCopy : known.First is null ? None : Found, answer?.First?.Offset.Value ?? 0, answer?.First?.Time.UnixMilliseconds ?? 0);
 
-    /// <summary>False when the bytes are no such answer.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out TimeAnswer? answer)
+    /// <summary>Null when the bytes are no such answer, or there is no whole copy.</summary>
+    public static TimeAnswer? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, Found, out byte fate);
         Offset offset = reader.Offset();
         EntryTimestamp time = new(reader.Int64());
-        answer = fate == NoCopy ? null : new TimeAnswer(fate == Found ? (offset, time) : null);
-        return reader.IsComplete;
+        return reader.IsComplete && fate != NoCopy ? new TimeAnswer(fate == Found ? (offset, time) : null) : null;
     }
 }

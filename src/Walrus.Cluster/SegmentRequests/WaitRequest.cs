@@ -20,11 +20,7 @@ internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, Time
         return bytes;
     }
 
-    /// <summary>False when the bytes are no such request.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out WaitRequest request)
-    {
-        SpanReader reader = SegmentWire.Open(bytes);
-        request = new WaitRequest(reader.Segment(), reader.Offset(), TimeSpan.FromMilliseconds(reader.Int32((int)Limits.SegmentWaitMax.TotalMilliseconds)));
-        return reader.IsComplete;
-    }
+    /// <summary>Null when the bytes are no such request.</summary>
+    public static WaitRequest? TryDecode(ReadOnlySpan<byte> bytes) => SegmentWire.Read(bytes, 0, static (ref reader, _) =>
+        new WaitRequest(reader.Segment(), reader.Offset(), TimeSpan.FromMilliseconds(reader.Int32((int)Limits.SegmentWaitMax.TotalMilliseconds))));
 }

@@ -130,7 +130,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
 
     private async Task<PartitionRead> ReadAsync(int reader, AckPolicy acks)
     {
-        using ReadLog log = new(new NodeId(reader), NullLoggerFactory.Instance);
+        using ReadLog log = ReadLog.Of(new NodeId(reader), NullLoggerFactory.Instance);
         PartitionReader partitions = new(ClusterOf(acks).ViewOf(reader), _peers, _replicas, log, _time);
         Task<PartitionRead> read = partitions.ReadAsync(Logs, Offset.Zero, 1024, CancellationToken.None).AsTask();
         await Wait.Until(() => read.IsCompleted, _time, Limits.ReadPause);

@@ -17,24 +17,24 @@ public sealed class SegmentRequestTests
     /// <summary>An example of each, and what decoding and encoding makes of bytes of its kind: null when they are refused.</summary>
     private static readonly (byte[] Bytes, Func<byte[], byte[]?> Again)[] Kinds =
     [
-        (new ReadRequest(Id, new Offset(100), new Offset(300), 1 << 20).Encode(), static bytes => ReadRequest.TryDecode(bytes, out ReadRequest it) ? it.Encode() : null),
-        (new ReadRequest(Id, new Offset(100), null, 4096).Encode(), static bytes => ReadRequest.TryDecode(bytes, out ReadRequest it) ? it.Encode() : null),
-        (new CopyHeader(CopyFate.AtEnd, new Offset(200), new Offset(300)).Encode(), static bytes => CopyHeader.TryDecode(bytes, out CopyHeader it) ? it.Encode() : null),
-        (new WaitRequest(Id, new Offset(200), TimeSpan.FromSeconds(5)).Encode(), static bytes => WaitRequest.TryDecode(bytes, out WaitRequest it) ? it.Encode() : null),
-        (new SizeRequest(Id, new Offset(300)).Encode(), static bytes => SizeRequest.TryDecode(bytes, out SizeRequest it) ? it.Encode() : null),
-        (SegmentSize.Encode(new SegmentSize(1 << 30, new EntryTimestamp(1_735_344_000_000))), static bytes => SegmentSize.TryDecode(bytes, out SegmentSize? it) ? SegmentSize.Encode(it) : null),
-        (new SealRequest(Id, Epoch(4)).Encode(), static bytes => SealRequest.TryDecode(bytes, out SealRequest it) ? it.Encode() : null),
-        (new CompleteHeader(Id, Epoch(4), new Offset(100)).Encode(), static bytes => CompleteHeader.TryDecode([.. bytes, 1], out CompleteHeader it) ? it.Encode() : null),
-        (SealAnswerCodec.Encode(new SealAnswer(SealFate.Fenced, Offset.Zero, Epoch(5))), static bytes => SealAnswerCodec.TryDecode(bytes, out SealAnswer it) ? SealAnswerCodec.Encode(it) : null),
-        (new CopyRequest(Id, new NodeId(2), new Offset(300)).Encode(), static bytes => CopyRequest.TryDecode(bytes, out CopyRequest it) ? it.Encode() : null),
-        (new CopyAnswer(CopyProgress.UnderWay, new Offset(200)).Encode(), static bytes => CopyAnswer.TryDecode(bytes, out CopyAnswer it) ? it.Encode() : null),
-        (new StandRequest(Id, Epoch(4)).Encode(), static bytes => StandRequest.TryDecode(bytes, out StandRequest it) ? it.Encode() : null),
-        (new ContentRequest(Id).Encode(), static bytes => ContentRequest.TryDecode(bytes, out ContentRequest it) ? it.Encode() : null),
+        (new ReadRequest(Id, new Offset(100), new Offset(300), 1 << 20).Encode(), static bytes => ReadRequest.TryDecode(bytes)?.Encode()),
+        (new ReadRequest(Id, new Offset(100), null, 4096).Encode(), static bytes => ReadRequest.TryDecode(bytes)?.Encode()),
+        (new CopyHeader(CopyFate.AtEnd, new Offset(200), new Offset(300)).Encode(), static bytes => CopyHeader.TryDecode(bytes)?.Encode()),
+        (new WaitRequest(Id, new Offset(200), TimeSpan.FromSeconds(5)).Encode(), static bytes => WaitRequest.TryDecode(bytes)?.Encode()),
+        (new SizeRequest(Id, new Offset(300)).Encode(), static bytes => SizeRequest.TryDecode(bytes)?.Encode()),
+        (SegmentSize.Encode(new SegmentSize(1 << 30, new EntryTimestamp(1_735_344_000_000))), static bytes => ReadSize(bytes) is { } it ? SegmentSize.Encode(it) : null),
+        (new SealRequest(Id, Epoch(4)).Encode(), static bytes => SealRequest.TryDecode(bytes)?.Encode()),
+        (new CompleteHeader(Id, Epoch(4), new Offset(100)).Encode(), static bytes => CompleteHeader.TryDecode([.. bytes, 1])?.Encode()),
+        (SealAnswerCodec.Encode(new SealAnswer(SealFate.Fenced, Offset.Zero, Epoch(5))), static bytes => SealAnswerCodec.TryDecode(bytes) is { } it ? SealAnswerCodec.Encode(it) : null),
+        (new CopyRequest(Id, new NodeId(2), new Offset(300)).Encode(), static bytes => CopyRequest.TryDecode(bytes)?.Encode()),
+        (new CopyAnswer(CopyProgress.UnderWay, new Offset(200)).Encode(), static bytes => CopyAnswer.TryDecode(bytes)?.Encode()),
+        (new StandRequest(Id, Epoch(4)).Encode(), static bytes => StandRequest.TryDecode(bytes)?.Encode()),
+        (new ContentRequest(Id).Encode(), static bytes => ContentRequest.TryDecode(bytes)?.Encode()),
         (ContentRequest.EncodeAnswer(Content), static bytes => ContentRequest.TryDecodeAnswer(bytes) is { } it ? ContentRequest.EncodeAnswer(it) : null),
         (StandRequest.EncodeAnswer(true), static bytes => StandRequest.TryDecodeAnswer(bytes) is { } it ? StandRequest.EncodeAnswer(it) : null),
-        (new AgesRequest(Id, 1 << 20).Encode(), static bytes => AgesRequest.TryDecode(bytes, out AgesRequest it) ? it.Encode() : null),
+        (new AgesRequest(Id, 1 << 20).Encode(), static bytes => AgesRequest.TryDecode(bytes)?.Encode()),
         (CopyAges.Encode(new CopyAges(new Offset(300), 1 << 30, new Offset(200), [new StoredAge(new Offset(100), TimeSpan.FromHours(2)), new StoredAge(new Offset(250), TimeSpan.FromSeconds(5))])),
-            static bytes => CopyAges.TryDecode(bytes, out CopyAges? it) ? CopyAges.Encode(it) : null),
+            static bytes => CopyAges.TryDecode(bytes) is { } it ? CopyAges.Encode(it) : null),
     ];
 
     [Fact]
@@ -93,6 +93,14 @@ public sealed class SegmentRequestTests
     {
         byte[] bytes = [.. Kinds[0].Bytes];
         bytes[at] = value;
-        ReadRequest.TryDecode(bytes, out _).ShouldBeFalse();
+        ReadRequest.TryDecode(bytes).ShouldBeNull();
+    }
+
+    /// <summary>As older builds do, which alone ask for it.</summary>
+    private static SegmentSize? ReadSize(byte[] bytes)
+    {
+        SpanReader reader = SegmentWire.Open(bytes, 1, out byte isWhole);
+        SegmentSize size = new(reader.Number(), new EntryTimestamp(reader.Int64()));
+        return reader.IsComplete && isWhole == 1 ? size : null;
     }
 }

@@ -53,15 +53,6 @@ public sealed class ClusterStrengthTests
     private static Dictionary<NodeId, CopyReport> Reports(params CopyReport?[] reports) =>
         reports.Select((report, index) => (report, Node: new NodeId(index + 1))).Where(item => item.report is not null).ToDictionary(item => item.Node, item => item.report!);
 
-    private static CopyReport Report(params SegmentId[] lacks) => new()
-    {
-        IsSettled = true,
-        Lacking = lacks.Length,
-        Waiting = 0,
-        UnderWay = 0,
-        Done = 0,
-        Bytes = 0,
-        Damaged = 0,
-        Segments = [.. lacks],
-    };
+    private static CopyReport Report(params SegmentId[] lacks) =>
+        new(IsSettled: true, Lacking: lacks.Length, Waiting: 0, UnderWay: 0, Done: 0, Bytes: 0, Damaged: 0, Segments: [.. lacks]);
 }
