@@ -13,7 +13,6 @@ internal sealed partial class SegmentCopy
         int storing = 0;
         bool owes;
         bool hasMoved;
-        NodeId leader;
         lock (Gate)
         {
             if (Follower is not { } follower || Log is not { } log)
@@ -29,7 +28,6 @@ internal sealed partial class SegmentCopy
 
             hasMoved = follower.Committed > committed;
             owes = follower.OwesAnswer;
-            leader = follower.Leader.Node;
         }
 
         if (hasMoved)
@@ -44,14 +42,14 @@ internal sealed partial class SegmentCopy
 
         if (owes)
         {
-            parts.Senders.Call(leader, this);
+            parts.Senders.Call(Follower.Leader.Node, this); // Once set, the follower stays.
         }
 
         return true;
     }
 
     /// <inheritdoc/>
-    public async ValueTask<bool> SendAsync(PeerLink link, CancellationToken cancellationToken)
+    public override async ValueTask<bool> SendAsync(PeerLink link, CancellationToken cancellationToken)
     {
         AnswerMessage message;
         lock (Gate)
@@ -75,7 +73,7 @@ internal sealed partial class SegmentCopy
     }
 
     /// <inheritdoc/>
-    public void OnNoLink()
+    public override void OnNoLink()
     {
         // No link to answer on: the leader asks again once there is one.
     }
@@ -111,11 +109,10 @@ internal sealed partial class SegmentCopy
             parts.Log.NotStored(Id, fault.Message);
         }
 
-        NodeId leader;
+        FollowerReplica follower = Follower!;
         bool owes;
         lock (Gate)
         {
-            FollowerReplica follower = Follower!;
             if (isStored)
             {
                 follower.Stored(next);
@@ -126,7 +123,6 @@ internal sealed partial class SegmentCopy
             }
 
             owes = follower.OwesAnswer;
-            leader = follower.Leader.Node;
         }
 
         if (isStored)
@@ -137,7 +133,7 @@ internal sealed partial class SegmentCopy
 
         if (owes)
         {
-            parts.Senders.Call(leader, this);
+            parts.Senders.Call(follower.Leader.Node, this);
         }
     }
 }

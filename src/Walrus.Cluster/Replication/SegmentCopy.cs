@@ -7,7 +7,7 @@ namespace Walrus.Cluster.Replication;
 /// This node's copy of one segment: its log, what is known of its seal, and whether this node leads or follows it. Sends what it owes to its leader.
 /// Thread-safe where it does not say otherwise.
 /// </summary>
-internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLoaded, HostContext parts) : ISendable
+internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLoaded, HostContext parts) : Sendable
 {
     private const long Unsealed = -1;
 
@@ -90,9 +90,6 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
 
     /// <summary>Its producers; null while none has written since the node started, or since they were given up.</summary>
     public CopyProducers? Producers => Volatile.Read(ref _producers);
-
-    /// <inheritdoc/>
-    public SendMark Mark { get; } = new();
 
     /// <summary>After the last entry that may be read, committed or not.</summary>
     public Offset End

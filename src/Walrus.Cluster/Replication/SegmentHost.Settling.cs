@@ -47,22 +47,12 @@ public sealed partial class SegmentHost
 
     private async Task SettleAsync(Running running, ClusterMetadata state, CancellationToken cancellationToken)
     {
-        List<Task> doubts = [];
-        foreach ((PartitionId id, _, PartitionMetadata partition) in state.Partitions())
+        var unsealed = state.Partitions().Select(item => (item.Id, item.Partition.Last)).Where(item => !item.Last.IsSealed && item.Last.Replicas.Contains(_own.Node));
+        foreach (var some in unsealed.Chunk(Limits.SegmentDoubtsAtOnceMax))
         {
-            SegmentMetadata last = partition.Last;
-            if (!last.IsSealed && last.Replicas.Contains(_own.Node))
-            {
-                doubts.Add(running.Copies.DoubtAsync(new SegmentId(id, last.Number), last.Base, cancellationToken));
-                if (doubts.Count >= Limits.SegmentDoubtsAtOnceMax)
-                {
-                    await Task.WhenAll(doubts);
-                    doubts.Clear();
-                }
-            }
+            await Task.WhenAll(some.Select(item => running.Copies.DoubtAsync(new SegmentId(item.Id, item.Last.Number), item.Last.Base, cancellationToken)));
         }
 
-        await Task.WhenAll(doubts);
         await _engine.SetValueAsync(SettledMark, new byte[] { 1 }, cancellationToken);
         _ = _settled.TrySetResult();
     }

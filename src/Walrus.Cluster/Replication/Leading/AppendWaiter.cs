@@ -39,9 +39,8 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     public ValueTask<AppendOutcome> Task => new(this, _core.Version);
 
     /// <summary>Goes on when <paramref name="local"/> completes; perhaps within this call. Take <see cref="Task"/> before.</summary>
-    public void Begin(ValueTask<AppendResult> local, bool isDetached)
+    public void Begin(ValueTask<AppendResult> local)
     {
-        _isDetached = isDetached;
         _local = local;
         if (local.IsCompleted)
         {
@@ -51,13 +50,6 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
         {
             local.GetAwaiter().UnsafeOnCompleted(_onLocal);
         }
-    }
-
-    /// <summary>It only waits until what is in the log at <paramref name="offset"/> is committed.</summary>
-    public void BeginStored(Offset offset)
-    {
-        _isDetached = false;
-        Offset = offset;
     }
 
     /// <summary>
@@ -125,11 +117,13 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
         /// <summary>Resumes the callers that waited for a quorum.</summary>
         public AwakeningQueue Awakening { get; } = new();
 
-        public AppendWaiter Rent(SegmentLeader leader, bool isForQuorum)
+        /// <summary>A waiter; <paramref name="isDetached"/> when its caller does not wait for it.</summary>
+        public AppendWaiter Rent(SegmentLeader leader, bool isForQuorum, bool isDetached = false)
         {
             AppendWaiter waiter = _free.Take() ?? new AppendWaiter(this);
             waiter._leader = leader;
             waiter.IsForQuorum = isForQuorum;
+            waiter._isDetached = isDetached;
             return waiter;
         }
 

@@ -4,7 +4,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>What a leader has for one follower of one segment: sends a message a turn.</summary>
-internal sealed class FollowerLane(SegmentLeader leader, int index, NodeId node) : ISendable
+internal sealed class FollowerLane(SegmentLeader leader, int index, NodeId node) : Sendable
 {
     /// <summary>Used by one turn at a time.</summary>
     private readonly byte[] _head = new byte[ReplicationCodec.AppendBytes];
@@ -16,10 +16,7 @@ internal sealed class FollowerLane(SegmentLeader leader, int index, NodeId node)
     public NodeId Node => node;
 
     /// <inheritdoc/>
-    public SendMark Mark { get; } = new();
-
-    /// <inheritdoc/>
-    public async ValueTask<bool> SendAsync(PeerLink link, CancellationToken cancellationToken)
+    public override async ValueTask<bool> SendAsync(PeerLink link, CancellationToken cancellationToken)
     {
         if (leader.TakeMessage(index) is not var (message, batches))
         {
@@ -40,5 +37,5 @@ internal sealed class FollowerLane(SegmentLeader leader, int index, NodeId node)
     }
 
     /// <inheritdoc/>
-    public void OnNoLink() => leader.LinkLost(node);
+    public override void OnNoLink() => leader.LinkLost(node);
 }

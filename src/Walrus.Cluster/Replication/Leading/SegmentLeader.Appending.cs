@@ -30,11 +30,7 @@ internal sealed partial class SegmentLeader
     /// <summary>The local log has an append, or has refused it. From <see cref="AppendWaiter"/>.</summary>
     public void OnLocal(AppendWaiter waiter, in AppendResult result, StorageException? failure)
     {
-        if (waiter.Sequence is { } sequence)
-        {
-            Settle(sequence, result, isStored: failure is null);
-        }
-
+        waiter.Sequence?.Settle(failure is null ? result.First : null);
         if (failure is not null)
         {
             _fence.Exit();
@@ -133,10 +129,10 @@ internal sealed partial class SegmentLeader
 
     private ValueTask<AppendOutcome> Begin(ValueTask<AppendResult> local, AckPolicy policy, bool isForQuorum)
     {
-        AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum);
         bool isDetached = policy == AckPolicy.None;
+        AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum, isDetached);
         ValueTask<AppendOutcome> task = isDetached ? new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Acknowledged)) : waiter.Task;
-        waiter.Begin(local, isDetached);
+        waiter.Begin(local);
         return task;
     }
 
@@ -145,12 +141,6 @@ internal sealed partial class SegmentLeader
     {
         _ = isForQuorum ? Interlocked.Decrement(ref _pending) : 0;
         _fence.Exit();
-        return Refused(failure);
-    }
-
-    /// <summary>The log did not take it in at all.</summary>
-    private AppendOutcome Refused(StorageException failure)
-    {
         if (failure is DiskFullException && _parts.Options.HasHeir(Lease.Partition))
         {
             return new AppendOutcome(AppendFate.RollingOver);

@@ -64,7 +64,6 @@ internal sealed partial class SegmentLeader
         while (_step is not null && _waiting.TryPeek(out AppendWaiter? waiter, out long offset) && offset < _step.Committed.Value)
         {
             _ = _waiting.Dequeue();
-            waiter.NextDone = null;
             first ??= waiter;
             last?.NextDone = waiter;
             last = waiter;

@@ -68,7 +68,7 @@ internal sealed partial class SegmentLeader
             return new ValueTask<AppendOutcome>(refused);
         }
 
-        LocalAppend append = new(log, stamp, count, store);
+        LocalAppend append = new(log, sequences, stamp, count, store);
         SequenceDecision decision;
         TaskCompletionSource<AppendOutcome>? own;
         Task<AppendOutcome>? end;
@@ -83,7 +83,7 @@ internal sealed partial class SegmentLeader
 
         if (own is not null)
         {
-            return FinishAsync(sequences, append, isForQuorum, own);
+            return FinishAsync(append, isForQuorum, own);
         }
 
         _ = isForQuorum ? Interlocked.Decrement(ref _pending) : 0;
@@ -113,28 +113,15 @@ internal sealed partial class SegmentLeader
         };
     }
 
-    private async ValueTask<AppendOutcome> FinishAsync(LeaderSequences sequences, LocalAppend append, bool isForQuorum, TaskCompletionSource<AppendOutcome> own)
+    private async ValueTask<AppendOutcome> FinishAsync(LocalAppend append, bool isForQuorum, TaskCompletionSource<AppendOutcome> own)
     {
         AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum);
         waiter.Sequence = append;
         ValueTask<AppendOutcome> task = waiter.Task;
-        waiter.Begin(append.Stored, isDetached: false);
+        waiter.Begin(append.Stored);
         AppendOutcome outcome = await task;
-        sequences.Finish(append.Stamp, append.Count, own, outcome);
+        append.Finish(own, outcome);
         return outcome;
-    }
-
-    /// <summary>Records the local log's result for a batch, before any caller sees it.</summary>
-    private void Settle(LocalAppend append, in AppendResult result, bool isStored)
-    {
-        if (isStored)
-        {
-            _sequences!.Stored(append.Stamp, append.Count, result.First);
-        }
-        else
-        {
-            _sequences!.Failed(append.Stamp, append.Count);
-        }
     }
 
     /// <summary>Entries that are in the log already: their place, when they are acknowledged as new ones would be.</summary>
@@ -162,7 +149,7 @@ internal sealed partial class SegmentLeader
 
             _ = Interlocked.Increment(ref _pending);
             AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum: true);
-            waiter.BeginStored(end + -1);
+            waiter.Offset = end + -1;
             task = waiter.Task;
             _waiting.Enqueue(waiter, waiter.Offset.Value);
         }
@@ -173,16 +160,28 @@ internal sealed partial class SegmentLeader
     private static async ValueTask<AppendOutcome> WaitAsync(ValueTask<AppendOutcome> committed, Offset first) => await committed with { Offset = first };
 
     /// <summary>A batch on its way into the local log.</summary>
-    internal sealed class LocalAppend(PartitionLog log, ProducerStamp stamp, int count, Func<PartitionLog, ValueTask<AppendResult>> store)
+    internal sealed class LocalAppend(PartitionLog log, LeaderSequences sequences, ProducerStamp stamp, int count, Func<PartitionLog, ValueTask<AppendResult>> store)
     {
-        public ProducerStamp Stamp => stamp;
-
-        public int Count => count;
-
         /// <summary>The log's answer, once <see cref="Run"/> was called.</summary>
         public ValueTask<AppendResult> Stored { get; private set; }
 
         public void Run() => Take(store(log));
+
+        /// <summary>Records the local log's result, before any caller sees it: where it is stored, null when it is not.</summary>
+        public void Settle(Offset? first)
+        {
+            if (first is { } at)
+            {
+                sequences.Stored(stamp, count, at);
+            }
+            else
+            {
+                sequences.Failed(stamp, count);
+            }
+        }
+
+        /// <summary>Tells those that wait with a retry of it how it has ended.</summary>
+        public void Finish(TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome) => sequences.Finish(stamp, count, own, outcome);
 
         private void Take(ValueTask<AppendResult> stored) => Stored = stored;
     }

@@ -54,23 +54,14 @@ internal readonly record struct CopyNote(CopyNoteKind Kind, SegmentId Segment, S
     /// <summary>Reads a note; false when it is none.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out CopyNote note)
     {
-        note = default;
-        if (bytes.Length != Bytes || bytes[0] != Version || bytes[1] is < (byte)CopyNoteKind.Promised or > (byte)CopyNoteKind.Continued)
-        {
-            return false;
-        }
-
-        long epoch = BinaryPrimitives.ReadInt64LittleEndian(bytes[24..]);
-        long end = BinaryPrimitives.ReadInt64LittleEndian(bytes[32..]);
-        if (epoch < 0 || end < 0)
-        {
-            return false;
-        }
-
-        SegmentId segment = new(
-            new PartitionId(new TopicId(BinaryPrimitives.ReadInt64LittleEndian(bytes[8..])), new PartitionNumber(BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]))),
-            new SegmentNumber(BinaryPrimitives.ReadInt32LittleEndian(bytes[16..])));
-        note = new CopyNote((CopyNoteKind)bytes[1], segment, new SegmentEpoch(epoch), new Offset(end));
-        return true;
+        SpanReader reader = new(bytes);
+        reader.Require(Version);
+        CopyNoteKind kind = (CopyNoteKind)reader.Byte((byte)CopyNoteKind.Continued);
+        _ = reader.UInt16();
+        PartitionNumber partition = new(reader.Int32());
+        SegmentId segment = new(new PartitionId(new TopicId(reader.Int64()), partition), new SegmentNumber(reader.Int32()));
+        _ = reader.Int32();
+        note = new CopyNote(kind, segment, new SegmentEpoch(reader.Natural()), new Offset(reader.Natural()));
+        return reader.IsComplete && kind >= CopyNoteKind.Promised;
     }
 }

@@ -252,15 +252,14 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     /// </summary>
     private void Take(SegmentId id, int replaced, PartitionLog log)
     {
-        if (_copies.TryGetValue(id, out SegmentCopy? known) && known.Replaced < replaced)
+        if (_copies.TryGetValue(id, out SegmentCopy? known))
         {
-            DropLeftover(id, replaced);
-            return;
-        }
-
-        if (known is not null)
-        {
-            DropLeftover(id, known.Replaced);
+            TopicName later = SegmentNames.Of(id, Math.Max(known.Replaced, replaced));
+            work.Begin("Deleting the unfinished copy", id, cancellationToken => parts.Engine.DeleteTopicAsync(later, cancellationToken).AsTask());
+            if (known.Replaced < replaced)
+            {
+                return;
+            }
         }
 
         // What was trimmed of it counts as there: the cluster has given it up.
@@ -268,9 +267,6 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         copy.SetLog(log);
         _copies[id] = copy;
     }
-
-    private void DropLeftover(SegmentId id, int replaced) => work.Begin(
-        "Deleting the unfinished copy", id, cancellationToken => parts.Engine.DeleteTopicAsync(SegmentNames.Of(id, replaced), cancellationToken).AsTask());
 
     private void Recall(CopyNote note, List<SegmentId> orphans)
     {

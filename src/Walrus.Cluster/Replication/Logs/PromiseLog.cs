@@ -6,19 +6,11 @@ namespace Walrus.Cluster.Replication;
 /// The notes of one store, in a topic of its own: durable whatever the fsync schedule, read back at start, and given up when their segments are sealed or gone.
 /// Thread-safe.
 /// </summary>
-internal sealed class PromiseLog
+internal sealed class PromiseLog(LogEngine engine, PartitionLog log)
 {
     private readonly Lock _gate = new();
-    private readonly LogEngine _engine;
-    private readonly PartitionLog _log;
     private readonly Dictionary<SegmentId, Offset> _oldest = [];
     private int _adding;
-
-    private PromiseLog(LogEngine engine, PartitionLog log)
-    {
-        _engine = engine;
-        _log = log;
-    }
 
     /// <summary>Opens the topic, made when missing, and gives what it says to <paramref name="take"/>, oldest first.</summary>
     /// <exception cref="StorageException">It cannot be made or read.</exception>
@@ -48,10 +40,10 @@ internal sealed class PromiseLog
 
         try
         {
-            using (_engine.BeginGroup())
+            using (engine.BeginGroup())
             {
-                appended = _log.AppendAsync(bytes, CancellationToken.None);
-                flushed = _engine.FlushAsync(CancellationToken.None);
+                appended = log.AppendAsync(bytes, CancellationToken.None);
+                flushed = engine.FlushAsync(CancellationToken.None);
             }
 
             AppendResult result = await appended;
@@ -92,12 +84,12 @@ internal sealed class PromiseLog
                 return; // Where that note lies is not known yet; the next one to be given up trims.
             }
 
-            start = _oldest.Count == 0 ? _log.End : _oldest.Values.Min();
+            start = _oldest.Count == 0 ? log.End : _oldest.Values.Min();
         }
 
-        if (start > _log.Start)
+        if (start > log.Start)
         {
-            _ = await _log.TrimAsync(start, cancellationToken);
+            _ = await log.TrimAsync(start, cancellationToken);
         }
     }
 
@@ -106,9 +98,9 @@ internal sealed class PromiseLog
 
     private void Replay(Action<CopyNote> take)
     {
-        for (Offset at = _log.Start; at < _log.End;)
+        for (Offset at = log.Start; at < log.End;)
         {
-            using ReadResult read = _log.Read(at, Limits.ReadBytesDefault, Visibility.Written);
+            using ReadResult read = log.Read(at, Limits.ReadBytesDefault, Visibility.Written);
             foreach (Entry entry in read.ToEntries())
             {
                 if (!CopyNote.TryRead(entry.Value.Span, out CopyNote note))

@@ -24,8 +24,18 @@ internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, Cancell
         _ = Interlocked.Increment(ref _running);
         try
         {
-            while (!await TryAsync(what, segment, work))
+            while (true)
             {
+                try
+                {
+                    await work(stop);
+                    return;
+                }
+                catch (StorageException fault) when (fault.IsTransient || fault is TooManyTopicsException)
+                {
+                    log.WorkPostponed(what, segment, fault.Message);
+                }
+
                 await Task.Delay(Limits.SegmentWorkRetry, time, stop);
             }
         }
@@ -41,20 +51,6 @@ internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, Cancell
         {
             _ = Interlocked.Decrement(ref _running);
             _ended.Raise();
-        }
-    }
-
-    private async Task<bool> TryAsync(string what, SegmentId segment, Func<CancellationToken, Task> work)
-    {
-        try
-        {
-            await work(stop);
-            return true;
-        }
-        catch (StorageException fault) when (fault.IsTransient || fault is TooManyTopicsException)
-        {
-            log.WorkPostponed(what, segment, fault.Message);
-            return false;
         }
     }
 }

@@ -10,16 +10,16 @@ namespace Walrus.Cluster.Replication;
 internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, CancellationToken stop)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<NodeId, Channel<ISendable>> _turns = [];
+    private readonly Dictionary<NodeId, Channel<Sendable>> _turns = [];
     private readonly List<Task> _loops = [];
 
     /// <summary>Whether messages to <paramref name="peer"/> are taken now.</summary>
     public bool IsConnected(NodeId peer) => network.Find(peer)?.IsConnected(ClusterChannels.Replication.Lane) ?? false;
 
     /// <summary>Gives <paramref name="item"/> a turn at <paramref name="peer"/>, if it does not have one yet.</summary>
-    public void Call(NodeId peer, ISendable item)
+    public void Call(NodeId peer, Sendable item)
     {
-        if (item.Mark.TrySet())
+        if (item.TryMark())
         {
             _ = TurnsAt(peer).Writer.TryWrite(item);
         }
@@ -37,7 +37,7 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
         }
     }
 
-    private Channel<ISendable> TurnsAt(NodeId peer)
+    private Channel<Sendable> TurnsAt(NodeId peer)
     {
         lock (_gate)
         {
@@ -46,23 +46,23 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
     }
 
     /// <summary>By itself because what the lambda sees is an object that is made when its method begins.</summary>
-    private Channel<ISendable> Start(NodeId peer)
+    private Channel<Sendable> Start(NodeId peer)
     {
-        Channel<ISendable> turns = Channel.CreateUnbounded<ISendable>(new UnboundedChannelOptions { SingleReader = true });
+        Channel<Sendable> turns = Channel.CreateUnbounded<Sendable>(new UnboundedChannelOptions { SingleReader = true });
         _turns.Add(peer, turns);
         _loops.Add(BackgroundWork.Start(() => RunAsync(peer, turns.Reader), CancellationToken.None));
         return turns;
     }
 
-    private async Task RunAsync(NodeId peer, ChannelReader<ISendable> turns)
+    private async Task RunAsync(NodeId peer, ChannelReader<Sendable> turns)
     {
         try
         {
             while (await turns.WaitToReadAsync(stop))
             {
-                while (turns.TryRead(out ISendable? item))
+                while (turns.TryRead(out Sendable? item))
                 {
-                    item.Mark.Clear();
+                    item.Unmark();
                     await TakeTurnAsync(peer, item);
                 }
             }
@@ -73,7 +73,7 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
         }
     }
 
-    private async ValueTask TakeTurnAsync(NodeId peer, ISendable item)
+    private async ValueTask TakeTurnAsync(NodeId peer, Sendable item)
     {
         try
         {

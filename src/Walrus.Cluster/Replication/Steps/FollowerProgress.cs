@@ -74,11 +74,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     public void BeginStreaming() => State = FollowerState.Streaming;
 
     /// <summary>The link is there: ask where it is.</summary>
-    public void Probe()
-    {
-        Restart(Durable, FollowerState.Probing);
-        IsAsked = false;
-    }
+    public void Probe() => Restart(Durable, FollowerState.Probing);
 
     /// <summary>The link is gone, with all that was under way.</summary>
     public void Leave() => Restart(Durable, FollowerState.Away);
@@ -128,10 +124,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
             Durable = durable;
             LacksRoom = false;
             _pause = Limits.ReplicationPauseMin;
-            if (durable > Next)
-            {
-                Next = durable;
-            }
+            Next = Offset.Max(Next, durable);
         }
 
         while (_window.TryPeek(out (Offset End, int Bytes, TimeSpan SentAt) first) && first.End <= Durable)
@@ -158,8 +151,14 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
         }
     }
 
+    /// <summary>Sends from another place on, or not at all. One that was stopped stays so.</summary>
     private void Restart(Offset next, FollowerState state)
     {
+        if (State == FollowerState.Stopped)
+        {
+            return;
+        }
+
         Attempt++;
         State = state;
         Next = next;

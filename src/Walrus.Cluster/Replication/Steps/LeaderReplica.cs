@@ -95,11 +95,6 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     public void LinkUp(int follower, bool isNew = false)
     {
         FollowerProgress progress = Followers[follower];
-        if (progress.State == FollowerState.Stopped)
-        {
-            return;
-        }
-
         if (isNew && progress.Attempt == 1)
         {
             progress.BeginStreaming();
@@ -111,13 +106,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     }
 
     /// <summary>The link is gone.</summary>
-    public void LinkLost(int follower)
-    {
-        if (Followers[follower].State != FollowerState.Stopped)
-        {
-            Followers[follower].Leave();
-        }
-    }
+    public void LinkLost(int follower) => Followers[follower].Leave();
 
     /// <summary>A follower's answer. <paramref name="hasCommitted"/> when <see cref="Committed"/> moved.</summary>
     public AnswerOutcome Answered(int follower, Incarnation life, in FollowerAnswer answer, TimeSpan now, out bool hasCommitted)
@@ -191,13 +180,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     }
 
     /// <summary>Leaves a follower alone for a while: what it lacks cannot be read, or sent.</summary>
-    public void Pause(int follower, TimeSpan now)
-    {
-        if (Followers[follower].State != FollowerState.Stopped)
-        {
-            Followers[follower].Pause(now);
-        }
-    }
+    public void Pause(int follower, TimeSpan now) => Followers[follower].Pause(now);
 
     /// <summary>Ends pauses and probes followers that have not answered for too long. True when there is something to send.</summary>
     public bool Tick(TimeSpan now)
@@ -231,8 +214,6 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
                 break;
             case FollowerFate.NoRoom:
                 progress.Refuse(now);
-                break;
-            default:
                 break;
         }
     }

@@ -83,10 +83,7 @@ internal static class ReplicationCodec
         writer.Int64(segment.Partition.Topic.Value);
         writer.Int32(segment.Number.Value);
         writer.Int32(batchBytes);
-        foreach (long number in numbers)
-        {
-            writer.Int64(number);
-        }
+        writer.Numbers(numbers);
     }
 
     /// <summary>What both messages begin with.</summary>
