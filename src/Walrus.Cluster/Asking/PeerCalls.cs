@@ -8,11 +8,7 @@ internal sealed class PeerCalls : INodeCalls
     private PeerNetwork? _network;
 
     /// <summary>From here on questions go by <paramref name="network"/>. Once.</summary>
-    public void Join(PeerNetwork network)
-    {
-        ArgumentNullException.ThrowIfNull(network);
-        Volatile.Write(ref _network, network);
-    }
+    public void Join(PeerNetwork network) => Volatile.Write(ref _network, network);
 
     /// <inheritdoc/>
     public async ValueTask<NodeAnswer> AskAsync(

@@ -27,8 +27,6 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>Reaches other nodes by <paramref name="calls"/>.</summary>
     public PartitionRouter(IClusterView view, IPartitionAppender appender, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(appender);
         _view = view;
         _appender = appender;
         _runs = new AppendRuns(time);
@@ -46,13 +44,10 @@ internal sealed class PartitionRouter : IAsyncDisposable
     public IPeerRequestHandler Service { get; }
 
     /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
-    public void RegisterWith(PeerServices services)
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        services.OnRequest(ClusterChannels.Appends, AppendService.Kind, Service)
-            .OnRequest(ClusterChannels.Appends, AppendService.SequencedKind, Service)
-            .OnRequest(ClusterChannels.Appends, AppendService.BatchKind, Service);
-    }
+    public void RegisterWith(PeerServices services) => services
+        .OnRequest(ClusterChannels.Appends, AppendService.Kind, Service)
+        .OnRequest(ClusterChannels.Appends, AppendService.SequencedKind, Service)
+        .OnRequest(ClusterChannels.Appends, AppendService.BatchKind, Service);
 
     /// <summary>
     /// Appends one entry and waits until it is acknowledged, by whichever node. Its place in the order of this node's calls for the partition is decided before
@@ -195,37 +190,34 @@ internal sealed class PartitionRouter : IAsyncDisposable
             return Behind(state, run);
         }
 
-        if (IsOvertaking(append))
-        {
-            run.Leave();
-            return Behind(state, run: null);
-        }
-
-        RetryReason? obstacle = null;
+        RetryReason? retry = null;
         try
         {
-            obstacle = await _leaders.AskAsync(state, open, append, run.Number, timeout);
+            if (IsOvertaking(append))
+            {
+                return Behind(state, run: null);
+            }
+
+            if (await _leaders.AskAsync(state, open, append, run.Number, timeout) is not { } obstacle)
+            {
+                return null;
+            }
+
+            if (run.TryBreak())
+            {
+                retry = obstacle with { Run = run }; // It leaves the run when it has its place among those that wait.
+                return retry;
+            }
+
+            append.GiveUp($"{obstacle.Reason}, and later entries have gone to the next leader meanwhile");
+            return null;
         }
         finally
         {
-            if (obstacle is null)
+            if (retry is null)
             {
                 run.Leave();
             }
         }
-
-        if (obstacle is null)
-        {
-            return null;
-        }
-
-        if (run.TryBreak())
-        {
-            return obstacle with { Run = run };
-        }
-
-        append.GiveUp($"{obstacle.Reason}, and later entries have gone to the next leader meanwhile");
-        run.Leave();
-        return null;
     }
 }

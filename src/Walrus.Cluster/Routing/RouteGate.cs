@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class RouteGate<TKey>(TKey key)
 {
-    private readonly LinkedList<RoutedCall> _waiting = [];
+    private readonly PriorityQueue<RoutedCall, long> _waiting = new();
     private RetryReason? _obstacle;
 
     /// <summary>The place.</summary>
@@ -22,7 +22,7 @@ internal sealed class RouteGate<TKey>(TKey key)
     public bool IsBlocked => Volatile.Read(ref _obstacle) is not null;
 
     /// <summary>The first in order; null when no call waits.</summary>
-    public RoutedCall? Head => _waiting.First?.Value;
+    public RoutedCall? Head => _waiting.TryPeek(out RoutedCall? head, out _) ? head : null;
 
     /// <summary>Takes a call in at its place.</summary>
     public void Add(RoutedCall call, RetryReason? obstacle)
@@ -32,24 +32,11 @@ internal sealed class RouteGate<TKey>(TKey key)
             Volatile.Write(ref _obstacle, obstacle);
         }
 
-        LinkedListNode<RoutedCall>? after = _waiting.Last;
-        while (after is not null && after.Value.Ticket > call.Ticket)
-        {
-            after = after.Previous;
-        }
-
-        if (after is null)
-        {
-            _waiting.AddFirst(call);
-        }
-        else
-        {
-            _waiting.AddAfter(after, call);
-        }
+        _waiting.Enqueue(call, call.Ticket);
     }
 
     /// <summary>Takes the first out.</summary>
-    public void RemoveHead() => _waiting.RemoveFirst();
+    public void RemoveHead() => _waiting.Dequeue();
 
     /// <summary>What is in the way, once.</summary>
     public RetryReason? TakeObstacle() => Interlocked.Exchange(ref _obstacle, null);
