@@ -26,7 +26,10 @@ public sealed partial class Reconciler(IClusterView view, IReadOnlyList<Action<C
             while (true)
             {
                 ClusterMetadata state = view.State;
-                Once(state);
+                foreach (Action<ClusterMetadata> part in parts)
+                {
+                    part(state);
+                }
 
                 // Each wait is kept until it ends: new ones would pile up while the metadata stays as it is.
                 change = change.IsCompleted ? view.ChangedAsync(state, cancellationToken) : change;
@@ -42,15 +45,6 @@ public sealed partial class Reconciler(IClusterView view, IReadOnlyList<Action<C
         {
             LogFailed(defect);
             throw;
-        }
-    }
-
-    /// <summary>One round, for the start of a node.</summary>
-    public void Once(ClusterMetadata state)
-    {
-        foreach (Action<ClusterMetadata> part in parts)
-        {
-            part(state);
         }
     }
 

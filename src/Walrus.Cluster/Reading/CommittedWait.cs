@@ -40,12 +40,9 @@ internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISeg
 
         await Task.WhenAny(waits);
         await others.CancelAsync();
-        foreach (Task wait in waits)
-        {
-            // Whatever ended the others, a cancelled wait or a store that closes: the reader finds out.
-            await wait.Quietly();
-        }
 
+        // Whatever ended the others, a cancelled wait or a store that closes: the reader finds out.
+        await Task.WhenAll(waits).Quietly();
         cancellationToken.ThrowIfCancellationRequested();
     }
 

@@ -19,11 +19,11 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        PersistAsync(partition, new Place(from, bytesMax) { IsLent = true }, cancellationToken);
+        PersistAsync(partition, new Place(from, bytesMax, IsLent: true), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        PersistAsync(segment.Partition, new Place(from, bytesMax) { Within = segment.Number }, cancellationToken);
+        PersistAsync(segment.Partition, new Place(from, bytesMax, Within: segment.Number), cancellationToken);
 
     /// <summary>
     /// Committed batches, whole ones with their offsets, from the one that holds <paramref name="from"/> on; about <paramref name="bytesMax"/> bytes, one batch
@@ -31,14 +31,14 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<PartitionRead> ReadBatchesAsync(PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) =>
-        PersistAsync(partition, new Place(from, bytesMax) { AreBatches = true, AreStored = areStored }, cancellationToken);
+        PersistAsync(partition, new Place(from, bytesMax, AreBatches: true, AreStored: areStored), cancellationToken);
 
     /// <summary>
     /// As <see cref="ReadBatchesAsync"/>, but never beyond <paramref name="segment"/>: at its sealed end the fate is <see cref="ReadFate.AtEnd"/>.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<PartitionRead> ReadSegmentBatchesAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        PersistAsync(segment.Partition, new Place(from, bytesMax) { Within = segment.Number, AreBatches = true }, cancellationToken);
+        PersistAsync(segment.Partition, new Place(from, bytesMax, Within: segment.Number, AreBatches: true), cancellationToken);
 
     /// <summary>
     /// The first committed entry, in the order of offsets, that is as new as <paramref name="time"/> by the time that its producer gave it; null when there is
@@ -52,14 +52,9 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             return null;
         }
 
-        foreach (SegmentMetadata segment in chain.Segments)
+        foreach (SegmentMetadata segment in chain.Segments.Where(static segment => segment.SealedEnd != segment.Base))
         {
             TimeRequest request = new(new SegmentId(partition, segment.Number), time, segment.SealedEnd);
-            if (segment.SealedEnd == segment.Base)
-            {
-                continue;
-            }
-
             foreach (NodeId node in Sources(segment, view.Own.Node))
             {
                 if (await peers.FindTimeAsync(node, request, cancellationToken) is not { } answer)
@@ -234,18 +229,12 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     }
 
     /// <summary>What is wanted of a segment.</summary>
-    private readonly record struct Place(Offset From, int BytesMax)
-    {
-        /// <summary>The segment with which the read ends; null when it goes on in the next.</summary>
-        public SegmentNumber? Within { get; init; }
-
-        /// <summary>True when whole batches are wanted in place of entries.</summary>
-        public bool AreBatches { get; init; }
-
-        /// <summary>True when batches may stay compressed.</summary>
-        public bool AreStored { get; init; }
-
-        /// <summary>True when the entries' values stay in the piece that was read.</summary>
-        public bool IsLent { get; init; }
-    }
+    /// <param name="From">The first offset.</param>
+    /// <param name="BytesMax">About how much.</param>
+    /// <param name="Within">The segment with which the read ends; null when it goes on in the next.</param>
+    /// <param name="AreBatches">True when whole batches are wanted in place of entries.</param>
+    /// <param name="AreStored">True when batches may stay compressed.</param>
+    /// <param name="IsLent">True when the entries' values stay in the piece that was read.</param>
+    private readonly record struct Place(
+        Offset From, int BytesMax, SegmentNumber? Within = null, bool AreBatches = false, bool AreStored = false, bool IsLent = false);
 }

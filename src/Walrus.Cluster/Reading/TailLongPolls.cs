@@ -9,18 +9,6 @@ internal sealed class TailLongPolls(ISegmentPeers peers)
     private readonly Lock _gate = new();
     private readonly Dictionary<(SegmentId Segment, Offset Seen), Task<bool>> _open = [];
 
-    /// <summary>Questions that are open now.</summary>
-    public int Open
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _open.Count;
-            }
-        }
-    }
-
     /// <summary>
     /// True when the leader has more; false when it has not answered so in time, or too many questions are open. Never fails; ends in bounded time, with or
     /// without a waiter.

@@ -74,16 +74,17 @@ public sealed class SegmentBoundTests
         WaitRequest request = new(Id, new Offset(5), Limits.SegmentWaitMax);
         Task<bool> first = questions.AskAsync(new NodeId(1), request);
         questions.AskAsync(new NodeId(1), request).ShouldBeSameAs(first);
-        for (int i = 1; i < Limits.SegmentWaitsMax; i++)
-        {
-            _ = questions.AskAsync(new NodeId(1), request with { Seen = new Offset(5 + i) });
-        }
+        Task<bool>[] open = AskAll();
 
         (await Wait.For(new ValueTask<bool>(questions.AskAsync(new NodeId(1), request with { Seen = Offset.Zero })))).ShouldBeFalse("too many are open");
         answer.SetResult(new CopyHeader(CopyFate.AtEnd, new Offset(6), new Offset(6)));
         (await Wait.For(new ValueTask<bool>(first))).ShouldBeTrue();
-        await Wait.Until(() => questions.Open == 0);
+        await Wait.For(new ValueTask<bool[]>(Task.WhenAll(open)));
         asked.ShouldBe(Limits.SegmentWaitsMax);
+        await Wait.For(new ValueTask<bool[]>(Task.WhenAll(AskAll())));
+        asked.ShouldBe(2 * Limits.SegmentWaitsMax, "none of them is open any more");
+
+        Task<bool>[] AskAll() => [.. Enumerable.Range(5, Limits.SegmentWaitsMax).Select(seen => questions.AskAsync(new NodeId(1), request with { Seen = new Offset(seen) }))];
     }
 
     private sealed class WaitingPeers(Func<Task<CopyHeader?>> answer) : ISegmentPeers
