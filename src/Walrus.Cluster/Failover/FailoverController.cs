@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Walrus.Peers;
 
@@ -11,7 +12,7 @@ internal sealed class FailoverController : IDisposable
 {
     private readonly IClusterView _view;
     private readonly Func<bool> _leads;
-    private readonly FailoverMeter _meter;
+    private readonly Meter _meter;
     private readonly FailoverLog _log;
     private readonly NodeSilence _silence;
     private readonly SealPlacement _placement;
@@ -32,7 +33,7 @@ internal sealed class FailoverController : IDisposable
     {
         _view = view;
         _leads = leads;
-        _meter = new FailoverMeter(view.Own.Node);
+        _meter = Meters.Of(FailoverLog.MeterName, view.Own.Node);
         _log = new FailoverLog(loggers.CreateLogger<FailoverController>(), _meter);
         _loop = new TriggeredLoop(Limits.FailoverRestInterval, time);
         _silence = new NodeSilence(view, time) { Changed = Trigger };
@@ -70,7 +71,14 @@ internal sealed class FailoverController : IDisposable
         if (!_leads())
         {
             _loop.Interval = Limits.FailoverRestInterval;
-            await StopLeadingAsync();
+            if (_isLeading)
+            {
+                _isLeading = false;
+                _seen = null;
+                _log.LeadsNoMore(_runs.Count);
+                await _runs.StopAsync();
+            }
+
             return;
         }
 
@@ -111,19 +119,6 @@ internal sealed class FailoverController : IDisposable
         {
             _log.Rest(state.Nodes.Values.Where(node => node.Status is NodeStatus.Alive or NodeStatus.Draining && _silence.Of(node.Id) >= Limits.LeaderSilenceMax).Select(node => node.Id));
         }
-    }
-
-    private async ValueTask StopLeadingAsync()
-    {
-        if (!_isLeading)
-        {
-            return;
-        }
-
-        _isLeading = false;
-        _seen = null;
-        _log.LeadsNoMore(_runs.Count);
-        await _runs.StopAsync();
     }
 
     /// <summary>Which nodes do not answer, and which have not for too long: what the policy makes of the nodes.</summary>

@@ -1,11 +1,21 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster;
 
 /// <summary>What failover logs and counts.</summary>
-internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
+/// <param name="log">Where logs go.</param>
+/// <param name="meter">Where it counts, named <see cref="MeterName"/>; the caller disposes it.</param>
+internal sealed partial class FailoverLog(ILogger log, Meter meter)
 {
+    /// <summary>Also the name of the meters of repair and retention: <c>RepairLog</c>.</summary>
+    public const string MeterName = "Walrus.Cluster.Failover";
+
+    private readonly Counter<long> _sealsBegun = meter.CreateCounter<long>("walrus.failover.seals.begun", "{segment}", "Seals that this node began as the controller, by reason.");
+    private readonly Counter<long> _sealsEnded = meter.CreateCounter<long>("walrus.failover.seals.ended", "{segment}", "Seals that this node ended as the controller, by outcome.");
+    private readonly Histogram<double> _sealDuration = meter.CreateHistogram<double>("walrus.failover.seal.duration", "s", "From the beginning of a seal to the next open segment.");
+
     /// <summary>
     /// Segments that wait until an operator makes room, which may take days: once that is said, there is nothing to add to it while it is so. And whether the
     /// present attempt has met it, too.
@@ -58,14 +68,21 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
 
     public void Began(SegmentToSeal wanted)
     {
-        meter.SealBegan(wanted.Reason);
+        _sealsBegun.Add(1, new KeyValuePair<string, object?>("reason", Word(wanted.Reason)));
         if (!_lackRoom.TryUpdate(wanted.Id, newValue: false, comparisonValue: true))
         {
             LogBegan(log, wanted.Id, wanted.Segment.Epoch, wanted.Segment.Leader, wanted.Reason);
         }
     }
 
-    public void Ended(bool isCompleted, TimeSpan took) => meter.SealEnded(isCompleted, took);
+    public void Ended(bool isCompleted, TimeSpan took)
+    {
+        _sealsEnded.Add(1, new KeyValuePair<string, object?>("outcome", isCompleted ? "completed" : "given_up"));
+        if (isCompleted)
+        {
+            _sealDuration.Record(took.TotalSeconds);
+        }
+    }
 
     public void NotBegun(SegmentToSeal wanted, ProposalOutcome outcome) => LogNotBegun(log, wanted.Id, wanted.Segment.Epoch, outcome.Describe());
 
@@ -114,6 +131,15 @@ internal sealed partial class FailoverLog(ILogger log, FailoverMeter meter)
         _taken.Clear();
         LogLeadsNoMore(log, running);
     }
+
+    private static string Word(SealReason reason) => reason switch
+    {
+        SealReason.LeaderRestarted => "leader_restarted",
+        SealReason.LeaderRemoved => "leader_removed",
+        SealReason.LeaderSilent => "leader_silent",
+        SealReason.ReplicasRemoved => "replicas_removed",
+        _ => "unfinished",
+    };
 
     private void Take(SegmentToSeal wanted, NodeLife heir) => _taken.Enqueue((wanted.Segment.Leader.Node, wanted.Reason, heir.Node));
 

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Cluster.Producers;
 
-/// <summary>What is counted about producers, in the meter <see cref="FailoverMeter.Name"/>.</summary>
+/// <summary>What is counted about producers, in the meter <see cref="FailoverLog.MeterName"/>.</summary>
 internal sealed class ProducerMeter : IDisposable
 {
     private readonly Meter _meter;
@@ -10,7 +10,7 @@ internal sealed class ProducerMeter : IDisposable
 
     public ProducerMeter(NodeId node)
     {
-        _meter = Meters.Of(FailoverMeter.Name, node);
+        _meter = Meters.Of(FailoverLog.MeterName, node);
         _forgotten = _meter.CreateCounter<long>(
             "walrus.producers.forgotten", "{producer}", "Producers that this node evicted within 15 minutes of their last batch, because the partition had too many.");
     }

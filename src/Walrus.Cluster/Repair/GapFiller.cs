@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 /// Completes this node's copies of sealed segments from other replicas: what it missed while it was away, copies that it lost, and in place of damaged ones. At
 /// a bounded rate (<see cref="Limits.RepairBytesPerSecond"/>), a few at once.
 /// </summary>
-internal sealed partial class GapFiller(IClusterView view, ISegmentReplicas replicas, ISealedCopies copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers) : IDisposable
+internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, ISealedCopies copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {
     private readonly RepairLog _log = new(loggers.CreateLogger<GapFiller>(), view.Own.Node, "walrus.repair.gaps", "Attempts to complete local copies that lacked entries, by outcome.");
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
@@ -48,17 +48,9 @@ internal sealed partial class GapFiller(IClusterView view, ISegmentReplicas repl
             return; // It would be fetched to be dropped, again and again.
         }
 
-        foreach (ReplicaGap gap in gaps)
+        foreach (ReplicaGap gap in gaps.Where(static gap => gap.From < gap.SealedEnd).TakeWhile(_ => runs.HasRoom))
         {
-            if (!runs.HasRoom)
-            {
-                return;
-            }
-
-            if (gap.From < gap.SealedEnd)
-            {
-                runs.TryBegin(gap.Segment, stop => fill.Progress.CountAsync(() => FillAsync(gap, stop)));
-            }
+            runs.TryBegin(gap.Segment, stop => fill.Progress.CountAsync(() => FillAsync(gap, stop)));
         }
     }
 
@@ -66,42 +58,83 @@ internal sealed partial class GapFiller(IClusterView view, ISegmentReplicas repl
     private async Task<bool> FillAsync(ReplicaGap gap, CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
-        string reason = "no other replica answers";
-        try
+        string? obstacle = await TrySourcesAsync(gap.Segment, async source =>
         {
-            foreach (NodeId source in Sources(gap.Segment))
+            // The list of gaps is as old as the last reconciliation: what has been filled since is not filled again.
+            Offset from = Offset.Max(gap.From, replicas.Find(gap.Segment)?.End ?? gap.From);
+            (CopyProgress fate, _) = await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
+            if (fate != CopyProgress.Whole)
             {
-                // The list of gaps is as old as the last reconciliation: what has been filled since is not filled again.
-                Offset from = Offset.Max(gap.From, replicas.Find(gap.Segment)?.End ?? gap.From);
-                (CopyProgress fate, _) = await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
-                if (fate == CopyProgress.Whole)
-                {
-                    if (from < gap.SealedEnd)
-                    {
-                        _log.GapFilled(gap with { From = from }, source, time.GetElapsedTime(start));
-                    }
-
-                    return true;
-                }
-
-                reason = fate == CopyProgress.NotNow ? "the copy does not accept entries now" : $"node {source} does not serve it";
+                return fate == CopyProgress.NotNow ? "the copy does not accept entries now" : $"node {source} does not serve it";
             }
-        }
-        catch (StorageException failure)
+
+            if (from < gap.SealedEnd)
+            {
+                _log.GapFilled(gap with { From = from }, source, time.GetElapsedTime(start));
+            }
+
+            return null;
+        });
+        if (obstacle is not null)
         {
-            reason = failure.Message;
+            _log.GapStays(gap, obstacle);
         }
 
-        _log.GapStays(gap, reason);
-        return false;
+        return obstacle is null;
     }
 
-    private IEnumerable<NodeId> Sources(SegmentId segment)
+    /// <summary>
+    /// Makes a new copy beside the damaged one, and puts it into its place when it is whole. While no other node serves it, the damaged one stays as it is, and
+    /// what can be read of it is served: it may be all there is. True when there is nothing to replace any more.
+    /// </summary>
+    private async Task<bool> HealAsync(SegmentId segment, CancellationToken cancellationToken)
+    {
+        long start = time.GetTimestamp();
+        string? obstacle = await TrySourcesAsync(segment, async source =>
+        {
+            if (await copies.BeginReplacementAsync(segment, cancellationToken) is not { } replacement)
+            {
+                return null;
+            }
+
+            (CopyProgress fate, _) = await fill.RunAsync(
+                segment, source, (replacement.End, replacement.SealedEnd), copies.FillReplacementAsync, Limits.PeerWaitMax, cancellationToken);
+            if (fate == CopyProgress.Whole && await copies.ReplaceAsync(segment, cancellationToken))
+            {
+                _log.Healed(segment, source, time.GetElapsedTime(start));
+                return null;
+            }
+
+            return fate is CopyProgress.NotNow or CopyProgress.Whole ? "the new copy does not accept entries now" : $"node {source} does not serve it";
+        });
+        if (obstacle is not null && copies.ServeDamaged(segment))
+        {
+            _log.NotHealed(segment, obstacle);
+        }
+
+        return obstacle is null;
+    }
+
+    /// <summary>Tries the other replicas that answer, each call beginning with another one, until an attempt meets no obstacle. Null then; else the last one.</summary>
+    private async Task<string?> TrySourcesAsync(SegmentId segment, Func<NodeId, Task<string?>> attempt)
     {
         NodeId[] others = view.State.FindPartition(segment.Partition)?.Find(segment.Number) is { } found
             ? [.. found.Replicas.Nodes.Where(node => node != view.Own.Node && view.IsLive(node))]
             : [];
         uint first = Interlocked.Increment(ref _turn);
-        return others.Select((_, i) => others[(int)((first + (uint)i) % (uint)others.Length)]);
+        string? obstacle = "no other replica answers";
+        try
+        {
+            for (uint i = 0; i < others.Length && obstacle is not null; i++)
+            {
+                obstacle = await attempt(others[(first + i) % others.Length]);
+            }
+
+            return obstacle;
+        }
+        catch (StorageException failure)
+        {
+            return failure.Message;
+        }
     }
 }

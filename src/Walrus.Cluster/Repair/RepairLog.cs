@@ -3,10 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster;
 
-/// <summary>What repair and retention log, and count by its outcome in <paramref name="instrument"/> of the meter <see cref="FailoverMeter.Name"/>.</summary>
+/// <summary>What repair and retention log, and count by its outcome in <paramref name="instrument"/> of the meter <see cref="FailoverLog.MeterName"/>.</summary>
 internal sealed partial class RepairLog(ILogger log, NodeId node, string instrument, string description) : IDisposable
 {
-    private readonly Counter<long> _segments = Meters.Of(FailoverMeter.Name, node).CreateCounter<long>(instrument, "{segment}", description);
+    private readonly Counter<long> _segments = Meters.Of(FailoverLog.MeterName, node).CreateCounter<long>(instrument, "{segment}", description);
 
     public void GapFilled(ReplicaGap gap, NodeId source, TimeSpan took)
     {

@@ -158,27 +158,22 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
 
         try
         {
-            return await RollAsync(decision, segment, mayLead, cancellationToken);
+            Offset? end = null;
+            if (!await time.WithinAsync(Limits.RolloverDrainMax, async token => end = await led.DrainAsync(segment, decision.Epoch, token), cancellationToken))
+            {
+                // Too few replicas answer. Nothing is proposed yet, and writers are better off waiting for acknowledgements than being refused.
+                LogTookTooLong(segment, Limits.RolloverDrainMax);
+                led.Reopen(segment);
+                return null;
+            }
+
+            return end is { } exact ? await SealAsync(decision, exact, mayLead, cancellationToken) : null;
         }
         finally
         {
             _ = _rolling.TryRemove(segment, out _);
             own.SetResult();
         }
-    }
-
-    private async ValueTask<NodeId?> RollAsync(RolloverDecision decision, SegmentId segment, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
-    {
-        Offset? end = null;
-        if (!await time.WithinAsync(Limits.RolloverDrainMax, async token => end = await led.DrainAsync(segment, decision.Epoch, token), cancellationToken))
-        {
-            // Too few replicas answer. Nothing is proposed yet, and writers are better off waiting for acknowledgements than being refused.
-            LogTookTooLong(segment, Limits.RolloverDrainMax);
-            led.Reopen(segment);
-            return null;
-        }
-
-        return end is { } exact ? await SealAsync(decision, exact, mayLead, cancellationToken) : null;
     }
 
     /// <summary>

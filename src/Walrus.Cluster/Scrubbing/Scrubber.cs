@@ -8,55 +8,33 @@ namespace Walrus.Cluster;
 /// Reads this node's sealed copies against their checksums, all of them again and again, no faster than it is allowed to. What is damaged is condemned
 /// (<see cref="ISealedCopies.MarkDamaged"/>); <see cref="GapFiller"/> replaces it.
 /// </summary>
-public sealed partial class Scrubber : IDisposable
+/// <param name="node">Whose copies they are.</param>
+/// <param name="copies">The copies.</param>
+/// <param name="options">How fast, and how often.</param>
+/// <param name="time">The clock.</param>
+/// <param name="chance">Where rounds begin; used by one thread at a time.</param>
+/// <param name="loggers">Where logs go.</param>
+internal sealed partial class Scrubber(NodeId node, ISealedCopies copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers) : IDisposable
 {
-    private readonly ISealedCopies _copies;
-    private readonly ScrubOptions _options;
-    private readonly TimeProvider _time;
-    private readonly Random _chance;
-    private readonly ILogger _log;
-    private readonly ScrubPlan _plan;
-    private readonly RepairPace _pace;
-    private readonly Meter _meter;
-    private readonly Counter<long> _bytes;
-    private readonly Counter<long> _rounds;
-
-    /// <summary>A scrubber that does nothing before <see cref="RunAsync"/>.</summary>
-    /// <param name="node">Whose copies they are.</param>
-    /// <param name="copies">The copies.</param>
-    /// <param name="options">How fast, and how often.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="chance">Where rounds begin; used by one thread at a time.</param>
-    /// <param name="loggers">Where logs go.</param>
-    public Scrubber(NodeId node, ISealedCopies copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers)
-    {
-        ArgumentNullException.ThrowIfNull(options);
-        _copies = copies;
-        _options = options;
-        _time = time;
-        _chance = chance;
-        _log = loggers.CreateLogger<Scrubber>();
-        _plan = new ScrubPlan(options.Every);
-        _pace = new RepairPace(Math.Max(1, options.BytesPerSecond), time);
-        _meter = Meters.Of(ScrubMeter.Name, node);
-        _bytes = _meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed copies that were verified against their checksums.");
-        _rounds = _meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all sealed copies.");
-    }
+    private readonly ILogger _log = loggers.CreateLogger<Scrubber>();
+    private readonly ScrubPlan _plan = new(options.Every);
+    private readonly RepairPace _pace = new(Math.Max(1, options.BytesPerSecond), time);
+    private readonly Counters _counted = new(Meters.Of(ScrubMeter.Name, node));
 
     /// <summary>Scrubs until the token is cancelled; ends at once when scrubbing is off.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="Exception">A defect; logged.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        long start = _time.GetTimestamp();
+        long start = time.GetTimestamp();
         try
         {
-            while (_options.IsOn)
+            while (options.IsOn)
             {
-                TimeSpan wait = _plan.Wait(_time.GetElapsedTime(start));
+                TimeSpan wait = _plan.Wait(time.GetElapsedTime(start));
                 if (wait > TimeSpan.Zero)
                 {
-                    await Task.Delay(wait < Limits.ScrubPauseMax ? wait : Limits.ScrubPauseMax, _time, cancellationToken);
+                    await Task.Delay(wait < Limits.ScrubPauseMax ? wait : Limits.ScrubPauseMax, time, cancellationToken);
                     continue;
                 }
 
@@ -70,7 +48,7 @@ public sealed partial class Scrubber : IDisposable
                     await ScrubAsync(segment, cancellationToken);
                     if (_plan.IsRoundOver)
                     {
-                        _rounds.Add(1);
+                        _counted.Rounds.Add(1);
                         LogRound();
                     }
                 }
@@ -84,46 +62,42 @@ public sealed partial class Scrubber : IDisposable
     }
 
     /// <summary>Releases its instruments. After <see cref="RunAsync"/> has ended.</summary>
-    public void Dispose() => _meter.Dispose();
+    public void Dispose() => _counted.Meter.Dispose();
 
     /// <summary>Begins a round when there is something to scrub; else waits for a moment.</summary>
     private async Task BeginAsync(long start, CancellationToken cancellationToken)
     {
-        IReadOnlyList<SegmentId> copies = _copies.Sealed;
-        if (copies.Count == 0)
+        IReadOnlyList<SegmentId> round = copies.Sealed;
+        if (round.Count == 0)
         {
-            await Task.Delay(_options.Every < Limits.ScrubPauseMax ? _options.Every : Limits.ScrubPauseMax, _time, cancellationToken);
+            await Task.Delay(options.Every < Limits.ScrubPauseMax ? options.Every : Limits.ScrubPauseMax, time, cancellationToken);
         }
         else
         {
-            _plan.Begin(copies, _chance.NextDouble(), _time.GetElapsedTime(start));
+            _plan.Begin(round, chance.NextDouble(), time.GetElapsedTime(start));
         }
     }
 
     private async Task ScrubAsync(SegmentId segment, CancellationToken cancellationToken)
     {
-        Offset? from = null;
-        bool isOver = false;
-        while (!isOver)
+        try
         {
-            try
+            SealedPiece? last = null;
+            while (last is not { IsLast: true })
             {
-                SealedPiece piece = _copies.Check(segment, from, Limits.ScrubPieceBytes);
-                _bytes.Add(piece.Bytes);
-                from = piece.Next;
-                isOver = piece.IsLast;
+                SealedPiece piece = copies.Check(segment, last?.Next, Limits.ScrubPieceBytes);
+                _counted.Bytes.Add(piece.Bytes);
                 await _pace.WaitAsync(piece.Bytes, cancellationToken);
+                last = piece;
             }
-            catch (StoreCorruptException damage)
-            {
-                _copies.MarkDamaged(segment, damage);
-                return;
-            }
-            catch (StorageException failure)
-            {
-                LogNotReadable(segment, failure.Message); // The disk, or a library that is missing: nothing that another copy would heal.
-                return;
-            }
+        }
+        catch (StoreCorruptException damage)
+        {
+            copies.MarkDamaged(segment, damage);
+        }
+        catch (StorageException failure)
+        {
+            LogNotReadable(segment, failure.Message); // The disk, or a library that is missing: nothing that another copy would heal.
         }
     }
 
@@ -135,6 +109,13 @@ public sealed partial class Scrubber : IDisposable
 
     [LoggerMessage(2242, LogLevel.Critical, "Scrubbing ended")]
     private partial void LogDied(Exception cause);
+
+    private sealed record Counters(Meter Meter)
+    {
+        public Counter<long> Bytes { get; } = Meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed copies that were verified against their checksums.");
+
+        public Counter<long> Rounds { get; } = Meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all sealed copies.");
+    }
 }
 
 /// <summary>How a node scrubs.</summary>

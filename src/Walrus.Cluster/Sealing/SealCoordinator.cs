@@ -16,33 +16,17 @@ namespace Walrus.Cluster;
 /// <para>When too few can vouch (a power cut of all nodes under a schedule that flushes later), but every replica has promised and told what it holds, or belongs to a removed node, no replica is left that
 /// could know more: the longest of all counts (<see cref="IsDoubtful"/>). A copy that turned out unreadable is not among them: then an operator has to look.</para>
 /// </remarks>
-internal sealed class SealCoordinator
+/// <param name="set">The segment's replicas.</param>
+/// <param name="epoch">The coordinator's.</param>
+/// <param name="begun">The time. No request is sent before the first <see cref="Tick"/>.</param>
+/// <param name="isRemoved">Whether a node is no more; none is when not given.</param>
+internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSpan begun, Func<NodeId, bool>? isRemoved = null)
 {
-    private readonly ReplicaSet _set;
-    private readonly SegmentEpoch _epoch;
-    private readonly SealReplica[] _replicas;
-    private readonly TimeSpan _begun;
+    private readonly SealReplica[] _replicas = [.. set.Nodes.Select(node => new SealReplica(node, isRemoved?.Invoke(node) == true))];
     private readonly List<SealEffect> _effects = [];
     private SealReplica? _spare;
     private TimeSpan? _enoughSince;
     private int _turn;
-
-    /// <summary>A coordinator that has sent no request yet: see <see cref="Tick"/>.</summary>
-    /// <param name="replicas">The segment's replicas.</param>
-    /// <param name="epoch">The coordinator's.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="isRemoved">Whether a node is no more; none is when not given.</param>
-    public SealCoordinator(ReplicaSet replicas, SegmentEpoch epoch, TimeSpan now, Func<NodeId, bool>? isRemoved = null)
-    {
-        _set = replicas;
-        _epoch = epoch;
-        _replicas = [.. replicas.Nodes.Select(node => new SealReplica(node))];
-        _begun = now;
-        foreach (SealReplica replica in _replicas.Where(replica => isRemoved?.Invoke(replica.Node) == true))
-        {
-            replica.Remove();
-        }
-    }
 
     /// <summary>Whether an ack quorum must have the whole segment, however long that takes.</summary>
     public bool NeedsAckQuorum { get; init; }
@@ -85,7 +69,7 @@ internal sealed class SealCoordinator
     /// <summary>A node outside the set may be given a copy. Once, when the coordinator <see cref="WantsSpare"/>.</summary>
     public void AddSpare(NodeId node, TimeSpan now)
     {
-        if (!WantsSpare || _set.Contains(node))
+        if (!WantsSpare || set.Contains(node))
         {
             throw new InvalidOperationException($"Node {node} is a replica of the segment, or no spare is wanted.");
         }
@@ -95,24 +79,10 @@ internal sealed class SealCoordinator
     }
 
     /// <summary>What a replica answered to <see cref="AskSeal"/>; null when it did not.</summary>
-    public void Sealed(NodeId node, SealAnswer? answer, TimeSpan now)
-    {
-        if (!IsDone)
-        {
-            Take(Of(node), answer, isCompletion: false, now);
-            Decide(now);
-        }
-    }
+    public void Sealed(NodeId node, SealAnswer? answer, TimeSpan now) => Take(node, answer, isCompletion: false, now);
 
     /// <summary>What the target of a <see cref="CopyPart"/> answered; null when it did not.</summary>
-    public void Copied(CopyPart part, SealAnswer? answer, TimeSpan now)
-    {
-        if (!IsDone)
-        {
-            Take(Of(part.Target), answer, isCompletion: true, now);
-            Decide(now);
-        }
-    }
+    public void Copied(CopyPart part, SealAnswer? answer, TimeSpan now) => Take(part.Target, answer, isCompletion: true, now);
 
     /// <summary>The source of a <see cref="CopyPart"/> gave nothing.</summary>
     /// <param name="part">The part.</param>
@@ -139,20 +109,26 @@ internal sealed class SealCoordinator
         Decide(now);
     }
 
-    private void Take(SealReplica replica, SealAnswer? answer, bool isCompletion, TimeSpan now)
+    private void Take(NodeId node, SealAnswer? answer, bool isCompletion, TimeSpan now)
     {
+        if (IsDone)
+        {
+            return;
+        }
+
+        SealReplica replica = Of(node);
         switch (answer)
         {
-            case { Fate: SealFate.Fenced } outbid when outbid.Promised > _epoch:
+            case { Fate: SealFate.Fenced } outbid when outbid.Promised > epoch:
                 Finish(new GiveUp($"node {replica.Node} has promised epoch {outbid.Promised}"));
                 break;
             case { Fate: SealFate.MaybeTruncated } doubted:
-                replica.Lose(doubted.Promised == _epoch ? doubted.End : null);
+                replica.Lose(doubted.Promised == epoch ? doubted.End : null);
                 break;
-            case { Fate: SealFate.Sealed } spare when spare.Promised == _epoch && replica == _spare && !isCompletion:
+            case { Fate: SealFate.Sealed } spare when spare.Promised == epoch && replica == _spare && !isCompletion:
                 replica.Lose(spare.End); // It never followed the leader, so its length says nothing about the end.
                 break;
-            case { Fate: SealFate.Sealed or SealFate.SealedAsLeft } promised when promised.Promised == _epoch:
+            case { Fate: SealFate.Sealed or SealFate.SealedAsLeft } promised when promised.Promised == epoch:
                 replica.IsWhatIsLeft |= promised.Fate == SealFate.SealedAsLeft;
 
                 // A late answer from before it lost its data is no answer of what it holds; one to a completion is.
@@ -168,6 +144,8 @@ internal sealed class SealCoordinator
                 replica.Rest(now, isHeard: answer?.Fate != SealFate.NotSealing);
                 break;
         }
+
+        Decide(now);
     }
 
     private void Decide(TimeSpan now)
@@ -180,7 +158,7 @@ internal sealed class SealCoordinator
         }
 
         Ask(now);
-        IsDoubtful = KnownLengths < _set.SealQuorum;
+        IsDoubtful = KnownLengths < set.SealQuorum;
         if (IsDoubtful && !IsAllThereIs())
         {
             _enoughSince = null;
@@ -188,7 +166,7 @@ internal sealed class SealCoordinator
         }
 
         _enoughSince ??= now;
-        TimeSpan stragglers = _begun + Limits.SealStragglerPatience;
+        TimeSpan stragglers = begun + Limits.SealStragglerPatience;
         if (now < stragglers && _replicas.Any(replica => !replica.IsHeard))
         {
             WakeAt(stragglers);
@@ -220,7 +198,7 @@ internal sealed class SealCoordinator
     /// <summary>Whole copies that there must be. Of a doubtful segment no more than there are replicas left.</summary>
     private int Required(bool isLate)
     {
-        int wanted = isLate && !NeedsAckQuorum ? _set.SealQuorum : _set.AckQuorum;
+        int wanted = isLate && !NeedsAckQuorum ? set.SealQuorum : set.AckQuorum;
         return IsDoubtful ? Math.Min(wanted, _replicas.Count(replica => !replica.IsRemoved)) : wanted;
     }
 
@@ -255,7 +233,7 @@ internal sealed class SealCoordinator
     private void Copy(SealReplica[] known, SealReplica[] holders, Offset end, TimeSpan now)
     {
         SealReplica[] behind = [.. known.Where(replica => replica.Held < end).OrderByDescending(replica => replica.Held)];
-        int missing = _set.AckQuorum - holders.Length - behind.Count(replica => replica.IsBusy);
+        int missing = set.AckQuorum - holders.Length - behind.Count(replica => replica.IsBusy);
         foreach (SealReplica target in behind.Where(replica => !replica.IsBusy))
         {
             if (missing <= 0)

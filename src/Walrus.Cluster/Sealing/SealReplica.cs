@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>What a coordinator knows of one replica.</summary>
-internal sealed class SealReplica(NodeId node)
+internal sealed class SealReplica(NodeId node, bool isRemoved = false)
 {
     private TimeSpan _pause = Limits.SealRetryMin;
 
@@ -11,7 +11,7 @@ internal sealed class SealReplica(NodeId node)
     public Offset? End { get; private set; }
 
     /// <summary>It lost or cannot read its copy. Nothing that it says counts any more in this attempt, late answers from before the loss included.</summary>
-    public bool MaybeTruncated { get; private set; }
+    public bool MaybeTruncated { get; private set; } = isRemoved;
 
     /// <summary>
     /// What it holds now, having promised, though it cannot vouch that it is all it ever had. Counts only when no replica is left that could know more.
@@ -25,10 +25,10 @@ internal sealed class SealReplica(NodeId node)
     public bool IsWhatIsLeft { get; set; }
 
     /// <summary>The metadata has removed its node: it never answers again.</summary>
-    public bool IsRemoved { get; private set; }
+    public bool IsRemoved { get; } = isRemoved;
 
     /// <summary>It has answered, or is known not to answer now: the coordinator does not wait for it.</summary>
-    public bool IsHeard { get; private set; }
+    public bool IsHeard { get; private set; } = isRemoved;
 
     /// <summary>A question, or a part to complete it with, is on its way.</summary>
     public bool IsBusy { get; private set; }
@@ -61,13 +61,6 @@ internal sealed class SealReplica(NodeId node)
         MaybeTruncated = true;
         End = null;
         Doubtful = doubtful;
-    }
-
-    /// <summary>Its node was removed.</summary>
-    public void Remove()
-    {
-        Lose(doubtful: null);
-        IsRemoved = true;
     }
 
     /// <summary>Its doubtful copy was completed up to there. Says whether that is more than it had.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster.Tests.Sealing;
 using Walrus.Storage;
@@ -35,7 +36,7 @@ public sealed class SealRunTests
         };
         ManualTime time = new();
         Lines lines = new();
-        using FailoverMeter meter = new(new NodeId(2));
+        using Meter meter = Meters.Of(FailoverLog.MeterName, new NodeId(2));
         FakeView view = cluster.ViewOf(2);
         SealRun run = new(view, cluster, peers, new SealPlacement(view, time), new FailoverLog(lines, meter), time);
         for (int attempt = 0; attempt < 3; attempt++)
@@ -76,7 +77,7 @@ public sealed class SealRunTests
         FakeCluster cluster = new(scene);
         InstantPeers peers = new() { Promise = (_, request) => new SealAnswer(fate, new Offset(end), request.Epoch) };
         ManualTime time = new();
-        using FailoverMeter meter = new(new NodeId(1));
+        using Meter meter = Meters.Of(FailoverLog.MeterName, new NodeId(1));
         FakeView view = cluster.ViewOf(1, 2);
         SealRun run = new(view, cluster, peers, new SealPlacement(view, time), new FailoverLog(new Lines(), meter), time);
 
@@ -116,7 +117,7 @@ public sealed class SealRunTests
         Scene scene = Of(3);
         scene.Does(Create("logs", On(2, 1, 3), On(2, 1, 3)));
         Lines lines = new();
-        using FailoverMeter meter = new(new NodeId(1));
+        using Meter meter = Meters.Of(FailoverLog.MeterName, new NodeId(1));
         FailoverLog log = new(lines, meter);
         foreach ((int partition, int heir) in ((int, int)[])[(0, 1), (1, 3)])
         {
