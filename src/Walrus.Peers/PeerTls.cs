@@ -19,20 +19,7 @@ public sealed class PeerTls : IDisposable
     private readonly ConcurrentDictionary<NodeId, bool> _withoutTls = [];
     private volatile Certificates _now;
 
-    /// <summary>Takes over the certificates; the own one has its private key.</summary>
-    public PeerTls(X509Certificate2 own, X509Certificate2Collection authorities)
-    {
-        ArgumentNullException.ThrowIfNull(own);
-        ArgumentNullException.ThrowIfNull(authorities);
-        _now = new Certificates(own, [], authorities);
-    }
-
     private PeerTls(Certificates read) => _now = read;
-
-    /// <summary>
-    /// False for clusters whose certificates name no nodes: then any certificate of the authority may pass for any node. True by default.
-    /// </summary>
-    public bool ChecksNodeNames { get; init; } = true;
 
     /// <summary>
     /// True while a cluster changes over: nodes without TLS are served, too, and are dialled without it when they do not understand it. False by default.
@@ -89,7 +76,7 @@ public sealed class PeerTls : IDisposable
             ClientCertificateContext = tls._now.OwnContext(),
             CertificateChainPolicy = tls._now.ChainPolicy(),
         };
-        if (!tls.ChecksNodeNames || expected.IsNone)
+        if (expected.IsNone)
         {
             options.RemoteCertificateValidationCallback = static (_, _, _, errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
         }
@@ -109,34 +96,26 @@ public sealed class PeerTls : IDisposable
     /// <summary>TLS over a connection that was accepted; the node's name is checked when it has introduced itself (<see cref="Names"/>).</summary>
     /// <exception cref="AuthenticationException">The other side's certificate is missing or not trusted.</exception>
     /// <exception cref="IOException">The other side does not speak TLS, or went away.</exception>
-    internal static async ValueTask<SecuredTransport> AcceptAsync(PeerTls? tls, ConnectionContext connection, CancellationToken cancellationToken)
-    {
-        if (tls is null || (tls.TakesPlain && await IsPlainAsync(connection.Transport.Input, cancellationToken)))
-        {
-            return new SecuredTransport(connection.Transport, null, null);
-        }
-
-        SslServerAuthenticationOptions options = new()
-        {
-            ServerCertificateContext = tls._now.OwnContext(),
-            ClientCertificateRequired = true,
-            CertificateChainPolicy = tls._now.ChainPolicy(),
-        };
-        SslStream stream = new(new PipeStream(connection.Transport));
-        return await AuthenticateAsync(stream, stream.AuthenticateAsServerAsync(options, cancellationToken));
-    }
+    internal static async ValueTask<SecuredTransport> AcceptAsync(PeerTls? tls, ConnectionContext connection, CancellationToken cancellationToken) =>
+        tls is null || (tls.TakesPlain && await IsPlainAsync(connection.Transport.Input, cancellationToken))
+            ? new SecuredTransport(connection.Transport, null, null)
+            : await tls.ServeAsync(connection.Transport, accepts: null, cancellationToken);
 
     /// <summary>TLS over a connection of a client, which may show a certificate of the same authorities, and need not.</summary>
     /// <exception cref="AuthenticationException">The client's certificate is not trusted, or the client does not trust this node's.</exception>
     /// <exception cref="IOException">The client went away.</exception>
-    public async ValueTask<SecuredTransport> AcceptClientAsync(IDuplexPipe pipes, CancellationToken cancellationToken)
+    public ValueTask<SecuredTransport> AcceptClientAsync(IDuplexPipe pipes, CancellationToken cancellationToken) =>
+        ServeAsync(pipes, static (_, certificate, _, errors) => certificate is null || errors == SslPolicyErrors.None, cancellationToken);
+
+    /// <summary>The called side of TLS. It asks for a certificate, and needs a trusted one unless <paramref name="accepts"/> says otherwise.</summary>
+    private async ValueTask<SecuredTransport> ServeAsync(IDuplexPipe pipes, RemoteCertificateValidationCallback? accepts, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(pipes);
         SslServerAuthenticationOptions options = new()
         {
             ServerCertificateContext = _now.OwnContext(),
-            ClientCertificateRequired = true, // Asked for; the next line takes a client without one.
-            RemoteCertificateValidationCallback = static (_, certificate, _, errors) => certificate is null || errors == SslPolicyErrors.None,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = accepts,
             CertificateChainPolicy = _now.ChainPolicy(),
         };
         SslStream stream = new(new PipeStream(pipes));
@@ -151,9 +130,9 @@ public sealed class PeerTls : IDisposable
         return isPlain;
     }
 
-    /// <summary>Whether a connection may speak for a node. Without TLS, or without the check of names, any may; a guest has no name.</summary>
+    /// <summary>Whether a connection may speak for a node. Without TLS any may; a guest has no name.</summary>
     internal static bool Names(PeerTls? tls, X509Certificate2? certificate, NodeId node) =>
-        tls is null || !tls.ChecksNodeNames || node.IsNone || (certificate is null && tls.TakesPlain)
+        tls is null || node.IsNone || (certificate is null && tls.TakesPlain)
         || (certificate is not null && certificate.MatchesHostname(NameOf(node), allowWildcards: false, allowCommonName: false));
 
     private static async ValueTask<SecuredTransport> AuthenticateAsync(SslStream stream, Task authenticating)

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using Walrus.Testing.Network;
 
 namespace Walrus.Peers.Tests.Transport;
@@ -9,13 +8,11 @@ internal sealed class TestCertificates(string name) : IDisposable
     private readonly TestAuthority _authority = new(name);
 
     /// <summary>TLS settings for a node, read from files; <paramref name="trusts"/> is whose certificates it accepts.</summary>
-    public PeerTls For(int node, TestCertificates? trusts = null, bool checksNames = true, bool takesPlain = false)
+    public PeerTls For(int node, TestCertificates? trusts = null, bool takesPlain = false)
     {
         TestCertificate own = _authority.Issue($"node {node}", PeerTls.NameOf(new NodeId(node)));
         string trusted = (trusts ?? this)._authority.File;
-        return checksNames
-            ? PeerTls.FromPemFiles(own.Certificate, own.Key, trusted, takesPlain)
-            : new PeerTls(X509Certificate2.CreateFromPemFile(own.Certificate, own.Key), [X509CertificateLoader.LoadCertificateFromFile(trusted)]) { ChecksNodeNames = false };
+        return PeerTls.FromPemFiles(own.Certificate, own.Key, trusted, takesPlain);
     }
 
     public void Dispose() => _authority.Dispose();

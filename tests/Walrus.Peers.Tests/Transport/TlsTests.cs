@@ -16,13 +16,11 @@ public sealed class TlsTests : IDisposable
         _others.Dispose();
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Link_BothCertified_CarriesEverything(bool checksNames)
+    [Fact]
+    public async Task Link_BothCertified_CarriesEverything()
     {
-        using PeerTls first = _ours.For(checksNames ? 1 : 101, checksNames: checksNames);
-        using PeerTls second = _ours.For(checksNames ? 2 : 102, checksNames: checksNames);
+        using PeerTls first = _ours.For(1);
+        using PeerTls second = _ours.For(2);
         await using TestNode a = TestNode.OnSockets(TestNode.Options(1) with { Tls = first });
         await using TestNode b = TestNode.OnSockets(TestNode.Options(2) with { Tls = second });
         b.Services.OnRequest(Bulk, Kind, Echo);
