@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 
 namespace Walrus.Peers;
 
@@ -19,13 +18,6 @@ internal static class FrameCodec
     public const byte Version = 1;
 
     private const int VersionAt = 3;
-    private const int KindAt = 4;
-    private const int FlagsAt = 5;
-    private const int ChannelAt = 6;
-    private const int CodeAt = 8;
-    private const int ReservedAt = 10;
-    private const int LengthAt = 12;
-    private const int CorrelationAt = 16;
     private const int ChecksumAt = 24;
 
     private static ReadOnlySpan<byte> Magic => "WLP"u8;
@@ -33,20 +25,20 @@ internal static class FrameCodec
     /// <summary>Writes one frame to the front of <paramref name="destination"/>, which has room for header and payload.</summary>
     public static void Write(Span<byte> destination, in FrameHeader header, in PeerPayload payload)
     {
-        Span<byte> head = destination[..HeaderBytes];
-        Magic.CopyTo(head);
-        head[VersionAt] = Version;
-        head[KindAt] = (byte)header.Kind;
-        head[FlagsAt] = 0;
-        BinaryPrimitives.WriteUInt16LittleEndian(head[ChannelAt..], header.Channel);
-        BinaryPrimitives.WriteUInt16LittleEndian(head[CodeAt..], header.Code);
-        BinaryPrimitives.WriteUInt16LittleEndian(head[ReservedAt..], 0);
-        BinaryPrimitives.WriteUInt32LittleEndian(head[LengthAt..], (uint)payload.Length);
-        BinaryPrimitives.WriteUInt64LittleEndian(head[CorrelationAt..], header.Correlation);
+        SpanWriter head = new(destination);
+        head.Bytes(Magic);
+        head.Byte(Version);
+        head.Byte((byte)header.Kind);
+        head.Byte(0);
+        head.UInt16(header.Channel);
+        head.UInt16(header.Code);
+        head.UInt16(0);
+        head.Int32(payload.Length);
+        head.UInt64(header.Correlation);
         Span<byte> body = destination.Slice(HeaderBytes, payload.Length);
         payload.Head.Span.CopyTo(body);
         payload.Body.Span.CopyTo(body[payload.Head.Length..]);
-        BinaryPrimitives.WriteUInt32LittleEndian(head[ChecksumAt..], Crc32C.Append(Crc32C.Compute(head[..ChecksumAt]), body));
+        head.UInt32(Crc32C.Append(Crc32C.Compute(destination[..ChecksumAt]), body));
     }
 
     /// <summary>
@@ -58,7 +50,7 @@ internal static class FrameCodec
         frame = default;
         Span<byte> copy = stackalloc byte[HeaderBytes];
         ReadOnlySpan<byte> head = Front(buffer, copy);
-        if (!head[..Math.Min(head.Length, Magic.Length)].SequenceEqual(Magic[..Math.Min(head.Length, Magic.Length)]))
+        if (!Magic.StartsWith(head[..Math.Min(head.Length, Magic.Length)]))
         {
             return FrameStatus.BadMagic;
         }
@@ -73,7 +65,14 @@ internal static class FrameCodec
             return FrameStatus.NeedMore;
         }
 
-        uint length = BinaryPrimitives.ReadUInt32LittleEndian(head[LengthAt..]);
+        SpanReader fields = new(head[(VersionAt + 1)..]);
+        FrameKind kind = (FrameKind)fields.Byte();
+        byte flags = fields.Byte();
+        ushort channel = fields.UInt16();
+        ushort code = fields.UInt16();
+        ushort reserved = fields.UInt16();
+        uint length = fields.UInt32();
+        ulong correlation = fields.UInt64();
         if (length > (uint)payloadBytesMax)
         {
             return FrameStatus.TooLong;
@@ -85,24 +84,17 @@ internal static class FrameCodec
         }
 
         ReadOnlySequence<byte> payload = buffer.Slice(HeaderBytes, length);
-        if (Checksum(head, payload) != BinaryPrimitives.ReadUInt32LittleEndian(head[ChecksumAt..]))
+        if (Checksum(head, payload) != fields.UInt32())
         {
             return FrameStatus.BadChecksum;
         }
 
-        FrameKind kind = (FrameKind)head[KindAt];
-        if (!IsKnown(kind) || head[FlagsAt] != 0 || BinaryPrimitives.ReadUInt16LittleEndian(head[ReservedAt..]) != 0)
+        if (!IsKnown(kind) || flags != 0 || reserved != 0)
         {
             return FrameStatus.BadHeader;
         }
 
-        frame = new Frame(
-            new FrameHeader(
-                kind,
-                BinaryPrimitives.ReadUInt16LittleEndian(head[ChannelAt..]),
-                BinaryPrimitives.ReadUInt16LittleEndian(head[CodeAt..]),
-                BinaryPrimitives.ReadUInt64LittleEndian(head[CorrelationAt..])),
-            payload);
+        frame = new Frame(new FrameHeader(kind, channel, code, correlation), payload);
         buffer = buffer.Slice(payload.End);
         return FrameStatus.Frame;
     }

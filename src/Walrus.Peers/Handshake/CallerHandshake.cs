@@ -73,7 +73,7 @@ internal sealed partial class CallerHandshake(ConnectionContext connection, Peer
     {
         context.Meter.Refused(verdict.Refusal, isOurs: true);
         string remote = connection.RemoteEndPoint?.ToString() ?? connection.ConnectionId;
-        Log.Refused(context.Log, verdict.Refusal == HandshakeRefusal.Stopping ? LogLevel.Debug : LogLevel.Warning, remote, verdict.Refusal, verdict.Text);
+        LogRefused(context.Log, verdict.Refusal == HandshakeRefusal.Stopping ? LogLevel.Debug : LogLevel.Warning, remote, verdict.Refusal, verdict.Text);
         if (verdict.Refusal < HandshakeRefusal.TimedOut)
         {
             await HandshakeIo.RejectAsync(Transport.Pipes.Output, verdict, cancellationToken);
@@ -82,9 +82,6 @@ internal sealed partial class CallerHandshake(ConnectionContext connection, Peer
         return verdict;
     }
 
-    private static partial class Log
-    {
-        [LoggerMessage(EventId = 3200, Message = "Refused a node at {Remote}: {Refusal}: {Text}")]
-        public static partial void Refused(ILogger logger, LogLevel level, string remote, HandshakeRefusal refusal, string text);
-    }
+    [LoggerMessage(EventId = 3200, Message = "Refused a node at {Remote}: {Refusal}: {Text}")]
+    private static partial void LogRefused(ILogger logger, LogLevel level, string remote, HandshakeRefusal refusal, string text);
 }

@@ -8,7 +8,7 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
     public void Connected(PeerIdentity identity)
     {
         context.Meter.Opened(isDialled: true, lane);
-        Log.Connected(context.Log, identity.Node.Value, identity.Incarnation.Value, identity.Advertised, lane);
+        LogConnected(context.Log, identity.Node.Value, identity.Incarnation.Value, identity.Advertised, lane);
         Tell(observer => observer.Connected(identity, lane));
     }
 
@@ -25,7 +25,7 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
             Failed(defect);
         }
 
-        Log.Disconnected(context.Log, peer.Value, lane, ended.Reason, ended.FramesLost);
+        LogDisconnected(context.Log, peer.Value, lane, ended.Reason, ended.FramesLost);
         Tell(observer => observer.Disconnected(peer, lane, ended.Reason, ended.FramesLost));
     }
 
@@ -35,13 +35,13 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
         context.Meter.Refused(verdict.Refusal, verdict.IsOurs);
         if (isNews)
         {
-            Log.Refused(context.Log, verdict.Refusal == HandshakeRefusal.Stopping ? LogLevel.Information : LogLevel.Warning, peer.Value, lane, verdict.Refusal, verdict.IsOurs ? "this node" : "the other side", verdict.Text);
+            LogRefused(context.Log, verdict.Refusal == HandshakeRefusal.Stopping ? LogLevel.Information : LogLevel.Warning, peer.Value, lane, verdict.Refusal, verdict.IsOurs ? "this node" : "the other side", verdict.Text);
             Tell(observer => observer.Refused(peer, lane, verdict.Refusal, verdict.IsOurs, verdict.Text));
         }
     }
 
     /// <summary>A connection, or the loop that dials, died of something unexpected and starts again.</summary>
-    public void Failed(Exception defect) => Log.Defect(context.Log, peer.Value, lane, defect);
+    public void Failed(Exception defect) => LogDefect(context.Log, peer.Value, lane, defect);
 
     private void Tell(Action<IPeerObserver> tell)
     {
@@ -53,26 +53,23 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
             }
             catch (Exception defect)
             {
-                Log.ObserverFailed(context.Log, observer.GetType().Name, defect);
+                LogObserverFailed(context.Log, observer.GetType().Name, defect);
             }
         }
     }
 
-    private static partial class Log
-    {
-        [LoggerMessage(3000, LogLevel.Information, "Connected to node {Peer}, incarnation {Incarnation}, at {Address}: {Lane}")]
-        public static partial void Connected(ILogger logger, long peer, long incarnation, PeerAddress address, PeerLane lane);
+    [LoggerMessage(3000, LogLevel.Information, "Connected to node {Peer}, incarnation {Incarnation}, at {Address}: {Lane}")]
+    private static partial void LogConnected(ILogger logger, long peer, long incarnation, PeerAddress address, PeerLane lane);
 
-        [LoggerMessage(3001, LogLevel.Information, "Connection to node {Peer}, {Lane}, ended: {Reason}; {Lost} messages were queued")]
-        public static partial void Disconnected(ILogger logger, long peer, PeerLane lane, LinkEndReason reason, int lost);
+    [LoggerMessage(3001, LogLevel.Information, "Connection to node {Peer}, {Lane}, ended: {Reason}; {Lost} messages were queued")]
+    private static partial void LogDisconnected(ILogger logger, long peer, PeerLane lane, LinkEndReason reason, int lost);
 
-        [LoggerMessage(EventId = 3002, Message = "No connection to node {Peer}, {Lane}: {Refusal} by {Side}: {Text}")]
-        public static partial void Refused(ILogger logger, LogLevel level, long peer, PeerLane lane, HandshakeRefusal refusal, string side, string text);
+    [LoggerMessage(EventId = 3002, Message = "No connection to node {Peer}, {Lane}: {Refusal} by {Side}: {Text}")]
+    private static partial void LogRefused(ILogger logger, LogLevel level, long peer, PeerLane lane, HandshakeRefusal refusal, string side, string text);
 
-        [LoggerMessage(3003, LogLevel.Error, "Unexpected exception on the link to node {Peer}, {Lane}")]
-        public static partial void Defect(ILogger logger, long peer, PeerLane lane, Exception exception);
+    [LoggerMessage(3003, LogLevel.Error, "Unexpected exception on the link to node {Peer}, {Lane}")]
+    private static partial void LogDefect(ILogger logger, long peer, PeerLane lane, Exception exception);
 
-        [LoggerMessage(3004, LogLevel.Error, "The observer {Observer} failed")]
-        public static partial void ObserverFailed(ILogger logger, string observer, Exception exception);
-    }
+    [LoggerMessage(3004, LogLevel.Error, "The observer {Observer} failed")]
+    private static partial void LogObserverFailed(ILogger logger, string observer, Exception exception);
 }

@@ -18,7 +18,7 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
         lock (_gate)
         {
             _isClosed = true;
-            Array.ForEach(_requests.TakeAll(), lost => lost.SetResult(PeerAnswer.Without(PeerOutcome.LinkLost)));
+            _requests.TakeExpired(long.MaxValue, out _)?.ForEach(lost => lost.Item.SetResult(PeerAnswer.Without(PeerOutcome.LinkLost)));
             SignalIdle();
         }
 
@@ -124,7 +124,7 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
         lock (_gate)
         {
             wasIssued = _requests.WasIssued(correlation);
-            _requests.TryTake(correlation, out TaskCompletionSource<PeerAnswer>? answer);
+            TaskCompletionSource<PeerAnswer>? answer = _requests.Take(correlation);
             SignalIdle();
             return answer;
         }

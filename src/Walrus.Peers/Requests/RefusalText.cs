@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Walrus.Peers;
 
@@ -9,28 +10,15 @@ internal static class RefusalText
     /// <summary>The bytes, whole characters only.</summary>
     public static byte[] Write(string text)
     {
-        byte[] bytes = Encoding.UTF8.GetBytes(text);
-        if (bytes.Length <= Limits.PeerRefusalTextBytesMax)
-        {
-            return bytes;
-        }
-
-        int end = Limits.PeerRefusalTextBytesMax;
-        while ((bytes[end] & 0xC0) == 0x80)
-        {
-            end--; // Not in the middle of a character.
-        }
-
-        return bytes[..end];
+        Span<byte> bytes = stackalloc byte[Limits.PeerRefusalTextBytesMax];
+        _ = Utf8.FromUtf16(text, bytes, out _, out int length);
+        return bytes[..length].ToArray();
     }
 
     /// <summary>The text for logs: control characters are replaced, so that a stranger cannot write lines of its own.</summary>
     public static string Read(in ReadOnlySequence<byte> payload)
     {
         ReadOnlySequence<byte> front = payload.Slice(0, Math.Min(payload.Length, Limits.PeerRefusalTextBytesMax));
-        string text = Encoding.UTF8.GetString(front);
-        return text.Any(char.IsControl)
-            ? string.Concat(text.Select(letter => char.IsControl(letter) ? '?' : letter))
-            : text;
+        return string.Concat(Encoding.UTF8.GetString(front).Select(letter => char.IsControl(letter) ? '?' : letter));
     }
 }

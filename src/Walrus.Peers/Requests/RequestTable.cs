@@ -28,13 +28,8 @@ internal sealed class RequestTable<T>(int inFlightMax)
         return correlation;
     }
 
-    /// <summary>Takes a request out: it was answered or given up. False when that has happened before.</summary>
-    public bool TryTake(ulong correlation, out T item)
-    {
-        bool found = _open.Remove(correlation, out (T Item, long Deadline) entry);
-        item = entry.Item;
-        return found;
-    }
+    /// <summary>Takes a request out: it was answered or given up. Null when that has happened before.</summary>
+    public T? Take(ulong correlation) => _open.Remove(correlation, out (T Item, long Deadline) entry) ? entry.Item : default;
 
     /// <summary>
     /// Takes out what is due at <paramref name="now"/>; null, the usual case, when nothing is. <paramref name="next"/>: the first deadline of those that stay.
@@ -57,13 +52,5 @@ internal sealed class RequestTable<T>(int inFlightMax)
 
         expired?.ForEach(entry => _open.Remove(entry.Correlation));
         return expired;
-    }
-
-    /// <summary>Takes everything out.</summary>
-    public T[] TakeAll()
-    {
-        T[] all = [.. _open.Values.Select(entry => entry.Item)];
-        _open.Clear();
-        return all;
     }
 }

@@ -40,7 +40,7 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, PeerContext contex
 
             reply.Owner?.Dispose();
             string text = $"the answer has {reply.Payload.Length} bytes, {context.Options.FrameBytesMax} are allowed";
-            Log.AnswerTooLong(context.Log, call.Header.Channel, call.Header.Code, text);
+            LogAnswerTooLong(context.Log, call.Header.Channel, call.Header.Code, text);
             return PeerReply.RefuseForLink(RefusalCode.AnswerTooLong, text);
         }
         catch (OperationCanceledException) when (call.Cancelled.IsCancellationRequested)
@@ -78,15 +78,12 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, PeerContext contex
     private void Failed(in FrameHeader header, Exception defect)
     {
         context.Meter.HandlerFailed();
-        Log.HandlerFailed(context.Log, header.Channel, header.Code, peer.Node.Value, defect);
+        LogHandlerFailed(context.Log, header.Channel, header.Code, peer.Node.Value, defect);
     }
 
-    private static partial class Log
-    {
-        [LoggerMessage(3100, LogLevel.Error, "The handler of channel {Channel}, kind {Kind} failed on a message of node {Peer}")]
-        public static partial void HandlerFailed(ILogger logger, ushort channel, ushort kind, long peer, Exception exception);
+    [LoggerMessage(3100, LogLevel.Error, "The handler of channel {Channel}, kind {Kind} failed on a message of node {Peer}")]
+    private static partial void LogHandlerFailed(ILogger logger, ushort channel, ushort kind, long peer, Exception exception);
 
-        [LoggerMessage(3101, LogLevel.Error, "The answer of the handler of channel {Channel}, kind {Kind} could not be sent: {Problem}")]
-        public static partial void AnswerTooLong(ILogger logger, ushort channel, ushort kind, string problem);
-    }
+    [LoggerMessage(3101, LogLevel.Error, "The answer of the handler of channel {Channel}, kind {Kind} could not be sent: {Problem}")]
+    private static partial void LogAnswerTooLong(ILogger logger, ushort channel, ushort kind, string problem);
 }

@@ -43,11 +43,11 @@ internal sealed partial class PeerReception(PeerContext context, Action<PeerIden
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
         {
-            Log.Gone(context.Log, connection.ConnectionId, gone.Message);
+            LogGone(context.Log, connection.ConnectionId, gone.Message);
         }
         catch (Exception defect)
         {
-            Log.Failed(context.Log, connection.ConnectionId, defect);
+            LogFailed(context.Log, connection.ConnectionId, defect);
         }
         finally
         {
@@ -117,34 +117,31 @@ internal sealed partial class PeerReception(PeerContext context, Action<PeerIden
         long peer = hello.Identity.Node.Value;
         if (ended.Defect is { } defect)
         {
-            Log.ConnectionFailed(context.Log, peer, hello.Lane, defect);
+            LogConnectionFailed(context.Log, peer, hello.Lane, defect);
         }
 
         if (ProtocolViolations.IsViolation(ended.Reason))
         {
-            Log.ProtocolViolations(context.Log, peer, hello.Identity.Advertised, hello.Lane, ended.Reason);
+            LogProtocolViolations(context.Log, peer, hello.Identity.Advertised, hello.Lane, ended.Reason);
         }
         else
         {
-            Log.Ended(context.Log, hello.IsGuest ? LogLevel.Debug : LogLevel.Information, peer, hello.Lane, ended.Reason, ended.Rejection ?? "");
+            LogEnded(context.Log, hello.IsGuest ? LogLevel.Debug : LogLevel.Information, peer, hello.Lane, ended.Reason, ended.Rejection ?? "");
         }
     }
 
-    private static partial class Log
-    {
-        [LoggerMessage(3201, LogLevel.Warning, "Node {Peer} at {Address}, {Lane}, was disconnected: {Reason}")]
-        public static partial void ProtocolViolations(ILogger logger, long peer, PeerAddress address, PeerLane lane, LinkEndReason reason);
+    [LoggerMessage(3201, LogLevel.Warning, "Node {Peer} at {Address}, {Lane}, was disconnected: {Reason}")]
+    private static partial void LogProtocolViolations(ILogger logger, long peer, PeerAddress address, PeerLane lane, LinkEndReason reason);
 
-        [LoggerMessage(EventId = 3202, Message = "The connection of node {Peer}, {Lane}, ended: {Reason} {Rejection}")]
-        public static partial void Ended(ILogger logger, LogLevel level, long peer, PeerLane lane, LinkEndReason reason, string rejection);
+    [LoggerMessage(EventId = 3202, Message = "The connection of node {Peer}, {Lane}, ended: {Reason} {Rejection}")]
+    private static partial void LogEnded(ILogger logger, LogLevel level, long peer, PeerLane lane, LinkEndReason reason, string rejection);
 
-        [LoggerMessage(3203, LogLevel.Debug, "Connection {Connection} ended during its handshake: {Reason}")]
-        public static partial void Gone(ILogger logger, string connection, string reason);
+    [LoggerMessage(3203, LogLevel.Debug, "Connection {Connection} ended during its handshake: {Reason}")]
+    private static partial void LogGone(ILogger logger, string connection, string reason);
 
-        [LoggerMessage(3204, LogLevel.Error, "Connection {Connection} was closed by an unexpected exception")]
-        public static partial void Failed(ILogger logger, string connection, Exception exception);
+    [LoggerMessage(3204, LogLevel.Error, "Connection {Connection} was closed by an unexpected exception")]
+    private static partial void LogFailed(ILogger logger, string connection, Exception exception);
 
-        [LoggerMessage(3205, LogLevel.Error, "The connection of node {Peer}, {Lane}, was closed by an unexpected exception")]
-        public static partial void ConnectionFailed(ILogger logger, long peer, PeerLane lane, Exception exception);
-    }
+    [LoggerMessage(3205, LogLevel.Error, "The connection of node {Peer}, {Lane}, was closed by an unexpected exception")]
+    private static partial void LogConnectionFailed(ILogger logger, long peer, PeerLane lane, Exception exception);
 }

@@ -14,7 +14,7 @@ public sealed partial class PeerListener : IAsyncDisposable
     private readonly SocketListener _listener;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly HashSet<Task> _serving = [];
+    private readonly Occupancy _serving = new(int.MaxValue); // The network bounds them.
     private Task _accepting = Task.CompletedTask;
     private PeerNetwork? _network;
 
@@ -53,19 +53,13 @@ public sealed partial class PeerListener : IAsyncDisposable
     {
         await _listener.DisposeAsync();
         await _accepting;
-        Task[] serving;
-        lock (_serving)
-        {
-            serving = [.. _serving];
-        }
-
         try
         {
-            await Task.WhenAll(serving).WaitAsync(Limits.PeerDrainMax, _time);
+            await _serving.CloseAsync().WaitAsync(Limits.PeerDrainMax, _time);
         }
         catch (TimeoutException)
         {
-            Log.StillServing(_log, EndPoint, serving.Count(task => !task.IsCompleted));
+            LogStillServing(_log, EndPoint, _serving.Count);
         }
     }
 
@@ -75,17 +69,13 @@ public sealed partial class PeerListener : IAsyncDisposable
         {
             while (await _listener.AcceptAsync(CancellationToken.None) is { } connection)
             {
-                Task serving = ServeAsync(Volatile.Read(ref _network)!, connection);
-                lock (_serving)
-                {
-                    _serving.Add(serving);
-                    _serving.RemoveWhere(task => task.IsCompleted);
-                }
+                _ = _serving.TryEnter();
+                _ = ServeAsync(Volatile.Read(ref _network)!, connection);
             }
         }
         catch (Exception defect)
         {
-            Log.AcceptFailed(_log, EndPoint, defect);
+            LogAcceptFailed(_log, EndPoint, defect);
         }
     }
 
@@ -94,20 +84,18 @@ public sealed partial class PeerListener : IAsyncDisposable
         await Task.Yield(); // What a connection does at once must not hold up the next one.
         try
         {
-            await network.AcceptAsync(connection);
+            await network.AcceptAsync(connection); // Never fails.
+            await ConnectionEnding.CloseAsync(connection, isOrderly: true, _time);
         }
         finally
         {
-            await ConnectionEnding.CloseAsync(connection, isOrderly: true, _time);
+            _serving.Leave();
         }
     }
 
-    private static partial class Log
-    {
-        [LoggerMessage(3301, LogLevel.Error, "The peer port {EndPoint} closes while {Count} connections are still open")]
-        public static partial void StillServing(ILogger logger, IPEndPoint endPoint, int count);
+    [LoggerMessage(3301, LogLevel.Error, "The peer port {EndPoint} closes while {Count} connections are still open")]
+    private static partial void LogStillServing(ILogger logger, IPEndPoint endPoint, int count);
 
-        [LoggerMessage(3300, LogLevel.Critical, "The peer port {EndPoint} accepts no more connections")]
-        public static partial void AcceptFailed(ILogger logger, IPEndPoint endPoint, Exception exception);
-    }
+    [LoggerMessage(3300, LogLevel.Critical, "The peer port {EndPoint} accepts no more connections")]
+    private static partial void LogAcceptFailed(ILogger logger, IPEndPoint endPoint, Exception exception);
 }

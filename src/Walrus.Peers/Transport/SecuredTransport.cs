@@ -12,14 +12,9 @@ public readonly record struct SecuredTransport(IDuplexPipe Pipes, X509Certificat
     /// <summary>Ends TLS; a connection that broke before is no problem.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (Stream is null)
-        {
-            return;
-        }
-
         try
         {
-            await Stream.DisposeAsync();
+            await (Stream?.DisposeAsync() ?? default);
         }
         catch (Exception broken) when (broken is IOException or ObjectDisposedException or InvalidOperationException)
         {

@@ -17,7 +17,6 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     private readonly int _readAheadBytes;
     private SocketPipes? _pipes;
     private IDuplexPipe? _transport;
-    private IDictionary<object, object?>? _items;
 
     /// <summary>Takes over <paramref name="socket"/>, which is connected. <paramref name="number"/> names the connection in logs.</summary>
     public SocketConnection(Socket socket, int readAheadBytes, long number = 0)
@@ -45,11 +44,7 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     public override IFeatureCollection Features { get; } = new FeatureCollection();
 
     /// <inheritdoc/>
-    public override IDictionary<object, object?> Items
-    {
-        get => _items ??= new ConnectionItems();
-        set => _items = value;
-    }
+    public override IDictionary<object, object?> Items { get; set; } = new ConnectionItems();
 
     /// <summary>
     /// The pipes read the socket from the first call on, and cancel <see cref="BaseConnectionContext.ConnectionClosed"/> when the other side sends no more.

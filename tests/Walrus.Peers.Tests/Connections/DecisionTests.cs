@@ -70,21 +70,20 @@ public sealed class DecisionTests
     {
         RequestTable<string> table = new(3);
         ulong first = table.Add("first", 10);
-        table.Add("second", 20);
+        ulong second = table.Add("second", 20);
         ulong third = table.Add("third", long.MaxValue);
         table.HasRoom.ShouldBeFalse();
         table.TakeExpired(9, out long next).ShouldBeNull();
         next.ShouldBe(10);
         table.TakeExpired(10, out next).ShouldBe([(first, "first")]);
-        table.TryTake(first, out _).ShouldBeFalse();
+        table.Take(first).ShouldBeNull();
         table.WasIssued(first).ShouldBeTrue();
         table.WasIssued(table.Next).ShouldBeFalse();
         table.WasIssued(0).ShouldBeFalse();
         table.TakeExpired(15, out next).ShouldBeNull();
         next.ShouldBe(20);
-        table.TryTake(third, out string item).ShouldBeTrue();
-        item.ShouldBe("third");
-        table.TakeAll().ShouldBe(["second"]);
+        table.Take(third).ShouldBe("third");
+        table.TakeExpired(long.MaxValue, out _).ShouldBe([(second, "second")]);
         table.Count.ShouldBe(0);
     }
 
