@@ -18,20 +18,12 @@ public sealed partial class SegmentHost : ISealedCopies
     {
         get
         {
-            List<SegmentId> damaged = [];
-            foreach ((SegmentId id, _) in _damaged)
+            foreach (SegmentId over in _damaged.Keys.Where(id => FindCopy(id)?.Damage is null))
             {
-                if (FindCopy(id) is { Damage: not null })
-                {
-                    damaged.Add(id);
-                }
-                else
-                {
-                    _ = _damaged.TryRemove(id, out _);
-                }
+                _ = _damaged.TryRemove(over, out _);
             }
 
-            return damaged;
+            return [.. _damaged.Keys];
         }
     }
 

@@ -1,9 +1,10 @@
+using System.Collections.Immutable;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
 /// <summary>What this node answers about its copies, to others and to itself. Thread-safe.</summary>
-internal sealed class OwnCopies(ISegmentReplicas replicas, ReadLog log, TimeProvider time)
+internal sealed class OwnCopies(ISegmentReplicas replicas, RepairProgress progress, ReadLog log, TimeProvider time)
 {
     /// <summary>
     /// A part of the copy: what is committed, or up to what the asker vouches for. The last batch may reach beyond, so the asker clamps. The caller disposes
@@ -112,6 +113,18 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, ReadLog log, TimeProv
             replicas.MarkDamaged(request.Segment, failure);
             return null;
         }
+    }
+
+    /// <summary>What this node lacks, and how far it is. Walks the gaps.</summary>
+    public CopyReport Report()
+    {
+        IReadOnlyList<ReplicaGap> gaps = replicas.Gaps;
+        IReadOnlyList<SegmentId> damaged = replicas.Damaged;
+        (int moves, int underWay, long done, long bytes) = progress.Read();
+        ImmutableArray<SegmentId> segments = [.. gaps.Where(gap => gap.From < gap.SealedEnd).Select(gap => gap.Segment).Concat(damaged).Distinct()];
+        int waiting = Math.Max(0, segments.Length + moves - underWay);
+        ImmutableArray<SegmentId> named = [.. segments.Take(Limits.RepairReportSegmentsMax)];
+        return new CopyReport(replicas.IsSettled, Lacking: segments.Length, waiting, underWay, done, bytes, damaged.Count, named);
     }
 
     private CopyHeader Extent(in WaitRequest request) => replicas.Find(request.Segment) is { } extent

@@ -16,7 +16,6 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     private readonly ReadService _reads;
     private readonly CopyWork _copyWork;
     private readonly SealService _seals;
-    private readonly OwnRepair _repair;
     private readonly CancellationTokenSource _leaving = new();
     private readonly CancellationToken _left;
     private readonly PeerCalls _calls = new();
@@ -29,9 +28,8 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         _own = view.Own.Node;
         _left = _leaving.Token;
         Log = ReadLog.Of(_own, loggers);
-        _copies = new OwnCopies(replicas, Log, time);
+        _copies = new OwnCopies(replicas, Progress, Log, time);
         _reads = new ReadService(_copies);
-        _repair = new OwnRepair(replicas, Progress);
         Fill = new SegmentFill(view, replicas, this, new RepairPace(Limits.RepairBytesPerSecond, time), Log, time) { Progress = Progress };
         _copyWork = new CopyWork(replicas, Fill, time);
         _seals = new SealService(view, replicas, _copyWork, loggers);
@@ -50,9 +48,10 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     public void RegisterWith(PeerServices services)
     {
         ArgumentNullException.ThrowIfNull(services);
-        Register(services, ClusterChannels.Reading, _reads, SegmentMessages.Read, SegmentMessages.Wait, SegmentMessages.Size, SegmentMessages.Ages, SegmentMessages.Time);
-        Register(services, ClusterChannels.Sealing, _seals, SegmentMessages.Seal, SegmentMessages.Complete, SegmentMessages.Copy, SegmentMessages.Stand, SegmentMessages.Content);
-        Register(services, ClusterChannels.Reading, _repair, SegmentMessages.Report);
+        Register(services, ClusterChannels.Reading, _reads,
+            SegmentMessages.Read, SegmentMessages.Wait, SegmentMessages.Size, SegmentMessages.Report, SegmentMessages.Ages, SegmentMessages.Time);
+        Register(services, ClusterChannels.Sealing, _seals,
+            SegmentMessages.Seal, SegmentMessages.Complete, SegmentMessages.Copy, SegmentMessages.Stand, SegmentMessages.Content);
     }
 
     /// <summary>Asks through <paramref name="network"/> from here on.</summary>
@@ -67,7 +66,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     /// <summary>What <paramref name="node"/> lacks and how far it is; null when it does not answer in time.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<CopyReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => node == _own
-        ? new(_repair.Report())
+        ? new(_copies.Report())
         : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Report, default, Limits.RepairReportPatience, CopyReport.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
