@@ -10,7 +10,7 @@ namespace Walrus.Storage.Files.Backends;
 /// The same holds for a page that the disk can no longer read, which is why only what this process has just written is read through the map, and for a file
 /// that someone cuts short while it is mapped.
 /// </summary>
-internal sealed class MappedJournalFile : IJournalFile
+internal sealed unsafe class MappedJournalFile : IJournalFile
 {
     /// <summary>From here on a system call costs nothing beside the copy.</summary>
     private const int MappedReadBytesMax = 64 * 1024;
@@ -109,7 +109,8 @@ internal sealed class MappedJournalFile : IJournalFile
             return;
         }
 
-        _bytes.WriteSpan((ulong)(_offset + position), bytes);
+        using Lease lease = new(_bytes);
+        bytes.CopyTo(new Span<byte>(lease.Pointer + _offset + position, bytes.Length));
     }
 
     /// <inheritdoc/>
@@ -127,8 +128,8 @@ internal sealed class MappedJournalFile : IJournalFile
             return;
         }
 
-        // The handle keeps the pages mapped while it copies: a reader beside Dispose would end the process otherwise.
-        _bytes.ReadSpan((ulong)(_offset + position), into);
+        using Lease lease = new(_bytes);
+        new ReadOnlySpan<byte>(lease.Pointer + _offset + position, into.Length).CopyTo(into);
     }
 
     /// <inheritdoc/>
@@ -171,5 +172,25 @@ internal sealed class MappedJournalFile : IJournalFile
         {
             return null; // Only a help.
         }
+    }
+
+    /// <summary>
+    /// Keeps the pages mapped while a call copies: without it, a reader beside <see cref="MappedJournalFile.Dispose"/> would end the process.
+    /// </summary>
+    private readonly ref struct Lease
+    {
+        private readonly SafeMemoryMappedViewHandle _held;
+
+        public Lease(SafeMemoryMappedViewHandle bytes)
+        {
+            byte* pointer = null;
+            bytes.AcquirePointer(ref pointer); // Adds a reference; throws ObjectDisposedException once disposed.
+            _held = bytes;
+            Pointer = pointer;
+        }
+
+        public readonly byte* Pointer;
+
+        public void Dispose() => _held.ReleasePointer();
     }
 }
