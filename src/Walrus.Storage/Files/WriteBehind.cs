@@ -30,7 +30,7 @@ internal sealed class WriteBehind : IDisposable
     }
 
     /// <summary>Waits for the write that is under way.</summary>
-    public void Finish() => _last.GetAwaiter().GetResult();
+    public void Finish() => SyncWait.For(_last);
 
     /// <summary>Waits for the write that is under way, whatever comes of it, and ends the thread.</summary>
     public void Dispose()

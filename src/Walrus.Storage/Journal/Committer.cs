@@ -128,7 +128,7 @@ internal sealed partial class Committer : IDisposable
     public T Run<T>(JournalCommand<T> work)
     {
         Submit(work, mayRunHere: true);
-        return SyncWait.For(work);
+        return SyncWait.For(work.Done);
     }
 
     /// <summary>Submits a command to the committer's thread. Cancelling stops only the wait.</summary>

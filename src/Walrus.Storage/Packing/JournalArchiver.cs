@@ -212,7 +212,7 @@ internal sealed class JournalArchiver : IDisposable
     {
         PublishPackCommand publication = new(pack.Body, _context.Catalog, flushes: !pack.IsKept);
         _context.Committer.EnqueueUrgent(publication);
-        _ = SyncWait.For(publication);
+        _ = SyncWait.For(publication.Done);
         if (!publication.NeedsFlush)
         {
             _context.Flusher.Flush();
@@ -234,7 +234,7 @@ internal sealed class JournalArchiver : IDisposable
             // is in force already while its group is still being written. So the flush has its turn behind that group.
             JournalCommand flush = JournalCommand.Flush();
             _context.Committer.EnqueueUrgent(flush);
-            _ = SyncWait.For(flush);
+            _ = SyncWait.For(flush.Done);
         }
 
         _history.Retire(full, pack);

@@ -33,7 +33,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         committer.Submit(work, mayRunHere: false);
         try
         {
-            _ = SyncWait.For(work);
+            _ = SyncWait.For(work.Done);
         }
         catch (StorageException fault) when (fault.IsTransient && merged is not null)
         {
