@@ -30,6 +30,9 @@ public static partial class Limits
     /// <summary>Bytes of the longest record that is built in the stage; a longer one is worth a system call of its own.</summary>
     public const int JournalStagedRecordBytesMax = 64 * 1024;
 
+    /// <summary>Bytes of the record that single appends in a row share: its headers are under 1 % of it, and reading one entry of it stays cheap.</summary>
+    public const int JournalOpenBatchBytesMax = 16 * 1024;
+
     /// <summary>Bytes of a journal file that the kernel is told to write to the disk at a time, where no flush follows each append.</summary>
     public const int JournalBehindBytes = 2 * 1024 * 1024;
 

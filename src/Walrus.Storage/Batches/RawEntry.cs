@@ -7,6 +7,9 @@ internal readonly ref struct RawEntry(byte attributes, long timeDelta, long offs
 {
     private readonly ReadOnlySpan<byte> _fields = fields;
 
+    /// <summary>Its distance to the batch's first time, in milliseconds.</summary>
+    public long TimeDelta => timeDelta;
+
     /// <summary>Its distance to the batch's first offset.</summary>
     public long OffsetDelta => offsetDelta;
 

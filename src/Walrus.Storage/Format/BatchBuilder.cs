@@ -36,6 +36,9 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     /// <summary>Bytes of the record so far: frame, header and entries, without padding.</summary>
     public int RecordBytes => _end;
 
+    /// <summary>Those bytes; frame and header are as the last <see cref="Finish"/> left them. Valid until the next call other than to a property.</summary>
+    public ReadOnlySpan<byte> Record => _buffer.AsSpan(0, _end);
+
     /// <summary>The latest time among the entries; meaningless while there are none.</summary>
     public EntryTimestamp MaxTimestamp { get; private set; }
 

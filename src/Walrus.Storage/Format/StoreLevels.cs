@@ -12,6 +12,9 @@ internal static class StoreLevels
     /// <summary>Journal files that are history as they are.</summary>
     public static FormatLevel KeptFiles => new(1);
 
+    /// <summary>Acknowledged entries that only the note of an open batch holds.</summary>
+    public static FormatLevel OpenBatches => new(1);
+
     /// <summary>When entries were stored.</summary>
     public static FormatLevel Times => new(1);
 }

@@ -7,6 +7,7 @@ internal sealed partial class Committer
 {
     private void RunGroup()
     {
+        CloseBatch();
         _isGroupRunning = true;
         long since = Stopwatch.GetTimestamp();
         TakeQueued();

@@ -6,6 +6,15 @@ internal sealed partial class Committer
     private const int RoleLooksMax = 50;
     private const int RoleLookSpins = 10;
     private static readonly TimeSpan RolePatience = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan OpenBatchLookInterval = TimeSpan.FromMilliseconds(1);
+
+    private Action? _closeBatch;
+
+    /// <summary>Counts how often a batch was left open and how often one was closed, so it is odd while one is open.</summary>
+    private volatile int _batchTurns;
+
+    /// <summary>False for good once the engine has stopped or failed.</summary>
+    public bool MayWrite => !_isStopped && _health.Failure is null;
 
     /// <summary>
     /// Takes the role for a write without a queue; <see cref="ReturnRole"/> follows. False when another thread holds it for longer than a moment, or anything
@@ -22,7 +31,7 @@ internal sealed partial class Committer
             return false;
         }
 
-        if (_hasQueued || _pending.Count > 0 || _isStopped || _health.Failure is not null)
+        if (_hasQueued || _pending.Count > 0 || !MayWrite)
         {
             _role.Exit();
             return false;
@@ -33,6 +42,50 @@ internal sealed partial class Committer
 
     /// <summary>Gives back what <see cref="TryTakeRole"/> took.</summary>
     public void ReturnRole() => _role.Exit();
+
+    /// <summary>The role is given back with a batch open at the journal's end. <paramref name="close"/> is called before anything else is written.</summary>
+    public void LeaveOpen(Action close)
+    {
+        _closeBatch = close;
+        _batchTurns++;
+    }
+
+    /// <summary>Closes the open batch, if there is one. Under the role. A fault fails the engine.</summary>
+    public void CloseBatch()
+    {
+        if (_closeBatch is not { } close)
+        {
+            return;
+        }
+
+        _closeBatch = null;
+        try
+        {
+            close();
+        }
+        catch (Exception fault)
+        {
+            _ = Fail(fault);
+        }
+
+        _batchTurns++;
+    }
+
+    /// <summary>
+    /// On return the batch that was open at the call is closed. Never waits for a group or for the disk: every holder of the role closes the batch before it
+    /// does either, and then the role is not needed any more.
+    /// </summary>
+    public void AwaitClosedBatch()
+    {
+        for (int turn = _batchTurns; turn % 2 != 0 && turn == _batchTurns && !_role.IsHeldByCurrentThread;)
+        {
+            if (_role.TryEnter(OpenBatchLookInterval))
+            {
+                CloseBatch();
+                _role.Exit();
+            }
+        }
+    }
 
     /// <summary>Another caller's write takes a fraction of a microsecond, so it is worth a look or two; a group takes long.</summary>
     private bool TryEnterRole()

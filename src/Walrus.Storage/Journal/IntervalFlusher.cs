@@ -42,6 +42,7 @@ internal sealed class IntervalFlusher : PoolJob, IDisposable
     {
         lock (_gate)
         {
+            _committer.AwaitClosedBatch();
             if (_isStopped || _writer.End <= _writer.FlushedTo)
             {
                 return;

@@ -64,12 +64,17 @@ internal sealed unsafe class JournalStage : IDisposable
             new Span<byte>(_bytes + Limits.JournalStageBytes, over).CopyTo(new Span<byte>(_bytes, over));
         }
 
-        if (_file is not null && _memory is not null)
-        {
-            _file.Write(at, new ReadOnlySpan<byte>(_bytes + at, bytes));
-        }
+        KeepBehind(position, 0, bytes);
     }
 
+    /// <summary>The same for bytes that lie <paramref name="offset"/> behind the beginning of a <see cref="Place"/>, and are no part of the journal.</summary>
+    public void KeepBehind(int position, int offset, int bytes)
+    {
+        if (_file is not null && _memory is not null)
+        {
+            _file.Write(Index(position) + offset, Place(position, offset + bytes)[offset..]);
+        }
+    }
     /// <summary>
     /// The bytes of the journal file from a position on, up to the ring's end. The caller must keep the stage from being overwritten and closed.
     /// </summary>

@@ -19,6 +19,7 @@ internal sealed class JournalWriter(
     StoreIdentity identity, JournalRing ring, JournalStage stage, Func<IEnumerable<CheckpointItem>> checkpoint, TimeProvider time, EngineEvents events)
 {
     private readonly BehindWriter _behind = new();
+    private readonly OpenBatchNote _note = new(stage);
     private readonly int _reserveBytes = ReserveBytes(ring.FilesEverMax, ring.FileBytes);
     private readonly int _freeingReserveBytes = FreeingReserveBytes(ring.FileBytes);
     private readonly Lock _dirtyGate = new();
@@ -81,6 +82,9 @@ internal sealed class JournalWriter(
     /// (<see cref="JournalFile.WritesBehind"/>).
     /// </summary>
     public long UnflushedBytesMax => WritesBehind && Current.File.CanWriteBehind ? long.MaxValue : Limits.UnflushedBytesMax;
+
+    /// <summary>Where an open batch is kept; null when the stage does not survive a killed process, or the store's level does not allow one.</summary>
+    public OpenBatchNote? Note => stage.IsKept && Level >= StoreLevels.OpenBatches ? _note : null;
 
     /// <summary>How it writes.</summary>
     public PatientWrites Writes { get; } = new();
@@ -179,7 +183,7 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>The record that was begun last is finished. When the stage is kept, a killed process loses nothing of it from here on.</summary>
-    public void EndRecord(int recordBytes)
+    private void EndRecord(int recordBytes)
     {
         int padded = RecordFrame.PaddedBytes(recordBytes);
         stage.Place(_next, padded)[recordBytes..].Clear();
@@ -342,6 +346,10 @@ internal sealed class JournalWriter(
         if (FlushedTo.Generation <= file.Generation)
         {
             FlushOnce(file);
+            lock (_dirtyGate)
+            {
+                _ = _dirty.Remove(file);
+            }
         }
     }
 

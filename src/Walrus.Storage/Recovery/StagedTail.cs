@@ -24,8 +24,8 @@ internal sealed class StagedTail(byte[] bytes)
     }
 
     /// <summary>
-    /// The record that was made for this position of the journal file in this generation; false when it is not here. It is
-    /// checked for its place, so it is the one record that was ever written for it.
+    /// The record that was made for this position of the journal file in this generation, or else the one that the note of an open batch there
+    /// stands for; false when neither is here. Both are checked for their place.
     /// </summary>
     /// <param name="position">Where in the journal file it belongs.</param>
     /// <param name="end">Past the last byte of the file that it may take.</param>
@@ -35,8 +35,15 @@ internal sealed class StagedTail(byte[] bytes)
     public bool TryTake(int position, int end, Generation generation, FrameSalt salt, out FoundRecord record)
     {
         ReadOnlySpan<byte> place = bytes.AsSpan(position & (Limits.JournalStageBytes - 1), Limits.JournalStagedRecordBytesMax);
-        FrameCheck check = RecordFrame.TryPeek(place, generation, salt.At(position), RecordFrame.RecordBytesMax, out FrameHeader frame);
-        record = new FoundRecord(place, check, frame);
-        return record.IsGood && frame.PaddedBytes <= Math.Min(place.Length, end - position);
+        record = Check(place, generation, salt.At(position));
+        if (!record.IsGood)
+        {
+            record = Check(OpenBatchNote.Recover(place, generation, salt.At(position)), generation, salt.At(position));
+        }
+
+        return record.IsGood && record.Frame.PaddedBytes <= Math.Min(place.Length, end - position);
     }
+
+    private static FoundRecord Check(ReadOnlySpan<byte> place, Generation generation, FrameSalt salt) =>
+        new(place, RecordFrame.TryPeek(place, generation, salt, RecordFrame.RecordBytesMax, out FrameHeader frame), frame);
 }

@@ -62,12 +62,12 @@ internal sealed class StorageMeter : IDisposable
     /// <summary>For gauges of what an engine consists of.</summary>
     public Meter Instruments => _meter;
 
-    /// <summary>One batch. Under the committer's role: the counts are plain numbers that an observer reads.</summary>
-    public void Appended(int entries, int bytes)
+    /// <summary>Entries that are a batch, or join one. Under the committer's role: the counts are plain numbers that an observer reads.</summary>
+    public void Appended(int entries, int bytes, bool isNewBatch = true)
     {
         Volatile.Write(ref _entries, _entries + entries);
         Volatile.Write(ref _bytes, _bytes + bytes);
-        Volatile.Write(ref _batches, _batches + 1);
+        Volatile.Write(ref _batches, _batches + (isNewBatch ? 1 : 0));
     }
 
     public void Acknowledged(TimeSpan sinceFirstAppend) => _appends.Record(sinceFirstAppend.TotalSeconds);

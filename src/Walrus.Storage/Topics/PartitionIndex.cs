@@ -8,15 +8,17 @@ namespace Walrus.Storage.Topics;
 
 /// <summary>
 /// What is known of a partition's log without reading it: where its entries lie and how far it goes. The committer's role writes it,
-/// the flusher publishes the durable end; readers take no lock.
+/// the flusher publishes the durable end. Readers take no lock, unless the newest entries are in an open batch (<see cref="DirectAppend"/>): a look at
+/// <see cref="End"/> has that closed first.
 /// </summary>
-internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset end, PartitionLayout layout) : FlushedLog
+internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset end, PartitionLayout found) : FlushedLog
 {
     private static readonly ulong _timeStep = (ulong)Limits.StoredTimeStep.TotalMilliseconds;
 
     /// <summary>Held for every move of an end other than by an append: cuts, and the flusher, which may be about to publish what was cut.</summary>
     private readonly Lock _endGate = new();
-    private PartitionLayout _layout = layout;
+    private PartitionLayout _layout = found;
+    private volatile Committer? _openIn;
     private int _batchesInFile;
     private long _start = start.Value;
     private bool _isDeleted;
@@ -40,7 +42,14 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     public bool IsDeleted => Volatile.Read(ref _isDeleted);
 
     /// <summary>The next offset to be written.</summary>
-    public Offset End => new(Volatile.Read(ref _end));
+    public Offset End
+    {
+        get
+        {
+            _openIn?.AwaitClosedBatch();
+            return new Offset(Volatile.Read(ref _end));
+        }
+    }
 
     /// <summary>Past the last entry that is known to be on disk. Decreases only by a cut.</summary>
     public Offset DurableEnd => new(Volatile.Read(ref _durableEnd));
@@ -128,9 +137,19 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     public void Publish()
     {
         Volatile.Write(ref _end, Next.Value);
+        _openIn = null;
         Written.Raise();
     }
 
+    /// <summary>
+    /// Until the next <see cref="Publish"/>, entries are acknowledged that only the open batch of <paramref name="committer"/> holds. Wakes the waiters once:
+    /// their next look closes the batch. Under the committer's role.
+    /// </summary>
+    public void PublishOpen(Committer committer)
+    {
+        _openIn = committer;
+        Written.Raise();
+    }
     /// <summary>A generation's entries have moved to a pack. Called by the keeper, beside appends.</summary>
     public void Repack(Generation generation, PackedRun packed) =>
         ImmutableInterlocked.Update(ref _layout, (present, added) => present.WithPacked(generation, added).From(Start), packed);
@@ -187,7 +206,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     {
         lock (_endGate)
         {
-            _capturedEnd = End.Value;
+            _capturedEnd = Volatile.Read(ref _end);
         }
     }
 

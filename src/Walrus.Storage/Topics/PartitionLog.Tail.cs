@@ -11,8 +11,8 @@ public sealed partial class PartitionLog
     {
         get
         {
-            PartitionLayout layout = Index.Layout;
-            return new LogStatistics(Math.Max(End - Start - layout.Holes, 0), layout.Bytes);
+            PartitionLayout layout = Index.View(Visibility.Written, out Offset end);
+            return new LogStatistics(Math.Max(end - Start - layout.Holes, 0), layout.Bytes);
         }
     }
 

@@ -18,13 +18,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     {
         int bytes = BatchBuilder.EntryBytesMax(value.Length);
         CheckSize(bytes, "The entry");
-        long started = StartMeasuring();
-        if (context.Direct is { } direct && direct.TryAppend(log.Index, Now(), value, blocks, out AppendResult result))
-        {
-            return Done(result, started);
-        }
-
-        return Queue(new AppendedEntries(value), bytes, producer: null, blocks);
+        return Append(new AppendedEntries(value), bytes, producer: null, blocks);
     }
 
     /// <summary>Encodes one entry with a key.</summary>
@@ -87,20 +81,17 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
 
     private long StartMeasuring() => context.Meter.WantsDurations ? context.Time.GetTimestamp() : 0;
 
-    /// <summary>The answer to an append that did not queue.</summary>
-    private ValueTask<AppendResult> Done(in AppendResult result, long started)
-    {
-        Measured(started);
-        return new ValueTask<AppendResult>(result);
-    }
-
     /// <summary>Writes the entries at once where that is possible, else queues them.</summary>
     private ValueTask<AppendResult> Append(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool blocks)
     {
         long started = StartMeasuring();
-        return producer is null && context.Direct is { } direct && direct.TryAppend(log.Index, Now(), entries, bytes, blocks, out AppendResult result)
-            ? Done(result, started)
-            : Queue(entries, bytes, producer, blocks);
+        if (producer is null && context.Direct is { } direct && direct.TryAppend(log.Index, Now(), entries, bytes, blocks, out AppendResult result))
+        {
+            Measured(started);
+            return new ValueTask<AppendResult>(result);
+        }
+
+        return Queue(entries, bytes, producer, blocks);
     }
 
     /// <summary>Encodes the entries, of at most <paramref name="bytes"/>, into a batch that waits for the committer.</summary>

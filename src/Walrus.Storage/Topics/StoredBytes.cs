@@ -12,7 +12,7 @@ internal static class StoredBytes
     /// </summary>
     public static Offset FirstWithin(PartitionIndex index, long bytesMax)
     {
-        PartitionLayout layout = index.Layout;
+        PartitionLayout layout = index.View(Visibility.Written, out _);
         long excess = layout.Packed.Sum(BytesOf) + layout.Journaled.Sum(run => run.Bytes) - bytesMax;
         Offset at = index.Start;
         foreach (PackedRun packed in layout.Packed)

@@ -18,18 +18,27 @@ internal sealed partial class CrashWork
         return Append(log, partition, entries);
     }
 
-    private Task<AppendResult> Append(PartitionLog log, PartitionModel partition, params NewEntry[] entries)
+    /// <summary>Small entries one by one, which share an open batch where no flush follows each.</summary>
+    private void AppendSingles(PartitionLog log, PartitionModel partition)
+    {
+        for (int i = random.Next(40); i >= 0; i--)
+        {
+            _ = Append(log, partition, [new NewEntry(DrawValue(1_500))], isSingle: true);
+        }
+    }
+
+    private Task<AppendResult> Append(PartitionLog log, PartitionModel partition, NewEntry[] entries, bool isSingle = false)
     {
         int count = entries.Length;
         var call = new EntriesCall(partition.Values.Count, [.. entries.Select(entry => entry.Value.ToArray())], model.Issue());
         partition.Calls.Add(call);
         call.ApplyTo(partition.Values);
-        if (random.Next(6) == 0)
+        if (!isSingle && random.Next(6) == 0)
         {
             return AppendReplica(log, partition, call);
         }
 
-        Task<AppendResult> task = count == 1 && random.Next(2) == 0
+        Task<AppendResult> task = isSingle || (count == 1 && random.Next(2) == 0)
             ? log.AppendAsync(entries[0].Value.Span).AsTask()
             : log.AppendAsync(entries).AsTask();
         _pending.Add(new Pending(task, () =>

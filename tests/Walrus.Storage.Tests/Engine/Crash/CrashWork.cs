@@ -77,6 +77,9 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
         (PartitionLog log, PartitionModel partition) = DrawPartition();
         switch (random.Next(30))
         {
+            case 0 or 1:
+                AppendSingles(log, partition);
+                break;
             case < 10:
                 await MaybeAwaitAsync(Append(log, partition));
                 break;
@@ -139,7 +142,7 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
         for (int i = random.Next(3, 20); i >= 0; i--)
         {
             (PartitionLog log, PartitionModel partition) = DrawPartition();
-            Task<AppendResult> task = Append(log, partition, new NewEntry(DrawBytes(random.Next(5_000, 24_000))));
+            Task<AppendResult> task = Append(log, partition, [new NewEntry(DrawBytes(random.Next(5_000, 24_000)))]);
             if (random.Next(4) == 0)
             {
                 await task.ContinueWith(static _ => { }, TaskScheduler.Default).Within();

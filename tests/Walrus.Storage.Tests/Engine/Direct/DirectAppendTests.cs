@@ -1,4 +1,3 @@
-using Walrus.Storage.Format;
 using Walrus.Storage.Tests.Engine.Places;
 using Walrus.Testing.Disks;
 using Walrus.Testing.Faults;
@@ -63,22 +62,6 @@ public sealed class DirectAppendTests
         }
 
         throw new InvalidOperationException("no append was ever done when its call returned");
-    }
-
-    /// <summary>The same bytes on disk as a batch of one that went through the queue: the format has one encoding.</summary>
-    [Fact]
-    public void SingleEntryBatch_AnyLength_IsWhatTheBuilderGives()
-    {
-        var place = new RecordPlace(new PartitionId(3), new Generation(7), new JournalPosition(new Generation(7), 5000), new FrameSalt(99));
-        foreach (int length in (int[])[0, 1, 57, 58, 59, 60, 63, 64, 600, 8_180, 8_191, 8_192, 60_000])
-        {
-            using BatchBuilder builder = new(System.Buffers.ArrayPool<byte>.Shared);
-            builder.Add(new EntryTimestamp(1234), TestLog.Value(1, length));
-            byte[] expected = builder.Finish(new Offset(11), place.Generation, place.Partition, place.FlushedTo, place.Salt).ToArray();
-            byte[] record = new byte[SingleEntryBatch.RecordBytes(length)];
-            SingleEntryBatch.Write(record, TestLog.Value(1, length), new Offset(11), new EntryTimestamp(1234), place);
-            record.ShouldBe(expected, $"{length} bytes");
-        }
     }
 
     /// <summary>While a group is held in its flush, appends queue; what comes after them must not overtake them, whoever is free by then.</summary>

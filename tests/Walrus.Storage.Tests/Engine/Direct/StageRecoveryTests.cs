@@ -178,7 +178,7 @@ public sealed class StageRecoveryTests
         using TestStore store = new(Place.New(PlaceKind.Simulated), disk) { Fsync = FsyncSchedule.NoFsync, FileBytes = 8 * 1024 * 1024 };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
-        for (int i = 0; i <= Limits.JournalDrainBytes / 1000; i++)
+        for (int i = 0; i <= (Limits.JournalDrainBytes + Limits.JournalOpenBatchBytesMax) / 1000; i++)
         {
             _ = log.Append(TestLog.Value(i, 1000));
         }
