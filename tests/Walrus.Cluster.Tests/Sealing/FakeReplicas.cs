@@ -275,7 +275,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedCopies, IAsyncDisp
         {
             for (long offset = Log.End.Value; offset < end.Value; offset++)
             {
-                Log.Append(System.Text.Encoding.ASCII.GetBytes($"{offset}".PadRight(bytes)));
+                Log.Append([new NewEntry(System.Text.Encoding.ASCII.GetBytes($"{offset}".PadRight(bytes)))]); // A batch each, as from a leader.
             }
         }
     }
