@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
@@ -27,13 +28,13 @@ namespace Walrus.Peers;
 public sealed partial class PeerNetwork : IAsyncDisposable
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<NodeId, PeerLink> _links = [];
     private readonly List<Task> _ending = [];
     private readonly PeerContext _context;
     private readonly Dialler _dialler;
     private readonly PeerReception _reception;
     private readonly Random _jitter;
     private readonly Lock _drawing = new();
+    private volatile ImmutableSortedDictionary<NodeId, PeerLink> _links = ImmutableSortedDictionary<NodeId, PeerLink>.Empty; // Replaced under the lock.
     private bool _isStarted;
     private Task? _stopping;
 
@@ -48,10 +49,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     public PeerNetwork(
         PeerOptions options, PeerServices services, IConnectionFactory connections, Random jitter, TimeProvider time, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        ArgumentNullException.ThrowIfNull(services);
-        ArgumentNullException.ThrowIfNull(jitter);
-        ArgumentNullException.ThrowIfNull(time);
         options.Validate();
         _context = new PeerContext(options, services, time, loggers.CreateLogger<PeerNetwork>());
         _dialler = new Dialler(connections, _context);
@@ -65,17 +62,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     /// <summary>What is open or rented now: for tests of leaks.</summary>
     internal (int Connections, int Accepted, int Payloads) Counts => (_context.Live.All.Count, _reception.Places.Count, _context.Payloads.Outstanding);
 
-    /// <summary>The peers that it dials, in no order.</summary>
-    public IReadOnlyList<PeerLink> Peers
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return [.. _links.Values];
-            }
-        }
-    }
+    /// <summary>The peers that it dials.</summary>
+    public IReadOnlyList<PeerLink> Peers => [.. _links.Values];
 
     /// <summary>Begins to dial and to serve. Services do not change from here on.</summary>
     /// <exception cref="InvalidOperationException">It was started or stopped before.</exception>
@@ -140,13 +128,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         SetPeer(node, _context.Roster.Newest(node) is { } newest && newest.Incarnation > incarnation ? newest.Advertised : address);
 
     /// <summary>The link to a peer; null for a node that was not named or was removed.</summary>
-    public PeerLink? Find(NodeId node)
-    {
-        lock (_gate)
-        {
-            return _links.GetValueOrDefault(node);
-        }
-    }
+    public PeerLink? Find(NodeId node) => _links.GetValueOrDefault(node);
 
     /// <summary>Forgets a peer: its connections end, in both directions, and it is refused until it is set again. False when it was not known.</summary>
     public bool RemovePeer(NodeId node)
@@ -155,8 +137,9 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         lock (_gate)
         {
             _context.Roster.Remove(node);
-            if (_links.Remove(node, out link))
+            if (_links.TryGetValue(node, out link))
             {
+                _links = _links.Remove(node);
                 link.Close(LinkEndReason.Removed);
                 _ending.RemoveAll(task => task.IsCompleted);
                 _ending.Add(link.EndAsync());
@@ -181,11 +164,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     /// Serves a connection that a listener accepted (<see cref="PeerListener"/>). The task ends when the connection may be
     /// disposed, and never fails.
     /// </summary>
-    public Task AcceptAsync(ConnectionContext connection)
-    {
-        ArgumentNullException.ThrowIfNull(connection);
-        return _reception.ServeAsync(connection);
-    }
+    public Task AcceptAsync(ConnectionContext connection) => _reception.ServeAsync(connection);
 
     /// <summary>
     /// Takes no more, lets what is in flight end, then closes everything; each of the two within <see cref="Limits.PeerDrainMax"/>. May be called again; the
@@ -244,7 +223,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     private PeerLink Add(NodeId node, PeerAddress address)
     {
         PeerLink link = new(node, address, _dialler, Chance, _context);
-        _links.Add(node, link);
+        _links = _links.Add(node, link);
         if (_isStarted)
         {
             link.Start();

@@ -34,7 +34,6 @@ public sealed record PeerOptions
     /// <exception cref="ArgumentException">One is out of range; the message says which.</exception>
     internal void Validate()
     {
-        ArgumentNullException.ThrowIfNull(Identity);
         if (Identity.Node.Value <= 0 || Identity.Incarnation.Value <= 0 || Identity.Cluster == ClusterId.None)
         {
             throw new ArgumentException("A node has an id and an incarnation from 1, and a cluster.", nameof(Identity));
@@ -46,7 +45,6 @@ public sealed record PeerOptions
     /// <summary>As <see cref="Validate"/>, for a node that has no id yet.</summary>
     internal void CheckBounds()
     {
-        ArgumentNullException.ThrowIfNull(Identity);
         ArgumentOutOfRangeException.ThrowIfZero(Identity.Advertised.Port, nameof(Identity));
         ArgumentOutOfRangeException.ThrowIfLessThan(SendQueueBytes, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(SendQueueBytes, Limits.PeerSendQueueBytesMax);

@@ -110,7 +110,6 @@ public sealed class PeerTls : IDisposable
     /// <summary>The called side of TLS. It asks for a certificate, and needs a trusted one unless <paramref name="accepts"/> says otherwise.</summary>
     private async ValueTask<SecuredTransport> ServeAsync(IDuplexPipe pipes, RemoteCertificateValidationCallback? accepts, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(pipes);
         SslServerAuthenticationOptions options = new()
         {
             ServerCertificateContext = _now.OwnContext(),

@@ -39,12 +39,7 @@ internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time)
     {
         try
         {
-            await loop.RunAsync(look, Limits.FailoverLookPause, cancellationToken);
-        }
-        catch (Exception defect) when (defect is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
-        {
-            died(defect);
-            throw;
+            await loop.RunAsync(look, Limits.FailoverLookPause, cancellationToken).ReportingDefectsAsync(died, cancellationToken);
         }
         finally
         {

@@ -32,6 +32,20 @@ internal static class Waits
         }
     }
 
+    /// <summary>Awaits a loop that only cancellation may end; tells <paramref name="died"/> of any other exception, and throws it on.</summary>
+    public static async Task ReportingDefectsAsync(this Task loop, Action<Exception> died, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await loop;
+        }
+        catch (Exception defect) when (defect is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            died(defect);
+            throw;
+        }
+    }
+
     /// <summary>Awaits the end of <paramref name="task"/>, whatever it is, on the caller's scheduler.</summary>
     public static ConfiguredTaskAwaitable Quietly(this Task task) => task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 }

@@ -46,7 +46,6 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
     /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
-        ArgumentNullException.ThrowIfNull(state);
         List<Action> effects = [];
         lock (_gate)
         {

@@ -20,7 +20,6 @@ public sealed class StateSurvey(IPartitionReader reader, IClusterView view)
     public async Task<(TState? State, string? Problem)> ReadAsync<TState>(PartitionId partition, Func<bool, TState> newState, CancellationToken cancellationToken)
         where TState : class, IPartitionState
     {
-        ArgumentNullException.ThrowIfNull(newState);
         string? problem = null;
         for (int attempt = 0; attempt < AttemptsMax; attempt++)
         {

@@ -11,10 +11,8 @@ namespace Walrus.Cluster.Producers;
 internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 {
     private const string Prefix = "__prod.";
-    private const int Turns = 64;
-
     private readonly ConcurrentDictionary<PartitionId, Kept> _kept = new();
-    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, Turns).Select(_ => new SemaphoreSlim(1, 1))];
+    private readonly AsyncTurn[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new AsyncTurn())];
 
     /// <summary>Finds what is there. What cannot be read counts as not there: then others are asked.</summary>
     /// <exception cref="StorageException">The store cannot be read.</exception>
@@ -41,63 +39,41 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
     /// kept.
     /// </summary>
     /// <exception cref="StorageException">It is not known whether it is kept.</exception>
-    public async Task<bool> KeepAsync(PartitionId partition, SegmentNumber segment, ReadOnlyMemory<byte> state, CancellationToken cancellationToken)
+    public Task<bool> KeepAsync(PartitionId partition, SegmentNumber segment, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) => TurnOf(partition).RunAsync(async () =>
     {
-        SemaphoreSlim turn = TurnOf(partition);
-        await turn.WaitAsync(cancellationToken);
-        try
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_kept.TryGetValue(partition, out Kept before) && before.Segment.Value > segment.Value)
         {
-            if (_kept.TryGetValue(partition, out Kept before) && before.Segment.Value > segment.Value)
-            {
-                return false;
-            }
-
-            Topic topic = await engine.CreateTopicAsync(NameOf(partition), cancellationToken: CancellationToken.None);
-            PartitionLog log = topic.Partitions[0];
-            Offset? first = null;
-            foreach (byte[] piece in StatePieces.Cut(segment, state, Math.Min(Limits.ProducerPieceBytes, engine.BatchBytesMax / 2)))
-            {
-                AppendResult appended = await log.AppendAsync(piece, CancellationToken.None);
-                first ??= appended.First;
-            }
-
-            await engine.FlushAsync(CancellationToken.None);
-            _ = await log.TrimAsync(first!.Value, CancellationToken.None);
-            _kept[partition] = new Kept(segment, state, ProducerClock.ElapsedOf(time));
-            return true;
+            return false;
         }
-        finally
+
+        Topic topic = await engine.CreateTopicAsync(NameOf(partition), cancellationToken: CancellationToken.None);
+        PartitionLog log = topic.Partitions[0];
+        Offset? first = null;
+        foreach (byte[] piece in StatePieces.Cut(segment, state, Math.Min(Limits.ProducerPieceBytes, engine.BatchBytesMax / 2)))
         {
-            _ = turn.Release();
+            AppendResult appended = await log.AppendAsync(piece, CancellationToken.None);
+            first ??= appended.First;
         }
-    }
+
+        await engine.FlushAsync(CancellationToken.None);
+        _ = await log.TrimAsync(first!.Value, CancellationToken.None);
+        _kept[partition] = new Kept(segment, state, ProducerClock.ElapsedOf(time));
+        return true;
+    });
 
     /// <summary>Deletes what belongs to topics that are gone.</summary>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public async Task DeleteAsync(Func<TopicId, bool> isGone, CancellationToken cancellationToken)
     {
-        foreach ((PartitionId partition, Kept _) in _kept)
+        foreach (PartitionId partition in _kept.Keys.Where(partition => isGone(partition.Topic)))
         {
-            if (!isGone(partition.Topic))
-            {
-                continue;
-            }
-
-            SemaphoreSlim turn = TurnOf(partition);
-            await turn.WaitAsync(cancellationToken);
-            try
-            {
-                _ = _kept.TryRemove(partition, out _);
-                _ = await engine.DeleteTopicAsync(NameOf(partition), CancellationToken.None);
-            }
-            finally
-            {
-                _ = turn.Release();
-            }
+            cancellationToken.ThrowIfCancellationRequested();
+            _ = await TurnOf(partition).RunAsync(async () => _kept.TryRemove(partition, out _) && await engine.DeleteTopicAsync(NameOf(partition), CancellationToken.None));
         }
     }
 
-    private SemaphoreSlim TurnOf(PartitionId partition) => _turns[(uint)partition.GetHashCode() % Turns];
+    private AsyncTurn TurnOf(PartitionId partition) => _turns[(uint)partition.GetHashCode() % _turns.Length];
 
     private static TopicName NameOf(PartitionId partition) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{partition.Topic}.{partition.Number}"));

@@ -19,7 +19,6 @@ public sealed class EntryLookup(IPartitionReader reader)
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<EntryRead> FindAsync(PartitionId partition, SegmentMetadata segment, Offset at, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(segment);
         SegmentId id = new(partition, segment.Number);
         bool isWithin = at >= segment.Base && !(at >= segment.SealedEnd);
         return isWithin && _recent.Find(id, at) is { } known

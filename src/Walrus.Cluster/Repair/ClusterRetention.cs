@@ -24,18 +24,9 @@ internal sealed class ClusterRetention(IClusterView view, IMetadataProposer prop
     /// <summary>Runs until the token is cancelled; once.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="Exception">A defect; logged.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await new TriggeredLoop(Interval, time).RunAsync(LookAsync, Limits.FailoverLookPause, cancellationToken);
-        }
-        catch (Exception defect) when (defect is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
-        {
-            _log.Died("Retention", defect);
-            throw;
-        }
-    }
+    public Task RunAsync(CancellationToken cancellationToken) => new TriggeredLoop(Interval, time)
+        .RunAsync(LookAsync, Limits.FailoverLookPause, cancellationToken)
+        .ReportingDefectsAsync(defect => _log.Died("Retention", defect), cancellationToken);
 
     /// <summary>Releases its instruments. After <see cref="RunAsync"/> has ended.</summary>
     public void Dispose() => _log.Dispose();

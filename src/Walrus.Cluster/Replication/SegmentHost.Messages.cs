@@ -46,7 +46,6 @@ public sealed partial class SegmentHost
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)
     {
-        ArgumentNullException.ThrowIfNull(peer);
         if (lane == ClusterChannels.Replication.Lane)
         {
             foreach ((_, SegmentLeader leader) in _led)

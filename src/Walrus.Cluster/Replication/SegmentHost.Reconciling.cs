@@ -20,7 +20,6 @@ public sealed partial class SegmentHost
     /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
-        ArgumentNullException.ThrowIfNull(state);
         if (Volatile.Read(ref _running) is not { } running || state.Cluster == ClusterId.None || ReferenceEquals(state, _known) || state.Version < _known.Version)
         {
             return;

@@ -34,7 +34,6 @@ public sealed partial class SegmentHost : ISealedCopies
     /// <inheritdoc/>
     public void MarkDamaged(SegmentId segment, StorageException damage)
     {
-        ArgumentNullException.ThrowIfNull(damage);
         if (damage is not StoreCorruptException || FindCopy(segment) is not { SealedEnd: not null } copy || !copy.TryMarkDamaged(damage))
         {
             return;

@@ -37,8 +37,6 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     /// <param name="options">What else it has to know.</param>
     public SegmentHost(LogEngine engine, NodeLife own, SegmentHostOptions options)
     {
-        ArgumentNullException.ThrowIfNull(engine);
-        ArgumentNullException.ThrowIfNull(options);
         _engine = engine;
         _own = own;
         _options = options;
@@ -59,7 +57,6 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     /// </summary>
     public void RegisterWith(PeerServices services)
     {
-        ArgumentNullException.ThrowIfNull(services);
         services.OnMessage(ClusterChannels.Replication, ReplicationCodec.AppendKind, this)
             .OnMessage(ClusterChannels.Replication, ReplicationCodec.AnswerKind, this)
             .Observe(this);
@@ -70,7 +67,6 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     /// <exception cref="InvalidDataException">The store's notes about copies are damaged or a newer version's.</exception>
     public async Task StartAsync(PeerNetwork network, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(network);
         if (_running is not null)
         {
             throw new InvalidOperationException("A host starts once.");

@@ -54,7 +54,6 @@ public static class RolloverPolicy
     /// </summary>
     public static bool HasHeir(IClusterView view, PartitionId partition)
     {
-        ArgumentNullException.ThrowIfNull(view);
         ClusterMetadata state = view.State;
         if (state.FindTopic(partition.Topic) is not { } topic)
         {

@@ -24,57 +24,36 @@ internal sealed partial class Scrubber(NodeId node, ISealedCopies copies, ScrubO
     /// <summary>Scrubs until the token is cancelled; ends at once when scrubbing is off.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="Exception">A defect; logged.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        long start = time.GetTimestamp();
-        try
-        {
-            while (options.IsOn)
-            {
-                TimeSpan wait = _plan.Wait(time.GetElapsedTime(start));
-                if (wait > TimeSpan.Zero)
-                {
-                    await Task.Delay(wait < Limits.ScrubPauseMax ? wait : Limits.ScrubPauseMax, time, cancellationToken);
-                    continue;
-                }
-
-                if (_plan.IsRoundOver)
-                {
-                    await BeginAsync(start, cancellationToken);
-                }
-
-                if (_plan.Next() is { } segment)
-                {
-                    await ScrubAsync(segment, cancellationToken);
-                    if (_plan.IsRoundOver)
-                    {
-                        _counted.Rounds.Add(1);
-                        LogRound();
-                    }
-                }
-            }
-        }
-        catch (Exception defect) when (defect is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
-        {
-            LogDied(defect);
-            throw;
-        }
-    }
+    public Task RunAsync(CancellationToken cancellationToken) => ScrubAllAsync(cancellationToken).ReportingDefectsAsync(LogDied, cancellationToken);
 
     /// <summary>Releases its instruments. After <see cref="RunAsync"/> has ended.</summary>
     public void Dispose() => _counted.Meter.Dispose();
 
-    /// <summary>Begins a round when there is something to scrub; else waits for a moment.</summary>
-    private async Task BeginAsync(long start, CancellationToken cancellationToken)
+    /// <summary>Takes one copy after another; a round begins when it is due and there is something to scrub.</summary>
+    private async Task ScrubAllAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<SegmentId> round = copies.Sealed;
-        if (round.Count == 0)
+        long start = time.GetTimestamp();
+        while (options.IsOn)
         {
-            await Task.Delay(options.Every < Limits.ScrubPauseMax ? options.Every : Limits.ScrubPauseMax, time, cancellationToken);
-        }
-        else
-        {
-            _plan.Begin(round, chance.NextDouble(), time.GetElapsedTime(start));
+            TimeSpan wait = _plan.Wait(time.GetElapsedTime(start));
+            if (_plan.Next() is { } segment)
+            {
+                await ScrubAsync(segment, cancellationToken);
+                if (_plan.IsRoundOver)
+                {
+                    _counted.Rounds.Add(1);
+                    LogRound();
+                }
+            }
+            else if (wait == TimeSpan.Zero && copies.Sealed is { Count: > 0 } round)
+            {
+                _plan.Begin(round, chance.NextDouble(), time.GetElapsedTime(start));
+            }
+            else
+            {
+                wait = wait > TimeSpan.Zero ? wait : options.Every;
+                await Task.Delay(wait < Limits.ScrubPauseMax ? wait : Limits.ScrubPauseMax, time, cancellationToken);
+            }
         }
     }
 

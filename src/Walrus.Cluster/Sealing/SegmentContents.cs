@@ -18,10 +18,11 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
             return command;
         }
 
-        using CancellationTokenSource patience = new(Limits.SealStragglerPatience, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         ContentRequest request = new(new SegmentId(command.Partition, command.Segment));
-        CopyContent?[] answers = await Task.WhenAll(segment.Replicas.Nodes.Where(node => node == view.Own.Node || view.IsLive(node)).Select(node => AskAsync(node, request, either.Token)));
+        NodeId[] asked = [.. segment.Replicas.Nodes.Where(node => node == view.Own.Node || view.IsLive(node))];
+        var answers = new CopyContent?[asked.Length];
+        _ = await time.WithinAsync(
+            Limits.SealStragglerPatience, token => Task.WhenAll(asked.Select(async (node, i) => answers[i] = await peers.DescribeAsync(node, request, token))), cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         return Describe(command, segment.Base, [.. answers.OfType<CopyContent>()]);
     }
@@ -39,17 +40,5 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
         CopyContent? whole = copies.Where(copy => copy.End == command.End).Select(copy => (CopyContent?)copy).FirstOrDefault();
         long holes = whole is { } counted ? Math.Clamp(command.End - start - counted.Entries, 0, command.End - start - 1) : 0;
         return command with { Holes = holes, Facts = new SegmentFacts(whole?.Bytes, middle) };
-    }
-
-    private async Task<CopyContent?> AskAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await peers.DescribeAsync(node, request, cancellationToken);
-        }
-        catch (OperationCanceledException)
-        {
-            return null; // The caller looks whose end it is.
-        }
     }
 }

@@ -8,7 +8,7 @@ internal sealed class RepairProgress
 {
     private readonly Lock _gate = new();
     private bool _isIdle = true;
-    private int _waitingMoves;
+    private volatile int _waitingMoves;
     private int _underWay;
     private long _done;
     private long _bytes;
@@ -49,13 +49,7 @@ internal sealed class RepairProgress
     }
 
     /// <summary>So many moves of segments to other nodes are decided and not begun.</summary>
-    public void Planned(int moves)
-    {
-        lock (_gate)
-        {
-            _waitingMoves = moves;
-        }
-    }
+    public void Planned(int moves) => _waitingMoves = moves;
 
     /// <summary>There is nothing to do: what is done from the next beginning on counts anew.</summary>
     public void Rested()

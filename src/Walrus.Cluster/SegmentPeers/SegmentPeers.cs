@@ -23,8 +23,6 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     /// <summary>Serves the copies of <paramref name="replicas"/>.</summary>
     public SegmentPeers(IClusterView view, ISegmentReplicas replicas, TimeProvider time, ILoggerFactory loggers)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        ArgumentNullException.ThrowIfNull(replicas);
         _own = view.Own.Node;
         _left = _leaving.Token;
         Log = ReadLog.Of(_own, loggers);
@@ -47,7 +45,6 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     /// <summary>Registers what this node does for others.</summary>
     public void RegisterWith(PeerServices services)
     {
-        ArgumentNullException.ThrowIfNull(services);
         Register(services, ClusterChannels.Reading, _reads,
             SegmentMessages.Read, SegmentMessages.Wait, SegmentMessages.Size, SegmentMessages.Report, SegmentMessages.Ages, SegmentMessages.Time);
         Register(services, ClusterChannels.Sealing, _seals,

@@ -27,7 +27,6 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     /// <summary>Follows this node's store, and sends nothing before <see cref="RunAsync"/>.</summary>
     public FullDisks(LogEngine engine, NodeId own, TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(engine);
         _engine = engine;
         _own = own;
         _time = time;
@@ -47,11 +46,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
         life.Node == _own ? _engine.IsDiskFull : Volatile.Read(ref _others).TryGetValue(life.Node, out Incarnation said) && said >= life.Incarnation;
 
     /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
-    public void RegisterWith(PeerServices services)
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        services.OnMessage(ClusterChannels.Notices, Kind, this).Observe(this);
-    }
+    public void RegisterWith(PeerServices services) => services.OnMessage(ClusterChannels.Notices, Kind, this).Observe(this);
 
     /// <summary>From here on others are told by <paramref name="network"/>. Once.</summary>
     public void Join(PeerNetwork network) => _network = network;

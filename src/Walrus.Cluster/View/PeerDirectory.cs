@@ -29,7 +29,6 @@ public sealed class PeerDirectory(NodeId own, PeerNetwork network, Func<NodeId, 
     /// <summary>Makes the links as <paramref name="state"/> says. Nodes that it does not know are left alone: it may be old.</summary>
     public void Reconcile(ClusterMetadata state)
     {
-        ArgumentNullException.ThrowIfNull(state);
         if (state.Level != _level)
         {
             _level = state.Level;

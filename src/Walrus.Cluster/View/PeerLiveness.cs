@@ -20,7 +20,6 @@ public sealed class PeerLiveness : IPeerObserver
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)
     {
-        ArgumentNullException.ThrowIfNull(peer);
         if (lane == PeerLane.Urgent && ImmutableInterlocked.Update(ref _live, static (live, peer) => live.SetItem(peer.Node, peer.Incarnation), peer))
         {
             Changed?.Invoke(this, EventArgs.Empty);

@@ -32,18 +32,12 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
     internal TimeSpan Timeout { get; init; } = Limits.ForwardTimeout;
 
     /// <summary>Adds what this node does for others to the services of a network that has not started.</summary>
-    public void RegisterWith(PeerServices services)
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        services.OnRequest(channel, ProposalKind, _service).OnRequest(channel, ReadKind, _service);
-    }
+    public void RegisterWith(PeerServices services) => services.OnRequest(channel, ProposalKind, _service).OnRequest(channel, ReadKind, _service);
 
     /// <summary>From here on this node's host is <paramref name="host"/>, and the others are reached by <paramref name="network"/>. Once.</summary>
     /// <exception cref="ArgumentException">The network's frames are too small.</exception>
     public void Join(PeerNetwork network, RaftHost host)
     {
-        ArgumentNullException.ThrowIfNull(network);
-        ArgumentNullException.ThrowIfNull(host);
         int bytesMax = Math.Max(ForwardFormat.RequestHeadBytes + Limits.ProposalBytesMax, ForwardFormat.AnswerHeadBytes + Limits.ForwardAnswerBytesMax);
         if (network.Options.FrameBytesMax < bytesMax)
         {

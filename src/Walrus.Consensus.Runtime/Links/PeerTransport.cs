@@ -35,8 +35,6 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
     /// <exception cref="ArgumentException">The network's frames are too small for the largest message.</exception>
     public void Join(PeerNetwork network, RaftHost host)
     {
-        ArgumentNullException.ThrowIfNull(network);
-        ArgumentNullException.ThrowIfNull(host);
         if (network.Options.FrameBytesMax < Limits.MessageBytesMax)
         {
             throw new ArgumentException($"Raft's messages need frames of {Limits.MessageBytesMax} bytes; these have {network.Options.FrameBytesMax}.", nameof(network));

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
 
@@ -16,8 +17,7 @@ internal sealed class Inbox
         Channel.CreateBounded<HostRequest>(new BoundedChannelOptions(Limits.RaftRequestsMax) { SingleReader = true });
 
     private readonly WakeSignal _signal = new(); // However often it is raised, the loop wakes once and then looks at everything.
-    private readonly Lock _gate = new();
-    private readonly HashSet<NodeId> _unreachable = [];
+    private ImmutableHashSet<NodeId> _unreachable = [];
     private long _messageBytes;
     private int _ticks;
     private volatile bool _isClosed;
@@ -65,15 +65,8 @@ internal sealed class Inbox
     /// <summary>The link to <paramref name="node"/> lost messages.</summary>
     public void AddUnreachable(NodeId node)
     {
-        lock (_gate)
-        {
-            // The core ignores non-members, and the set stays small.
-            if (_unreachable.Count < Limits.MembersMax)
-            {
-                _ = _unreachable.Add(node);
-            }
-        }
-
+        // The core ignores non-members, and the set stays small.
+        _ = ImmutableInterlocked.Update(ref _unreachable, nodes => nodes.Count < Limits.MembersMax ? nodes.Add(node) : nodes);
         Wake();
     }
 
@@ -111,15 +104,7 @@ internal sealed class Inbox
     public int TakeTicks() => Interlocked.Exchange(ref _ticks, 0);
 
     /// <summary>Nodes reported since the last call; empty in nearly all cases.</summary>
-    public NodeId[] TakeUnreachable()
-    {
-        lock (_gate)
-        {
-            NodeId[] nodes = [.. _unreachable];
-            _unreachable.Clear();
-            return nodes;
-        }
-    }
+    public NodeId[] TakeUnreachable() => Interlocked.Exchange(ref _unreachable, []) is { IsEmpty: false } nodes ? [.. nodes.Order()] : [];
 
     private static long BytesOf(Message message) => message switch
     {

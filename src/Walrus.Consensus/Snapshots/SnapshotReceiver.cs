@@ -77,19 +77,12 @@ internal sealed class SnapshotReceiver(NodeContext parts)
             parts.Log.Install(snapshot);
         }
 
-        if (parts.Standing.Role == Role.Follower && !parts.Standing.Leader.IsNone)
-        {
-            Answer(snapshot, isInstalled);
-        }
-    }
-
-    private void Answer(Snapshot snapshot, bool isInstalled)
-    {
-        if (isInstalled)
+        bool hasLeader = parts.Standing.Role == Role.Follower && !parts.Standing.Leader.IsNone;
+        if (hasLeader && isInstalled)
         {
             AnswerInstalled(parts.Standing.Leader);
         }
-        else
+        else if (hasLeader)
         {
             AnswerNext(parts.Standing.Leader, snapshot);
         }

@@ -48,12 +48,7 @@ internal sealed class LiveConnections : IDisposable
 
     private void Sweep()
     {
-        if (!_sweeping.TryEnter())
-        {
-            return; // The other timer's look is under way.
-        }
-
-        try
+        lock (_sweeping)
         {
             long now = _time.GetTimestamp();
             TimeSpan until = _time.GetElapsedTime(now, Sweep(now));
@@ -61,10 +56,6 @@ internal sealed class LiveConnections : IDisposable
             {
                 _between.Change(until > Limits.PeerSweepInterval ? until : Limits.PeerSweepInterval, Timeout.InfiniteTimeSpan);
             }
-        }
-        finally
-        {
-            _sweeping.Exit();
         }
     }
 

@@ -6,8 +6,8 @@ namespace Walrus.Peers;
 /// </summary>
 internal sealed class QueueAccount(int itemsMax, long bytesMax)
 {
-    /// <summary>Items that wait.</summary>
-    public int Items { get; private set; }
+    /// <summary>Items that wait. May be read without the guard.</summary>
+    public int Items { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Their bytes.</summary>
     public long Bytes { get; private set; }
@@ -20,8 +20,7 @@ internal sealed class QueueAccount(int itemsMax, long bytesMax)
             return false;
         }
 
-        Items++;
-        Bytes += bytes;
+        Force(bytes);
         return true;
     }
 

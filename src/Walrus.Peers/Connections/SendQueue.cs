@@ -31,16 +31,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     }
 
     /// <summary>Frames that wait or are being written.</summary>
-    public int Frames
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _account.Items;
-            }
-        }
-    }
+    public int Frames => _account.Items;
 
     /// <summary>
     /// Queues a frame if there is room now. <paramref name="isForced"/>: also without room, for frames whose number is bounded by other means.

@@ -17,7 +17,6 @@ public readonly record struct PeerAddress
     /// </exception>
     public PeerAddress(string host, int port)
     {
-        ArgumentNullException.ThrowIfNull(host);
         if (!IsValid(host, port))
         {
             throw new ArgumentException($"'{host}', port {port}, is not a valid peer address.", nameof(host));

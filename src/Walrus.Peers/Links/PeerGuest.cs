@@ -20,8 +20,6 @@ public sealed class PeerGuest
     /// <exception cref="ArgumentException">An option is out of range, or the identity is that of a node.</exception>
     public PeerGuest(PeerOptions options, IConnectionFactory connections, TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        ArgumentNullException.ThrowIfNull(time);
         options.CheckBounds();
         if (!options.Identity.Node.IsNone || options.Identity.Incarnation.Value != 0 || options.Identity.Cluster != ClusterId.None)
         {
@@ -41,7 +39,6 @@ public sealed class PeerGuest
     public async Task<(PeerAnswer Answer, PeerIdentity? Member)> AskAsync(
         PeerAddress member, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, Action<HandshakeRefusal, string> unreached, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(unreached);
         using PeerContext context = new(_options, new PeerServices(), _time, NullLogger.Instance);
         (DialledConnection? connection, Verdict verdict) = await new Dialler(_connections, context).ConnectAsync(member, NodeId.None, channel.Lane, cancellationToken);
         if (connection is null)

@@ -33,16 +33,8 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
     /// <summary>Completes when everything was handled, or the inbox was closed. The reader's own method, too.</summary>
     public async ValueTask EmptyAsync()
     {
-        while (true)
+        while (_account.Items > 0 && !_isClosed)
         {
-            lock (_gate)
-            {
-                if (_account.Items == 0 || _isClosed)
-                {
-                    return;
-                }
-            }
-
             await _taken.WaitAsync();
         }
     }

@@ -34,7 +34,6 @@ public sealed class PeerServices
     /// <exception cref="InvalidOperationException">The network has started.</exception>
     public PeerServices Observe(IPeerObserver observer)
     {
-        ArgumentNullException.ThrowIfNull(observer);
         ThrowIfClosed();
         _observers.Add(observer);
         return this;
@@ -50,11 +49,6 @@ public sealed class PeerServices
     private PeerServices Add(PeerChannel channel, MessageKind kind, Registration registration)
     {
         ThrowIfClosed();
-        if (registration is { Message: null, Request: null })
-        {
-            throw new ArgumentNullException(nameof(registration), "There is no handler.");
-        }
-
         return _open.TryAdd((channel.Number, kind.Value), registration)
             ? this
             : throw new InvalidOperationException($"Channel {channel}, kind {kind} has a handler already.");

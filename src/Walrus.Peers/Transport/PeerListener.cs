@@ -9,23 +9,15 @@ namespace Walrus.Peers;
 /// The peer port, with a life of its own: it stands before there is a network, so that a port that was taken from the free ones can be
 /// advertised, and it ends after the clients' ports, because requests of theirs that are under way need the other nodes.
 /// </summary>
-public sealed partial class PeerListener : IAsyncDisposable
+/// <remarks>Binds a TCP port; connections wait for <see cref="Serve"/>.</remarks>
+/// <exception cref="System.Net.Sockets.SocketException">The address is in use or not of this machine.</exception>
+public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time, ILoggerFactory loggers) : IAsyncDisposable
 {
-    private readonly SocketListener _listener;
-    private readonly TimeProvider _time;
-    private readonly ILogger _log;
+    private readonly SocketListener _listener = new(SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint), Limits.PeerReadBytesMax);
+    private readonly ILogger _log = loggers.CreateLogger<PeerListener>();
     private readonly Occupancy _serving = new(int.MaxValue); // The network bounds them.
     private Task _accepting = Task.CompletedTask;
     private PeerNetwork? _network;
-
-    /// <summary>Binds a TCP port; connections wait for <see cref="Serve"/>.</summary>
-    /// <exception cref="System.Net.Sockets.SocketException">The address is in use or not of this machine.</exception>
-    public PeerListener(IPEndPoint endPoint, TimeProvider time, ILoggerFactory loggers)
-    {
-        _listener = new SocketListener(SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint), Limits.PeerReadBytesMax);
-        _time = time;
-        _log = loggers.CreateLogger<PeerListener>();
-    }
 
     /// <summary>What was bound: port 0 has become a real one.</summary>
     public IPEndPoint EndPoint => (IPEndPoint)_listener.EndPoint;
@@ -36,7 +28,6 @@ public sealed partial class PeerListener : IAsyncDisposable
     /// </summary>
     public void Serve(PeerNetwork network)
     {
-        ArgumentNullException.ThrowIfNull(network);
         bool isFirst = Volatile.Read(ref _network) is null;
         Volatile.Write(ref _network, network);
         if (isFirst)
@@ -55,7 +46,7 @@ public sealed partial class PeerListener : IAsyncDisposable
         await _accepting;
         try
         {
-            await _serving.CloseAsync().WaitAsync(Limits.PeerDrainMax, _time);
+            await _serving.CloseAsync().WaitAsync(Limits.PeerDrainMax, time);
         }
         catch (TimeoutException)
         {
@@ -85,7 +76,7 @@ public sealed partial class PeerListener : IAsyncDisposable
         try
         {
             await network.AcceptAsync(connection); // Never fails.
-            await ConnectionEnding.CloseAsync(connection, isOrderly: true, _time);
+            await ConnectionEnding.CloseAsync(connection, isOrderly: true, time);
         }
         finally
         {

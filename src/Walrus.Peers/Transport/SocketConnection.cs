@@ -21,7 +21,6 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     /// <summary>Takes over <paramref name="socket"/>, which is connected. <paramref name="number"/> names the connection in logs.</summary>
     public SocketConnection(Socket socket, int readAheadBytes, long number = 0)
     {
-        ArgumentNullException.ThrowIfNull(socket);
         Stream = new NetworkStream(socket, ownsSocket: true);
         _readAheadBytes = readAheadBytes;
         ConnectionId = number.ToString(CultureInfo.InvariantCulture);

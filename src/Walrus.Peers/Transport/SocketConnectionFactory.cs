@@ -11,7 +11,6 @@ public sealed class SocketConnectionFactory : IConnectionFactory
     /// <exception cref="SocketException">The name does not resolve, or nothing listens there, or the network does not lead there.</exception>
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(endpoint);
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {

@@ -16,7 +16,6 @@ public sealed class SocketListener : IConnectionListener
     /// <summary>Takes over a socket that is bound, and listens at it.</summary>
     public SocketListener(Socket bound, int readAheadBytes)
     {
-        ArgumentNullException.ThrowIfNull(bound);
         _socket = bound;
         _readAheadBytes = readAheadBytes;
         EndPoint = bound.LocalEndPoint!;

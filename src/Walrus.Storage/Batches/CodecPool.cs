@@ -19,24 +19,20 @@ internal sealed class CodecPool<T>(Func<T> make) : IDisposable
     /// <summary>Gives back what <see cref="Take"/> gave.</summary>
     public void Return(T used)
     {
-        if (_isDisposed || _kept.Count >= Limits.CodecContextsKept)
-        {
-            used.Dispose();
-            return;
-        }
-
         _kept.Enqueue(used);
-        if (_isDisposed)
-        {
-            Dispose();
-        }
+        Trim();
     }
 
     /// <summary>Lets go of what is kept.</summary>
     public void Dispose()
     {
         _isDisposed = true;
-        while (_kept.TryDequeue(out T? kept))
+        Trim();
+    }
+
+    private void Trim()
+    {
+        while (_kept.Count > (_isDisposed ? 0 : Limits.CodecContextsKept) && _kept.TryDequeue(out T? kept))
         {
             kept.Dispose();
         }

@@ -12,11 +12,5 @@ internal sealed class Codecs : IDisposable
     public ICodec? Find(CompressionCode code) => _byCode[(int)code];
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        foreach (ICodec? codec in _byCode)
-        {
-            (codec as IDisposable)?.Dispose();
-        }
-    }
+    public void Dispose() => Array.ForEach(_byCode, static codec => (codec as IDisposable)?.Dispose());
 }

@@ -68,55 +68,17 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 
     /// <summary>Adds an entry without key and headers; copies <paramref name="value"/>.</summary>
     /// <exception cref="EntryTooLargeException">The batch would pass <see cref="Limits.BatchBytesMax"/> or <see cref="Limits.BatchEntriesMax"/>.</exception>
-    public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> value)
-    {
-        long timestampDelta = TimestampDelta(timestamp);
-        long body = 1L + VarInt.Length(timestampDelta) + VarInt.Length(Count) + 1 + BytesWithLength(value.Length) + 1;
-        SpanWriter writer = BeginEntry(body, timestampDelta);
-        writer.VarInt(NullLength);
-        writer.VarInt(value.Length);
-        writer.Bytes(value);
-        writer.VarInt(0);
-        EndEntry(writer, timestamp);
-    }
+    public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> value) => Add(timestamp, hasKey: false, default, value, headers: null);
 
     /// <summary>Adds an entry with a key and without headers; copies both.</summary>
     /// <exception cref="EntryTooLargeException">As above.</exception>
-    public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
-    {
-        long timestampDelta = TimestampDelta(timestamp);
-        long body = 1L + VarInt.Length(timestampDelta) + VarInt.Length(Count) + BytesWithLength(key.Length) + BytesWithLength(value.Length) + 1;
-        SpanWriter writer = BeginEntry(body, timestampDelta);
-        writer.VarInt(key.Length);
-        writer.Bytes(key);
-        writer.VarInt(value.Length);
-        writer.Bytes(value);
-        writer.VarInt(0);
-        EndEntry(writer, timestamp);
-    }
+    public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Add(timestamp, hasKey: true, key, value, headers: null);
 
     /// <summary>Adds <paramref name="entry"/> with all it has, at <paramref name="defaultTimestamp"/> when it has no time of its own; copies.</summary>
     /// <exception cref="EntryTooLargeException">As above, or more headers than <see cref="Limits.EntryHeadersMax"/>.</exception>
     /// <exception cref="ArgumentException">A header's name is null or has an unpaired surrogate, which UTF-8 cannot say.</exception>
-    public void Add(EntryTimestamp defaultTimestamp, in NewEntry entry)
-    {
-        EntryTimestamp timestamp = entry.Timestamp ?? defaultTimestamp;
-        if (entry.Key is null && entry.Headers is null or { Count: 0 })
-        {
-            Add(timestamp, entry.Value.Span);
-            return;
-        }
-
-        long timestampDelta = TimestampDelta(timestamp);
-        long body = 1L + VarInt.Length(timestampDelta) + VarInt.Length(Count)
-            + BytesWithLength(entry.Key?.Length) + BytesWithLength(entry.Value.Length) + HeadersBytes(entry.Headers);
-        SpanWriter writer = BeginEntry(body, timestampDelta);
-        WriteOptional(ref writer, entry.Key);
-        writer.VarInt(entry.Value.Length);
-        writer.Bytes(entry.Value.Span);
-        WriteHeaders(ref writer, entry.Headers);
-        EndEntry(writer, timestamp);
-    }
+    public void Add(EntryTimestamp defaultTimestamp, in NewEntry entry) =>
+        Add(entry.Timestamp ?? defaultTimestamp, entry.Key.HasValue, entry.Key.GetValueOrDefault().Span, entry.Value.Span, entry.Headers);
 
     /// <summary>
     /// Completes header, Kafka's checksum and frame, and returns the whole record without padding. The span is this builder's memory: valid
@@ -182,7 +144,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         _end = EmptyBytes;
         if (_buffer.Length > Limits.BatchBufferBytesKept)
         {
-            Return();
+            PooledBytes.Return(ref _buffer, pool);
         }
     }
 
@@ -190,7 +152,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     public void Dispose()
     {
         Reset();
-        Return();
+        PooledBytes.Return(ref _buffer, pool);
         _isDisposed = true;
     }
 
@@ -225,19 +187,28 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
             string name = headers![i].Name;
             writer.VarInt(StrictUtf8.GetByteCount(name));
             writer.Advance(StrictUtf8.GetBytes(name, writer.Rest));
-            WriteOptional(ref writer, headers[i].Value);
+            WriteOptional(ref writer, headers[i].Value.HasValue, headers[i].Value.GetValueOrDefault().Span);
         }
     }
 
-    private static void WriteOptional(ref SpanWriter writer, ReadOnlyMemory<byte>? bytes)
+    private static void WriteOptional(ref SpanWriter writer, bool isPresent, ReadOnlySpan<byte> bytes)
     {
-        writer.VarInt(bytes?.Length ?? NullLength);
-        writer.Bytes(bytes.GetValueOrDefault().Span);
+        writer.VarInt(isPresent ? bytes.Length : NullLength);
+        writer.Bytes(bytes);
+    }
+
+    private void Add(EntryTimestamp timestamp, bool hasKey, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, IReadOnlyList<EntryHeader>? headers)
+    {
+        long timestampDelta = Count == 0 ? 0 : unchecked(timestamp.UnixMilliseconds - _baseTimestamp.UnixMilliseconds);
+        long fields = BytesWithLength(hasKey ? key.Length : null) + BytesWithLength(value.Length) + (headers is null ? 1 : HeadersBytes(headers));
+        SpanWriter writer = BeginEntry(1L + VarInt.Length(timestampDelta) + VarInt.Length(Count) + fields, timestampDelta);
+        WriteOptional(ref writer, hasKey, key);
+        WriteOptional(ref writer, isPresent: true, value);
+        WriteHeaders(ref writer, headers);
+        EndEntry(writer, timestamp);
     }
 
     // Differences wrap around, here and in the reader alike, so that even the most distant times come back as they were.
-    private long TimestampDelta(EntryTimestamp timestamp) =>
-        Count == 0 ? 0 : unchecked(timestamp.UnixMilliseconds - _baseTimestamp.UnixMilliseconds);
 
     /// <summary>Makes room for an entry of <paramref name="body"/> bytes and writes what all entries begin with.</summary>
     private SpanWriter BeginEntry(long body, long timestampDelta)
@@ -256,7 +227,8 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 
         if (end > _buffer.Length)
         {
-            Grow((int)end);
+            int bytes = Math.Max(Math.Max((int)end, BufferBytesFirst), Math.Min(_buffer.Length * 2, RecordFrame.RecordBytesMax));
+            PooledBytes.Grow(ref _buffer, bytes, Count == 0 ? 0 : _end, pool);
         }
 
         SpanWriter writer = new(_buffer.AsSpan(_end, (int)end - _end));
@@ -286,23 +258,6 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 
         _end += writer.Written;
         Count++;
-    }
-
-    private void Grow(int bytesMin)
-    {
-        byte[] larger = pool.Rent(Math.Max(Math.Max(bytesMin, BufferBytesFirst), Math.Min(_buffer.Length * 2, RecordFrame.RecordBytesMax)));
-        _buffer.AsSpan(0, Count == 0 ? 0 : _end).CopyTo(larger);
-        Return();
-        _buffer = larger;
-    }
-
-    private void Return()
-    {
-        if (_buffer.Length > 0)
-        {
-            pool.Return(_buffer);
-            _buffer = [];
-        }
     }
 
     /// <summary>A state of a builder to go back to.</summary>

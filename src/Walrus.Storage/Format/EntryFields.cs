@@ -46,16 +46,7 @@ internal static class EntryFields
     }
 
     /// <summary>A copy of a field that may be null.</summary>
-    public static ReadOnlyMemory<byte>? ToOptional(bool isPresent, ReadOnlySpan<byte> bytes)
-    {
-        // Not "isPresent ? bytes : null": that null would become an empty byte array first, and a field that is there.
-        if (!isPresent)
-        {
-            return null;
-        }
-
-        return bytes.ToArray();
-    }
+    public static ReadOnlyMemory<byte>? ToOptional(bool isPresent, ReadOnlySpan<byte> bytes) => isPresent ? bytes.ToArray() : default(ReadOnlyMemory<byte>?);
 
     /// <summary>Copies headers that <see cref="AreHeaders"/> has accepted. Bytes of a name that are no UTF-8 become U+FFFD.</summary>
     public static IReadOnlyList<EntryHeader> ToHeaders(ReadOnlySpan<byte> bytes, int count)

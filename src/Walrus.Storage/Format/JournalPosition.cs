@@ -39,11 +39,7 @@ internal readonly record struct JournalPosition(Generation Generation, int Offse
     }
 
     /// <summary>Orders by generation, then offset.</summary>
-    public int CompareTo(JournalPosition other)
-    {
-        int byGeneration = Generation.CompareTo(other.Generation);
-        return byGeneration != 0 ? byGeneration : Offset.CompareTo(other.Offset);
-    }
+    public int CompareTo(JournalPosition other) => Generation == other.Generation ? Offset.CompareTo(other.Offset) : Generation.CompareTo(other.Generation);
 
     /// <summary>Generation and offset, for messages.</summary>
     public override string ToString() => $"{Generation}:{Offset}";

@@ -72,15 +72,16 @@ internal sealed partial class Committer : IDisposable
     /// Queues work; the order of calls is the order in the journal. Nothing happens to it before <see cref="Kick"/> or another's group.
     /// After <see cref="Stop"/> the work fails at once.
     /// </summary>
-    public void Add(StagedWork work)
+    public void Add(StagedWork work, bool isUrgent = false)
     {
         lock (_queueGate)
         {
             if (!_isStopped)
             {
                 _hasQueued = true;
-                _barriers += work.IsBarrier ? 1 : 0;
-                _queue.Add(work);
+                _hasUrgent |= isUrgent;
+                _barriers += work.IsBarrier && !isUrgent ? 1 : 0;
+                (isUrgent ? _urgent : _queue).Add(work);
                 return;
             }
         }
@@ -141,19 +142,8 @@ internal sealed partial class Committer : IDisposable
     /// <summary>Queues work that makes room in the ring: it goes before all other and may use the reserve of the current file.</summary>
     public void EnqueueUrgent(StagedWork work)
     {
-        lock (_queueGate)
-        {
-            if (!_isStopped)
-            {
-                _hasQueued = true;
-                _hasUrgent = true;
-                _urgent.Add(work);
-                _worker.Wake();
-                return;
-            }
-        }
-
-        work.Fail(new EngineClosedException());
+        Add(work, isUrgent: true);
+        _worker.Wake();
     }
 
     /// <summary>The ring has a file ready (null), or cannot make one for the given reason: then what waits for room fails with it.</summary>
@@ -194,8 +184,7 @@ internal sealed partial class Committer : IDisposable
     {
         lock (_queueGate)
         {
-            _isStopped = _queue.Count == 0 && _urgent.Count == 0 && _pending.Count == 0;
-            return _isStopped;
+            return _isStopped = !HasWork();
         }
     }
 

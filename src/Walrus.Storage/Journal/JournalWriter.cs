@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 using Walrus.Storage.Telemetry;
@@ -22,10 +23,9 @@ internal sealed class JournalWriter(
     private readonly OpenBatchNote _note = new(stage);
     private readonly int _reserveBytes = ReserveBytes(ring.FilesEverMax, ring.FileBytes);
     private readonly int _freeingReserveBytes = FreeingReserveBytes(ring.FileBytes);
-    private readonly Lock _dirtyGate = new();
     private readonly Lock _flushGate = new();
     private Exception? _failedFlush;
-    private readonly List<JournalFile> _dirty = [];
+    private ImmutableList<JournalFile> _dirty = [];
     private int _next;
     private ulong _flushedTo;
     private JournalFile? _current;
@@ -215,15 +215,7 @@ internal sealed class JournalWriter(
         {
             JournalFile current = Current;
             int staged = _next - current.Written;
-            if (staged == 0 || stage.IsKept || !current.File.LinksFlush || stage.Piece(current.Written, staged).Length < staged)
-            {
-                return false;
-            }
-
-            lock (_dirtyGate)
-            {
-                return _dirty.Count == 1;
-            }
+            return staged > 0 && !stage.IsKept && current.File.LinksFlush && stage.Piece(current.Written, staged).Length >= staged && Volatile.Read(ref _dirty).Count == 1;
         }
     }
 
@@ -286,11 +278,7 @@ internal sealed class JournalWriter(
             next.Append(record);
         }
 
-        lock (_dirtyGate)
-        {
-            _dirty.Add(next);
-        }
-
+        _ = ImmutableInterlocked.Update(ref _dirty, static (dirty, next) => dirty.Add(next), next);
         _next = next.End;
         stage.Restart(_next);
         Volatile.Write(ref _current, next);
@@ -346,10 +334,7 @@ internal sealed class JournalWriter(
         if (FlushedTo.Generation <= file.Generation)
         {
             FlushOnce(file);
-            lock (_dirtyGate)
-            {
-                _ = _dirty.Remove(file);
-            }
+            Forget(file);
         }
     }
 
@@ -392,23 +377,18 @@ internal sealed class JournalWriter(
     /// <exception cref="FlushFailedException">Final.</exception>
     public void FlushFiles()
     {
-        JournalFile[] files;
-        lock (_dirtyGate)
+        ImmutableList<JournalFile> files = Volatile.Read(ref _dirty);
+        for (int i = 0; i < files.Count; i++)
         {
-            files = [.. _dirty];
-        }
-
-        foreach (JournalFile file in files)
-        {
-            FlushOnce(file);
-        }
-
-        lock (_dirtyGate)
-        {
-            // The last one is still being written; the others take no more records, so one flush was enough.
-            _dirty.RemoveAll(file => file.Generation < files[^1].Generation);
+            FlushOnce(files[i]);
+            if (i < files.Count - 1)
+            {
+                Forget(files[i]); // It takes no more records, so one flush was enough.
+            }
         }
     }
+
+    private void Forget(JournalFile flushed) => ImmutableInterlocked.Update(ref _dirty, static (dirty, file) => dirty.Remove(file), flushed);
 
     /// <summary>How far back the newest headers lead: that of the generation that <paramref name="Began"/> last, and the one before.</summary>
     private sealed record Walk(Generation Began, Generation Oldest, Generation OldestBefore);

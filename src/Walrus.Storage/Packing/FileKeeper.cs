@@ -16,26 +16,16 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
     private readonly Queue<string> _cached = new();
 
     /// <summary>Writes the indexes of <paramref name="file"/>, durable with their directory entry but not yet published.</summary>
-    /// <exception cref="CheckpointTooLargeException">There are as many packs as the checkpoint can name.</exception>
     /// <exception cref="StorageException">The disk is full or failed. Nothing is left behind.</exception>
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs)
     {
         // First of all: the record that publishes the pack must never reach the disk before what the pack stands for.
         flusher.FlushFull(file);
         KeepCached(file);
-        catalog.TakePackRoom();
-        try
-        {
-            _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);
-            var header = new PackHeader(shelf.Identity, catalog.TakePack(), file.Generation) { KeptFile = number };
-            (PackPublishedBody body, PackReader reader) = shelf.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs));
-            return new WrittenPack(body, runs, reader);
-        }
-        catch (StorageException)
-        {
-            catalog.ReturnCheckpointRoom(CheckpointSize.OfPack);
-            throw;
-        }
+        _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);
+        var header = new PackHeader(shelf.Identity, catalog.TakePack(), file.Generation) { KeptFile = number };
+        (PackPublishedBody body, PackReader reader) = shelf.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs));
+        return new WrittenPack(body, runs, reader);
     }
 
     /// <summary>

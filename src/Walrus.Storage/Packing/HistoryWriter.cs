@@ -20,21 +20,30 @@ internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKe
     /// Writes what stands for <paramref name="file"/> from its publication on, durable but not yet published. Null when no entry lies there.
     /// </summary>
     /// <inheritdoc cref="Packer.Write"/>
-    public WrittenPack? Write(JournalFile file, Action rest)
+    /// <exception cref="CheckpointTooLargeException">There are as many packs as the checkpoint can name.</exception>
+    public WrittenPack? Write(JournalFile file, Action rest, bool isFull = true)
     {
         (PartitionLog Log, JournalRun Run)[] runs = [.. Packer.RunsIn(file, context.Catalog)];
-        return runs.Length == 0 ? null
-            : MayKeep && HistoryPolicy.Keeps(FactsOf(file, runs), bounds) ? keeper.Write(file, runs)
-            : packer.Write(file, runs, rest);
+        if (runs.Length == 0)
+        {
+            return null;
+        }
+
+        context.Catalog.TakePackRoom();
+        try
+        {
+            return isFull && MayKeep && HistoryPolicy.Keeps(FactsOf(file, runs), bounds) ? keeper.Write(file, runs) : packer.Write(file, runs, rest);
+        }
+        catch (StorageException)
+        {
+            context.Catalog.ReturnCheckpointRoom(CheckpointSize.OfPack);
+            throw;
+        }
     }
 
     /// <summary>The same for the newest file, which is not full: never kept, as the room behind its last record would be lost.</summary>
     /// <inheritdoc cref="Packer.Write"/>
-    public WrittenPack? WriteLast(JournalFile file)
-    {
-        (PartitionLog Log, JournalRun Run)[] runs = [.. Packer.RunsIn(file, context.Catalog)];
-        return runs.Length == 0 ? null : packer.Write(file, runs, static () => { });
-    }
+    public WrittenPack? WriteLast(JournalFile file) => Write(file, static () => { }, isFull: false);
 
     /// <summary>The publication of <paramref name="pack"/> is durable: readers find its entries there from now on.</summary>
     public void Adopt(WrittenPack pack)

@@ -16,7 +16,6 @@ internal sealed class JournalArchiver : IDisposable
     private readonly ITimer _retry;
     private volatile bool _stopping;
     private volatile bool _isPaused;
-    private bool _isRoomLacking;
     private bool _hasTime;
     private long _packedAt;
 
@@ -92,7 +91,6 @@ internal sealed class JournalArchiver : IDisposable
             }
 
             _context.Events.Watched?.Raise(new EngineEvent.RoomLacking(fault));
-            _isRoomLacking = true;
             _context.Committer.RoomChanged(noRoomBecause: fault);
             _isPaused = true;
             _ = _retry.Change(Limits.RoomRetryDelay, Timeout.InfiniteTimeSpan);
@@ -129,7 +127,11 @@ internal sealed class JournalArchiver : IDisposable
                 throw noRoom;
             }
 
-            ClearRoomLack();
+            if (_context.Committer.IsOutOfRoom)
+            {
+                _context.Committer.RoomChanged(noRoomBecause: null);
+            }
+
             if (_context.Reserve.Refusal is null)
             {
                 Ring.KeepSpare();
@@ -142,15 +144,20 @@ internal sealed class JournalArchiver : IDisposable
     /// <summary>Entries are refused before the volume is full, and taken again once there is space.</summary>
     private void LookForRoom()
     {
-        if (_context.Reserve.Look())
-        {
-            _context.Log.RoomChanged(_context.Reserve.Refusal?.Message);
-        }
-
+        bool hasChanged = _context.Reserve.Look();
         if (_context.Reserve.Refusal is { } refusal)
         {
+            if (hasChanged)
+            {
+                _context.Log.RoomLacks(refusal.Message);
+            }
+
             _context.Events.Watched?.Raise(new EngineEvent.RoomLacking(refusal));
             _ = _retry.Change(Limits.RoomRetryDelay, Timeout.InfiniteTimeSpan);
+        }
+        else if (hasChanged)
+        {
+            _context.Log.RoomIsBack();
         }
     }
 
@@ -161,7 +168,6 @@ internal sealed class JournalArchiver : IDisposable
         {
             if ((_context.Writer.IsNextWanted || _context.Committer.IsStarved) && !Ring.IsNextReady && Ring.TryPrepare())
             {
-                _isRoomLacking = false;
                 _context.Committer.RoomChanged(noRoomBecause: null);
             }
 
@@ -170,16 +176,6 @@ internal sealed class JournalArchiver : IDisposable
         catch (StorageException fault) when (fault.IsTransient)
         {
             return fault;
-        }
-    }
-
-    /// <summary>All work is done: what was in the way before must not be the reason for a later refusal.</summary>
-    private void ClearRoomLack()
-    {
-        if (_isRoomLacking)
-        {
-            _isRoomLacking = false;
-            _context.Committer.RoomChanged(noRoomBecause: null);
         }
     }
 

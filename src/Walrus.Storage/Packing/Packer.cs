@@ -21,11 +21,9 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
     /// <param name="file">A full one.</param>
     /// <param name="runs">What it holds (<see cref="RunsIn"/>), at least one.</param>
     /// <param name="rest">Called after each piece of <see cref="Limits.PackWriteBytes"/>; may take its time.</param>
-    /// <exception cref="CheckpointTooLargeException">There are as many packs as the checkpoint can name.</exception>
     /// <exception cref="StorageException">The disk is full or failed, or the journal file is damaged. Nothing is left behind.</exception>
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
     {
-        catalog.TakePackRoom();
         using Activity? activity = meter.Activities.Pack();
         try
         {
@@ -38,7 +36,6 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
         catch (StorageException fault)
         {
             _ = activity?.SetStatus(ActivityStatusCode.Error, fault.Message);
-            catalog.ReturnCheckpointRoom(CheckpointSize.OfPack);
             throw;
         }
     }

@@ -10,7 +10,7 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<Handle> _open = [];
-    private bool _isDisposed;
+    private volatile bool _isDisposed;
 
     /// <summary>A pack's file, of the length that it has now. It is opened when it is read, and again after it was closed for others.</summary>
     /// <exception cref="StorageException">It can not be opened.</exception>
@@ -23,32 +23,21 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
     /// <summary>Closes idle files now, and the others when their reads end. Later reads throw <see cref="ObjectDisposedException"/>.</summary>
     public void Dispose()
     {
-        lock (_gate)
-        {
-            _isDisposed = true;
-        }
-
+        _isDisposed = true;
         Close(keep: 0);
     }
 
     private void Close(int keep)
     {
-        List<IFile> closing = [];
         lock (_gate)
         {
             for (LinkedListNode<Handle>? node = _open.Last; node is not null && _open.Count > keep;)
             {
-                LinkedListNode<Handle>? before = node.Previous;
-                if (node.Value.TakeIdle() is { } idle)
-                {
-                    closing.Add(idle);
-                }
-
-                node = before;
+                Handle oldest = node.Value;
+                node = node.Previous;
+                oldest.CloseIfIdle();
             }
         }
-
-        closing.ForEach(file => file.Dispose());
     }
 
     private IFile Open(string path)
@@ -65,7 +54,7 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
         }
     }
 
-    /// <summary>One file: open, idle or not, or closed.</summary>
+    /// <summary>One file. It is opened and closed under the owner's gate, and read outside of it.</summary>
     private sealed class Handle(PackHandleCache owner, string path, long length) : IReadOnlyFile
     {
         private IFile? _file;
@@ -77,9 +66,11 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
 
         public long Length => length;
 
+        private bool IsDisposed => _isDisposed || owner._isDisposed;
+
         public int Read(long position, Span<byte> into)
         {
-            IFile file = Rent();
+            IFile file = Rent(opens: true) ?? throw new ObjectDisposedException(path);
             try
             {
                 return file.Read(position, into);
@@ -92,19 +83,11 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
 
         public void WillNeed(long position, long bytes)
         {
-            IFile? open;
-            lock (owner._gate)
-            {
-                open = _file;
-                _readers += open is null ? 0 : 1;
-            }
-
-            // A file that is closed is not opened for this.
-            if (open is not null)
+            if (Rent(opens: false) is { } file)
             {
                 try
                 {
-                    open.WillNeed(position, bytes);
+                    file.WillNeed(position, bytes);
                 }
                 finally
                 {
@@ -116,96 +99,54 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
         /// <summary>The pack is gone for good: reads in progress finish, later ones throw <see cref="ObjectDisposedException"/>.</summary>
         public void Dispose()
         {
-            IFile? idle;
             lock (owner._gate)
             {
                 _isDisposed = true;
-                idle = TakeIdle();
+                CloseIfIdle();
             }
-
-            idle?.Dispose();
         }
 
-        /// <summary>The open file, to be closed, when it is idle. Under the owner's gate.</summary>
-        public IFile? TakeIdle()
+        /// <summary>Under the owner's gate.</summary>
+        public void CloseIfIdle()
         {
-            if (_readers > 0 || _file is not { } idle)
+            if (_readers == 0 && _file is { } idle)
             {
-                return null;
+                owner._open.Remove(_node!);
+                _file = null;
+                idle.Dispose();
             }
-
-            owner._open.Remove(_node!);
-            _file = null;
-            _node = null;
-            return idle;
         }
 
-        private IFile Rent()
-        {
-            if (TryRent() is { } open)
-            {
-                return open;
-            }
-
-            IFile opened = owner.Open(path);
-            IFile? spare = null;
-            lock (owner._gate)
-            {
-                if (_isDisposed || owner._isDisposed)
-                {
-                    spare = opened;
-                }
-                else if (_file is not null)
-                {
-                    (spare, opened) = (opened, _file);
-                    _readers++;
-                }
-                else
-                {
-                    _file = opened;
-                    _readers++;
-                    _node = owner._open.AddFirst(this);
-                }
-            }
-
-            spare?.Dispose();
-            ObjectDisposedException.ThrowIf(ReferenceEquals(spare, opened), this);
-            owner.Close(Limits.OpenPackFilesMax);
-            return opened;
-        }
-
-        private IFile? TryRent()
+        /// <summary>The file, which stays open until <see cref="Return"/>. Null when it is disposed, or closed and not to be opened.</summary>
+        private IFile? Rent(bool opens)
         {
             lock (owner._gate)
             {
-                ObjectDisposedException.ThrowIf(_isDisposed || owner._isDisposed, this);
-                if (_file is not null)
+                if (IsDisposed || (_file is null && !opens))
                 {
-                    _readers++;
-                    if (!ReferenceEquals(owner._open.First, _node))
-                    {
-                        owner._open.Remove(_node!);
-                        owner._open.AddFirst(_node!);
-                    }
+                    return null;
                 }
 
+                _file ??= owner.Open(path);
+                _node ??= new LinkedListNode<Handle>(this);
+                _node.List?.Remove(_node);
+                owner._open.AddFirst(_node);
+                _readers++;
+                owner.Close(Limits.OpenPackFilesMax);
                 return _file;
             }
         }
 
         private void Return()
         {
-            IFile? closing = null;
             lock (owner._gate)
             {
                 _readers--;
-                if (_isDisposed || owner._isDisposed)
+                if (IsDisposed)
                 {
-                    closing = TakeIdle();
+                    CloseIfIdle();
                 }
             }
-
-            closing?.Dispose();
         }
     }
 }

@@ -20,18 +20,10 @@ internal ref struct PackRunIndex(byte[] rented, int items, bool isKept)
     {
         int bytes = checked((int)run.IndexBytes);
         byte[] index = ArrayPool<byte>.Shared.Rent(bytes);
-        try
-        {
-            pack.ReadExactly(run.IndexPosition, index.AsSpan(0, bytes));
-            return Crc32C.Compute(index.AsSpan(0, bytes)) == run.IndexCrc
-                ? new PackRunIndex(index, run.IndexItems, isKept)
-                : throw pack.Corrupt(run.IndexPosition, $"the checksum of partition {run.Partition}'s index does not match");
-        }
-        catch (StorageException)
-        {
-            ArrayPool<byte>.Shared.Return(index);
-            throw;
-        }
+        pack.ReadExactly(run.IndexPosition, index.AsSpan(0, bytes)); // After a fault the array is the collector's.
+        return Crc32C.Compute(index.AsSpan(0, bytes)) == run.IndexCrc
+            ? new PackRunIndex(index, run.IndexItems, isKept)
+            : throw pack.Corrupt(run.IndexPosition, $"the checksum of partition {run.Partition}'s index does not match");
     }
 
     public readonly PackRunIndex GetEnumerator() => this;

@@ -74,16 +74,88 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
         }
     }
 
-    /// <summary>Gives up what lies below <paramref name="start"/>: entries, and segments that have none left.</summary>
-    public void TrimTo(Offset start)
+    /// <summary>Gives up what lies below the new start: entries, and segments that have none left.</summary>
+    /// <returns>Here and below: null, or why the record does not fit what came before.</returns>
+    public string? Apply(in TrimmedBody trimmed)
     {
-        Start = start;
-        Times = Times.From(start);
-        while (SealedEnds.Count > 0 && SealedEnds[0] <= start)
+        if (trimmed.Start < Start || trimmed.Start > End)
+        {
+            return $"partition {Id.Value} is trimmed to {trimmed.Start}, outside of {Start} to {End}";
+        }
+
+        Start = trimmed.Start;
+        Times = Times.From(Start);
+        while (SealedEnds.Count > 0 && SealedEnds[0] <= Start)
         {
             FirstBase = SealedEnds[0];
             FirstSegment = FirstSegment.Next;
             SealedEnds.RemoveAt(0);
         }
+
+        return null;
+    }
+
+    public string? Apply(in CutBody cut)
+    {
+        Offset lowest = Offset.Max(Start, SealedEnds.Count > 0 ? SealedEnds[^1] : FirstBase);
+        if (cut.End < lowest || cut.End > End)
+        {
+            return $"partition {Id.Value} is cut to {cut.End}, outside of {lowest} to {End}";
+        }
+
+        CutTo(cut.End);
+        return null;
+    }
+
+    public string? Apply(in SegmentSealedBody seal)
+    {
+        if (seal.Number.Value != FirstSegment.Value + SealedEnds.Count || seal.End > End)
+        {
+            return $"segment {seal.Number} of partition {Id.Value} is sealed out of order";
+        }
+
+        SealedEnds.Add(seal.End);
+        return null;
+    }
+
+    public string? Apply(in CursorMovedBody moved)
+    {
+        if (moved.Position > End)
+        {
+            return $"cursor {moved.Name} moves to {moved.Position}, beyond the end {End}";
+        }
+
+        Cursors[moved.Name] = moved.Position;
+        return null;
+    }
+
+    public string? Apply(in CursorDeletedBody deleted)
+    {
+        _ = Cursors.Remove(deleted.Name);
+        return null;
+    }
+
+    public string? Apply(in StoredBody stored, Generation generation)
+    {
+        Times = Times.With(stored.From, stored.Time);
+        TimedIn = generation;
+        return null;
+    }
+
+    public string? Apply(in StoredSpan span)
+    {
+        if (Times.Spans is [.., var before] && before.From >= span.From)
+        {
+            return $"the checkpoint has times of partition {Id.Value} out of order";
+        }
+
+        Times = StoredTimes.Of([.. Times.Spans, span]);
+        return null;
+    }
+
+    public string? Apply(CheckpointItem.Partition bounds)
+    {
+        (_, Start, End, FirstSegment, FirstBase) = bounds;
+        return null;
     }
 }

@@ -51,14 +51,14 @@ internal sealed class RecoveredStore
             {
                 CheckpointItem.Counters counters => SetCounters(counters),
                 CheckpointItem.Topic topic => Apply(topic.Body),
-                CheckpointItem.Partition bounds => SetBounds(bounds),
+                CheckpointItem.Partition bounds => Find(bounds.Id) is { } partition ? partition.Apply(bounds) : Missing(bounds.Id),
                 CheckpointItem.Cursor cursor => Apply(cursor.Owner, cursor.Body),
                 CheckpointItem.Segment segment => Apply(segment.Owner, segment.Body),
                 CheckpointItem.Pack pack => Apply(pack.Body),
                 CheckpointItem.TopicConfigured topic => Apply(topic.Body),
                 CheckpointItem.Value value => Apply(value.Body),
                 CheckpointItem.Clock clock => Apply(clock.Body),
-                CheckpointItem.Stored stored => Apply(stored.Owner, stored.Body),
+                CheckpointItem.Stored stored => Find(stored.Owner) is { } partition ? partition.Apply(stored.Body) : Missing(stored.Owner),
                 _ => "the checkpoint has an item of an unknown kind",
             };
             if (refusal is not null)
@@ -74,18 +74,19 @@ internal sealed class RecoveredStore
     /// <returns>Null, or why the record does not fit what came before.</returns>
     public string? Apply(in FrameHeader frame, ReadOnlySpan<byte> body) => frame.Kind switch
     {
+        RecordKind.Trimmed or RecordKind.Cut or RecordKind.CursorDeleted or RecordKind.Stored when Find(frame.Partition) is null => Missing(frame.Partition),
         RecordKind.TopicCreated when TopicCreatedBody.TryRead(body, out TopicCreatedBody created) => Apply(created),
         RecordKind.CursorMoved when CursorMovedBody.TryRead(body, out CursorMovedBody moved) => Apply(frame.Partition, moved),
         RecordKind.SegmentSealed when SegmentSealedBody.TryRead(body, out SegmentSealedBody seal) => Apply(frame.Partition, seal),
         RecordKind.PackPublished when PackPublishedBody.TryRead(body, out PackPublishedBody published) => Apply(published),
         RecordKind.TopicDeleted when TopicDeletedBody.TryRead(body, out TopicDeletedBody deleted) => Apply(deleted),
-        RecordKind.Trimmed when TrimmedBody.TryRead(body, out TrimmedBody trimmed) => Apply(frame.Partition, trimmed),
+        RecordKind.Trimmed when TrimmedBody.TryRead(body, out TrimmedBody trimmed) => this[frame.Partition].Apply(trimmed),
         RecordKind.TopicConfigured when TopicConfiguredBody.TryRead(body, out TopicConfiguredBody configured) => Apply(configured),
         RecordKind.PacksReplaced when PacksReplacedBody.TryRead(body, out PacksReplacedBody replaced) => Apply(replaced),
-        RecordKind.Cut when CutBody.TryRead(body, out CutBody cut) => Apply(frame.Partition, cut),
-        RecordKind.CursorDeleted when CursorDeletedBody.TryRead(body, out CursorDeletedBody gone) => Apply(frame.Partition, gone),
+        RecordKind.Cut when CutBody.TryRead(body, out CutBody cut) => this[frame.Partition].Apply(cut),
+        RecordKind.CursorDeleted when CursorDeletedBody.TryRead(body, out CursorDeletedBody gone) => this[frame.Partition].Apply(gone),
         RecordKind.ValueSet when ValueSetBody.TryRead(body, out ValueSetBody set) => Apply(set),
-        RecordKind.Stored when StoredBody.TryRead(body, out StoredBody stored) => Apply(frame.Partition, stored, frame.Generation),
+        RecordKind.Stored when StoredBody.TryRead(body, out StoredBody stored) => Apply(stored.At) ?? this[frame.Partition].Apply(stored, frame.Generation),
         RecordKind.FlushMark or RecordKind.Closed => null,
         RecordKind.CheckpointPart => "a checkpoint goes on where none is open",
         _ => Unreadable(frame.Kind),
@@ -115,37 +116,9 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    public string? Apply(PartitionId owner, in CursorMovedBody moved)
-    {
-        if (Find(owner) is not { } partition)
-        {
-            return $"a cursor moves in partition {owner.Value}, which does not exist";
-        }
+    public string? Apply(PartitionId owner, in CursorMovedBody moved) => Find(owner) is { } partition ? partition.Apply(moved) : Missing(owner);
 
-        if (moved.Position > partition.End)
-        {
-            return $"cursor {moved.Name} moves to {moved.Position}, beyond the end {partition.End}";
-        }
-
-        partition.Cursors[moved.Name] = moved.Position;
-        return null;
-    }
-
-    public string? Apply(PartitionId owner, in SegmentSealedBody seal)
-    {
-        if (Find(owner) is not { } partition)
-        {
-            return $"a segment is sealed in partition {owner.Value}, which does not exist";
-        }
-
-        if (seal.Number.Value != partition.FirstSegment.Value + partition.SealedEnds.Count || seal.End > partition.End)
-        {
-            return $"segment {seal.Number} of partition {owner.Value} is sealed out of order";
-        }
-
-        partition.SealedEnds.Add(seal.End);
-        return null;
-    }
+    public string? Apply(PartitionId owner, in SegmentSealedBody seal) => Find(owner) is { } partition ? partition.Apply(seal) : Missing(owner);
 
     public string? Apply(in PackPublishedBody published)
     {
@@ -173,50 +146,6 @@ internal sealed class RecoveredStore
             _ = _partitions.Remove(created.IdOf(i));
         }
 
-        return null;
-    }
-
-    private string? Apply(PartitionId owner, in TrimmedBody trimmed)
-    {
-        if (Find(owner) is not { } partition)
-        {
-            return $"partition {owner.Value} is trimmed and does not exist";
-        }
-
-        if (trimmed.Start < partition.Start || trimmed.Start > partition.End)
-        {
-            return $"partition {owner.Value} is trimmed to {trimmed.Start}, outside of {partition.Start} to {partition.End}";
-        }
-
-        partition.TrimTo(trimmed.Start);
-        return null;
-    }
-
-    private string? Apply(PartitionId owner, in CursorDeletedBody deleted)
-    {
-        if (Find(owner) is not { } partition)
-        {
-            return $"a cursor of partition {owner.Value} is deleted, which does not exist";
-        }
-
-        _ = partition.Cursors.Remove(deleted.Name);
-        return null;
-    }
-
-    private string? Apply(PartitionId owner, in CutBody cut)
-    {
-        if (Find(owner) is not { } partition)
-        {
-            return $"partition {owner.Value} is cut and does not exist";
-        }
-
-        Offset sealedTo = partition.SealedEnds.Count > 0 ? partition.SealedEnds[^1] : partition.FirstBase;
-        if (cut.End < partition.Start || cut.End < sealedTo || cut.End > partition.End)
-        {
-            return $"partition {owner.Value} is cut to {cut.End}, outside of {Offset.Max(partition.Start, sealedTo)} to {partition.End}";
-        }
-
-        partition.CutTo(cut.End);
         return null;
     }
 
@@ -279,30 +208,6 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    private string? Apply(PartitionId owner, in StoredBody stored, Generation generation)
-    {
-        if (Find(owner) is not { } partition)
-        {
-            return $"entries of partition {owner.Value} are stored, which does not exist";
-        }
-
-        _ = Apply(stored.At);
-        partition.Times = partition.Times.With(stored.From, stored.Time);
-        partition.TimedIn = generation;
-        return null;
-    }
-
-    private string? Apply(PartitionId owner, in StoredSpan span)
-    {
-        if (Find(owner) is not { } partition || (partition.Times.Spans is [.., var before] && before.From >= span.From))
-        {
-            return $"the checkpoint has times of partition {owner.Value} out of order, or it does not exist";
-        }
-
-        partition.Times = StoredTimes.Of([.. partition.Times.Spans, span]);
-        return null;
-    }
-
     private void Add(in PackPublishedBody published)
     {
         _packs.Add(published);
@@ -316,17 +221,5 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    private string? SetBounds(CheckpointItem.Partition bounds)
-    {
-        if (Find(bounds.Id) is not { } partition)
-        {
-            return $"the checkpoint has bounds for partition {bounds.Id.Value}, which does not exist";
-        }
-
-        partition.Start = bounds.Start;
-        partition.End = bounds.End;
-        partition.FirstSegment = bounds.FirstSegment;
-        partition.FirstBase = bounds.FirstBase;
-        return null;
-    }
+    private static string Missing(PartitionId owner) => $"a record names partition {owner.Value}, which does not exist";
 }

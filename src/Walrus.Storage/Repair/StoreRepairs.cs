@@ -32,8 +32,4 @@ public static class StoreRepairs
 }
 
 /// <summary>A repair failed: the damaged store is unchanged, and the partly written new one was removed.</summary>
-public sealed class RepairFailedException(string reason) : StorageException(reason)
-{
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
-}
+public sealed class RepairFailedException(string reason) : StorageException(reason);

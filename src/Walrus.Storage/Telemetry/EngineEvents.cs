@@ -43,15 +43,11 @@ internal sealed class EngineEvents(TimeProvider time)
     /// <summary>The engine is closed: all watches end after one last event.</summary>
     public void End()
     {
-        EngineEvent.Closed closed = new() { Time = time.GetUtcNow() };
         lock (_gate)
         {
             _isEnded = true;
-            foreach (ChannelWriter<EngineEvent> watch in _watches)
-            {
-                watch.TryWrite(closed);
-                watch.TryComplete();
-            }
+            Raise(new EngineEvent.Closed());
+            Array.ForEach(_watches, static watch => watch.TryComplete());
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed partial class StorageLog(ILogger logger)
     public partial void RoomLacks(string reason);
 
     [LoggerMessage(10, LogLevel.Information, "There is disk space again; appends are accepted")]
-    private partial void LogRoomIsBack();
+    public partial void RoomIsBack();
 
     [LoggerMessage(6, LogLevel.Warning, "The journal was not packed at shutdown ({Reason}); it will be after the next start. Nothing is lost.")]
     public partial void NotPacked(string reason);
@@ -60,19 +60,6 @@ internal sealed partial class StorageLog(ILogger logger)
         foreach (string path in report.ForeignFiles)
         {
             LogForeign(path);
-        }
-    }
-
-    /// <summary>Null when there is room again.</summary>
-    public void RoomChanged(string? reason)
-    {
-        if (reason is null)
-        {
-            LogRoomIsBack();
-        }
-        else
-        {
-            RoomLacks(reason);
         }
     }
 }

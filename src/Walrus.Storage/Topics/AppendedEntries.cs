@@ -5,51 +5,28 @@ namespace Walrus.Storage.Topics;
 /// <summary>The entries of one append, borrowed from its caller: a value, a value with a key, or a batch.</summary>
 internal readonly ref struct AppendedEntries
 {
-    private readonly Form _form;
-    private readonly ReadOnlySpan<byte> _key;
-    private readonly ReadOnlySpan<byte> _value;
+    public ReadOnlySpan<byte> Value { get; init; }
 
-    public AppendedEntries(ReadOnlySpan<byte> value)
-    {
-        _form = Form.Value;
-        _value = value;
-    }
+    public ReadOnlySpan<byte> Key { get; init; }
 
-    public AppendedEntries(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
-    {
-        _form = Form.KeyAndValue;
-        _key = key;
-        _value = value;
-    }
+    /// <summary>An empty key is a key, too.</summary>
+    public bool HasKey { get; init; }
 
-    public AppendedEntries(ReadOnlySpan<NewEntry> batch)
-    {
-        _form = Form.Batch;
-        Batch = batch;
-    }
+    /// <summary>The entries of a batch, which has at least one; empty for a single value.</summary>
+    public ReadOnlySpan<NewEntry> Batch { get; init; }
 
-    private enum Form
-    {
-        Value,
-        KeyAndValue,
-        Batch,
-    }
-
-    /// <summary>The entries of a batch; empty for a single value.</summary>
-    public ReadOnlySpan<NewEntry> Batch { get; }
-
-    public int Count => _form == Form.Batch ? Batch.Length : 1;
+    public int Count => Math.Max(Batch.Length, 1);
 
     /// <summary>Encodes the entries. When one of a batch is refused, those before it stay in <paramref name="builder"/>.</summary>
     public void AddTo(BatchBuilder builder, EntryTimestamp now)
     {
-        if (_form == Form.Value)
+        if (HasKey)
         {
-            builder.Add(now, _value);
+            builder.Add(now, Key, Value);
         }
-        else if (_form == Form.KeyAndValue)
+        else if (Batch.IsEmpty)
         {
-            builder.Add(now, _key, _value);
+            builder.Add(now, Value);
         }
 
         foreach (ref readonly NewEntry entry in Batch)

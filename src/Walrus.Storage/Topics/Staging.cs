@@ -18,7 +18,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     {
         int bytes = BatchBuilder.EntryBytesMax(value.Length);
         CheckSize(bytes, "The entry");
-        return Append(new AppendedEntries(value), bytes, producer: null, blocks);
+        return Append(new AppendedEntries { Value = value }, bytes, producer: null, blocks);
     }
 
     /// <summary>Encodes one entry with a key.</summary>
@@ -27,7 +27,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     {
         int bytes = BatchBuilder.EntryBytesMax((long)key.Length + value.Length);
         CheckSize(bytes, "The entry");
-        return Append(new AppendedEntries(key, value), bytes, producer: null, blocks);
+        return Append(new AppendedEntries { HasKey = true, Key = key, Value = value }, bytes, producer: null, blocks);
     }
 
     /// <summary>
@@ -55,7 +55,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
         }
 
         CheckSize(total, "The batch");
-        return Append(new AppendedEntries(batch), (int)total, producer, blocks);
+        return Append(new AppendedEntries { Batch = batch }, (int)total, producer, blocks);
     }
 
     /// <summary>The committer takes <paramref name="batch"/>: no more appends join it.</summary>

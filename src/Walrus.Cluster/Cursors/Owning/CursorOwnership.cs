@@ -54,9 +54,10 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     public void Take(CursorTurn turn)
     {
         CursorKey key = turn.Question.Key;
-        while (true)
+        LiveCursor? cursor;
+        do
         {
-            LiveCursor? cursor = null;
+            cursor = null;
             lock (_gate)
             {
                 if (!_isOver && !_live.TryGetValue(key, out cursor))
@@ -64,17 +65,12 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
                     _live.Add(key, cursor = new LiveCursor(this, _table.Find(key) ?? new CursorPosition(key, Offset.Zero)));
                 }
             }
+        }
+        while (cursor?.TryTake(turn) == false); // It retired meanwhile.
 
-            if (cursor is null)
-            {
-                turn.Complete(CursorAnswer.Unmoved("the cursor's owner is changing"));
-                return;
-            }
-
-            if (cursor.TryTake(turn))
-            {
-                return;
-            }
+        if (cursor is null)
+        {
+            turn.Complete(CursorAnswer.Unmoved("the cursor's owner is changing"));
         }
     }
 

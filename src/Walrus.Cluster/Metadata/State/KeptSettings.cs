@@ -55,7 +55,6 @@ public sealed record KeptSettings
     /// <summary>Parses <see cref="Text"/>; null when the text is not of that form.</summary>
     public static KeptSettings? TryParse(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         string[][] lines = [.. text.Split(EndOfSetting, StringSplitOptions.RemoveEmptyEntries).Select(static line => line.Split(EndOfName, 2))];
         return lines.All(static line => line.Length == 2) && TryCreate(lines.Select(static line => KeyValuePair.Create(line[0], line[1]))) is { } settings && settings.Text == text ? settings : null;
     }

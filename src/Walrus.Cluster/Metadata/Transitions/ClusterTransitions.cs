@@ -29,20 +29,13 @@ internal static class ClusterTransitions
 
     public static MetadataTransition Configure(ClusterMetadata state, SetClusterConfiguration command)
     {
-        if (!command.Configuration.TopicDefaults.IsValid)
+        MetadataResult? unchanged = !command.Configuration.TopicDefaults.IsValid ? MetadataResult.Refuse(MetadataRefusal.InvalidConfiguration)
+            : state.Configuration == command.Configuration ? Answer(MetadataOutcome.AlreadyApplied, state)
+            : state.ConfigurationVersion != command.Expected ? MetadataResult.Refuse(MetadataRefusal.ConfigurationChanged) with { Version = state.ConfigurationVersion }
+            : null;
+        if (unchanged is not null)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.InvalidConfiguration);
-        }
-
-        if (state.Configuration == command.Configuration)
-        {
-            return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, state));
-        }
-
-        if (state.ConfigurationVersion != command.Expected)
-        {
-            MetadataResult refusal = MetadataResult.Refuse(MetadataRefusal.ConfigurationChanged) with { Version = state.ConfigurationVersion };
-            return MetadataTransition.Unchanged(state, refusal);
+            return MetadataTransition.Unchanged(state, unchanged);
         }
 
         ClusterMetadata after = state with { Configuration = command.Configuration, ConfigurationVersion = state.ConfigurationVersion.Next };

@@ -24,26 +24,18 @@ internal static class SegmentTransitions
 
     public static MetadataTransition Trim(ClusterMetadata state, TrimSegments command, PartitionMetadata partition)
     {
-        SegmentNumber first = partition.First.Number;
-        if (command.Through.Value < SegmentNumber.First.Value || command.Through.Value > partition.Last.Number.Value)
+        int through = command.Through.Value;
+        MetadataResult? unchanged = through < SegmentNumber.First.Value || through > partition.Last.Number.Value ? MetadataResult.Refuse(MetadataRefusal.UnknownSegment)
+            : through < partition.First.Number.Value ? new MetadataResult(MetadataOutcome.AlreadyApplied) { Segment = partition.First }
+            : through == partition.Last.Number.Value ? MetadataResult.Refuse(MetadataRefusal.SegmentNotSealed) with { Segment = partition.Last }
+            : null;
+        if (unchanged is not null)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.UnknownSegment);
+            return MetadataTransition.Unchanged(state, unchanged);
         }
 
-        if (command.Through.Value < first.Value)
-        {
-            return MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Segment = partition.First });
-        }
-
-        if (command.Through == partition.Last.Number)
-        {
-            return MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataRefusal.SegmentNotSealed) with { Segment = partition.Last });
-        }
-
-        int count = command.Through.Value - first.Value + 1;
-        PartitionMetadata rest = partition with { Segments = partition.Segments.RemoveRange(0, count) };
-        rest = rest with { Trimmed = Math.Max(0, partition.Start - rest.First.Base) };
-        rest = rest.Tidied();
+        PartitionMetadata rest = partition with { Segments = partition.Segments.RemoveRange(0, through - partition.First.Number.Value + 1) };
+        rest = (rest with { Trimmed = Math.Max(0, partition.Start - rest.First.Base) }).Tidied();
         return MetadataTransition.Done(
             state.With(command.Partition, rest),
             new MetadataResult(MetadataOutcome.Done) { Segment = rest.First },

@@ -12,7 +12,4 @@ public sealed class BatchRefusedException(TopicName topic, int position, string 
 
     /// <summary>What is wrong with it.</summary>
     public string Reason { get; } = reason;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

@@ -6,8 +6,4 @@ namespace Walrus.Storage;
 /// </summary>
 public sealed class CheckpointTooLargeException(long bytes, long max)
     : StorageException(
-        $"The store's topics, cursors, sealed segments and packs need a checkpoint of {bytes} bytes; the journal files have room for {max}. Open the store with larger journal files.")
-{
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
-}
+        $"The store's topics, cursors, sealed segments and packs need a checkpoint of {bytes} bytes; the journal files have room for {max}. Open the store with larger journal files.");

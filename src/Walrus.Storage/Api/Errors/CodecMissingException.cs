@@ -26,7 +26,4 @@ public sealed class CodecMissingException(string library, string package, string
 
     /// <summary>The first offset of the batch.</summary>
     public Offset Offset { get; } = offset;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

@@ -8,7 +8,4 @@ public sealed class CursorDeletedException(TopicName topic, CursorName cursor) :
 
     /// <summary>The cursor.</summary>
     public CursorName Cursor { get; } = cursor;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

@@ -29,9 +29,6 @@ public sealed class CutRefusedException(TopicName topic, Offset end, CutRefusal 
     /// <summary>The lowest end that the partition could be cut to.</summary>
     public Offset EndMin { get; } = endMin;
 
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
-
     private static string Why(CutRefusal reason, Offset endMin) => reason switch
     {
         CutRefusal.BelowStart => $"it starts at {endMin}",

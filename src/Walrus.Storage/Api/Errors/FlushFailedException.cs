@@ -9,7 +9,4 @@ public sealed class FlushFailedException(string path, string reason, Exception? 
 {
     /// <summary>The file whose flush failed.</summary>
     public string Path { get; } = path;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

@@ -6,7 +6,4 @@ public sealed class NotAStoreException(string directory, string reason)
 {
     /// <summary>The directory that was refused.</summary>
     public string Directory { get; } = directory;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

@@ -18,7 +18,4 @@ public sealed class OffsetOutOfRangeException(TopicName topic, Offset offset, Of
 
     /// <summary>The visible end, exclusive.</summary>
     public Offset End { get; } = end;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

@@ -13,5 +13,5 @@ public abstract class StorageException : IOException
     }
 
     /// <summary>True when the same call may succeed later without reopening the engine, once the cause (a full disk, say) is gone.</summary>
-    public abstract bool IsTransient { get; }
+    public virtual bool IsTransient => false;
 }

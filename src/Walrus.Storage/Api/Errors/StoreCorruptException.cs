@@ -29,9 +29,6 @@ public sealed class StoreCorruptException : StorageException
     /// <summary>The first offset that may be affected, when known.</summary>
     public Offset? Offset { get; }
 
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
-
     /// <summary>What is wrong, without file, position and topic.</summary>
     internal string Reason { get; }
 

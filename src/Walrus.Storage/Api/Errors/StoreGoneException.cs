@@ -9,7 +9,4 @@ public sealed class StoreGoneException(string path)
 {
     /// <summary>Where it was.</summary>
     public string Path { get; } = path;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

@@ -9,7 +9,4 @@ public sealed class TooManyTopicsException(TopicName topic)
 {
     /// <summary>The topic that was refused.</summary>
     public TopicName Topic { get; } = topic;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

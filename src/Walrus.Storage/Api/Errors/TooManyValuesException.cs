@@ -9,7 +9,4 @@ public sealed class TooManyValuesException(ValueName name)
 {
     /// <summary>The value that was refused.</summary>
     public ValueName Name { get; } = name;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

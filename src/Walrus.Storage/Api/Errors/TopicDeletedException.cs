@@ -5,7 +5,4 @@ public sealed class TopicDeletedException(TopicName topic) : StorageException($"
 {
     /// <summary>The topic's name.</summary>
     public TopicName Topic { get; } = topic;
-
-    /// <inheritdoc/>
-    public override bool IsTransient => false;
 }

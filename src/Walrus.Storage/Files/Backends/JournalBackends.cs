@@ -58,7 +58,7 @@ internal static class JournalBackends
 /// <param name="Backend">The backend.</param>
 /// <param name="Instead">What was asked for and does not work here; null when nothing was replaced.</param>
 /// <param name="Because">Why it does not work, half a sentence; null when nothing was replaced.</param>
-internal readonly record struct JournalBackendInUse(JournalBackend Backend, JournalBackend? Instead = null, string? Because = null)
+internal sealed record JournalBackendInUse(JournalBackend Backend, JournalBackend? Instead = null, string? Because = null)
 {
     /// <summary>The next best in its place.</summary>
     public JournalBackendInUse Replace(JournalBackend next, string because) => new(next, Instead ?? Backend, because);

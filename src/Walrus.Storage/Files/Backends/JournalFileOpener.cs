@@ -10,21 +10,12 @@ namespace Walrus.Storage.Files.Backends;
 internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring uring)
 {
     private readonly Lock _gate = new();
-    private JournalBackendInUse _inUse = start;
+    private volatile JournalBackendInUse _inUse = start;
     private bool _isVolumeKnown;
     private volatile bool _copies;
 
     /// <summary>The backend that the next file is opened with.</summary>
-    public JournalBackendInUse InUse
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _inUse;
-            }
-        }
-    }
+    public JournalBackendInUse InUse => _inUse;
 
     /// <summary>Opens an existing file of <paramref name="length"/> bytes; <paramref name="openHandle"/> gives a handle for reading and writing.</summary>
     /// <exception cref="StoreCorruptException">It has another length.</exception>

@@ -128,8 +128,7 @@ internal sealed unsafe class UringRing : IDisposable
 
     private (int? First, int? Second) Collect(int expected)
     {
-        int? first = null;
-        int? second = null;
+        Span<int?> results = [null, null];
         SpinWait pause = default;
         for (int got = 0; got < expected;)
         {
@@ -142,19 +141,14 @@ internal sealed unsafe class UringRing : IDisposable
 
             UringCompletion done = Completions[head & Field(_layout.CompletionMask)];
             Volatile.Write(ref Field(_layout.CompletionHead), head + 1);
-            if (done.UserData == _sequence)
+            if (done.UserData - _sequence < EntriesAtOnce)
             {
-                first = done.Result;
-                got++;
-            }
-            else if (done.UserData == _sequence + 1)
-            {
-                second = done.Result;
+                results[(int)(done.UserData - _sequence)] = done.Result;
                 got++;
             }
         }
 
-        return (first, second);
+        return (results[0], results[1]);
     }
 
     private void WaitForOne(ref SpinWait pause)

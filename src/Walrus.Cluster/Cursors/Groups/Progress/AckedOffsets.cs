@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
@@ -84,16 +85,5 @@ internal sealed class AckedOffsets(Offset start)
     }
 
     /// <summary>The index of the first range whose end is beyond <paramref name="at"/>.</summary>
-    private int FirstEndingBeyond(Offset at)
-    {
-        int low = 0;
-        int high = _above.Count;
-        while (low < high)
-        {
-            int middle = low + ((high - low) / 2);
-            (low, high) = _above[middle].To > at ? (low, middle) : (middle + 1, high);
-        }
-
-        return low;
-    }
+    private int FirstEndingBeyond(Offset at) => Sorted.Find<OffsetRange, Offset>(CollectionsMarshal.AsSpan(_above), at, static (in range, at) => range.To <= at);
 }

@@ -26,7 +26,8 @@ internal enum ReceiptVerdict
 /// </code>
 /// Entries that were inherited at a rollover may lie beyond <see cref="Next"/>.
 /// </remarks>
-internal sealed class Deliveries
+/// <param name="progress">Where it takes over, with nothing in flight; left alone.</param>
+internal sealed class Deliveries(GroupProgress progress)
 {
     private const int EndsSlack = 64;
 
@@ -35,29 +36,20 @@ internal sealed class Deliveries
     private readonly PriorityQueue<(Offset At, HandOutStamp Stamp), TimeSpan> _ends = new();
     private Offset _inheritedEnd;
 
-    /// <summary>Takes over from <paramref name="progress"/>, which it leaves alone: nothing is in flight.</summary>
-    public Deliveries(GroupProgress progress)
-    {
-        Acked = progress.Acked.Copy();
-        Era = progress.Era;
-        Newest = progress.Newest;
-        Next = Acked.Position;
-    }
-
     /// <summary>What is done with.</summary>
-    public AckedOffsets Acked { get; private set; }
+    public AckedOffsets Acked { get; private set; } = progress.Acked.Copy();
 
     /// <summary>When the group was put where it began: receipts from before say nothing.</summary>
-    public HandOutStamp Era { get; set; }
+    public HandOutStamp Era { get; set; } = progress.Era;
 
     /// <summary>Everything below was handed out by this owner, or is done with.</summary>
-    public Offset Next { get; private set; }
+    public Offset Next { get; private set; } = progress.Acked.Position;
 
     /// <summary>Past the last entry that was handed out or is done with.</summary>
     public Offset Reached => Offset.Max(Offset.Max(Next, _inheritedEnd), Acked.Above is [.., var last] ? last.To : Offset.Zero);
 
     /// <summary>The last segment that the partition had when the group came so far, see <see cref="PartitionMetadata.CutBelow"/>; 0 when unknown.</summary>
-    public SegmentNumber Newest { get; set; }
+    public SegmentNumber Newest { get; set; } = progress.Newest;
 
     /// <summary>Entries that consumers have.</summary>
     public int InFlight => _flying.Count;

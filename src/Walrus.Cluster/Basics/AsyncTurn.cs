@@ -1,4 +1,4 @@
-namespace Walrus.Cluster.Replication;
+namespace Walrus.Cluster;
 
 /// <summary>Lets asynchronous work on one thing run one after another, in the order of the calls. Costs nothing until it is used.</summary>
 internal sealed class AsyncTurn

@@ -1,7 +1,10 @@
-namespace Walrus.Storage.Format;
+using System.ComponentModel;
+
+namespace Walrus;
 
 /// <summary>Binary search in what is sorted by offset, position or partition.</summary>
-internal static class Sorted
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class Sorted
 {
     /// <summary>Whether an item lies before the place that is searched.</summary>
     public delegate bool IsBefore<T, in TKey>(in T item, TKey key);
