@@ -70,6 +70,9 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
         foreach (BenchCluster cluster in new[] { newer, older })
         {
             _ = await PutRate.PutAsync(cluster[1], cluster[1].Client, Read(cluster, LoadVerb.Put) with { Connections = PutRate.Connections, Depth = PutRate.Deep, Time = options.Time * 3 });
+
+            // Packs are written past the page cache. Without this pass, a run that gets further than the one before would measure the disk.
+            _ = await OwnProgram.LoadAsync(Read(cluster, LoadVerb.Take) with { Depth = 8, Group = "first", Time = options.Time * 10 });
         }
 
         await CompareAsync("GET, 1,000 B, one connection x 256", async cluster => (await OwnProgram.LoadAsync(Read(cluster, LoadVerb.Get) with { Depth = 256 })).AnswersPerSecond);
