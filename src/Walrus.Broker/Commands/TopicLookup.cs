@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Walrus.Cluster;
 
 namespace Walrus.Broker.Commands;
@@ -11,9 +13,22 @@ namespace Walrus.Broker.Commands;
 /// <param name="time">The clock.</param>
 internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, ValueTask<bool>> catchUp, TimeProvider time)
 {
-    /// <summary>The topic as known here now, or null.</summary>
-    public TopicMetadata? Find(TopicName name) => view.State.FindTopic(name);
+    private volatile FoundTopics _found = new(ClusterMetadata.Empty.Topics);
 
+    /// <summary>The topic as known here now, or null.</summary>
+    public TopicMetadata? Find(TopicName name)
+    {
+        ClusterMetadata state = view.State;
+        FoundTopics found = _found;
+        if (!ReferenceEquals(found.Of, state.Topics))
+        {
+            _found = found = new FoundTopics(state.Topics);
+        }
+
+        return found.ByName.TryGetValue(name, out TopicMetadata? known) ? known
+            : state.FindTopic(name) is { } topic ? found.ByName.GetOrAdd(name, topic)
+            : null;
+    }
     /// <summary>Looks for the topic in the whole cluster.</summary>
     public ValueTask<TopicSearch> FindAsync(TopicName name) =>
         Find(name) is { } known ? new ValueTask<TopicSearch>(new TopicSearch(name, known, IsCertain: true)) : CatchUpAndFindAsync(name);
@@ -57,5 +72,11 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         Offset?[] found = await Task.WhenAll(topic.Partitions.Select((_, number) => ends.FindAsync(topic.PartitionId(number), CancellationToken.None).AsTask()));
         TopicMetadata after = view.State.FindTopic(topic.Id) ?? topic;
         return (after, [.. after.Partitions.Zip(found, static (chain, end) => end < chain.Last.Base ? chain.Last.Base : end)]); // What is sealed is seen.
+    }
+
+    /// <summary>The topics that were found in one version of the metadata's. Those stand in two trees, and walking both for each PUT misses the processor's cache.</summary>
+    private sealed record FoundTopics(ImmutableSortedDictionary<TopicId, TopicMetadata> Of)
+    {
+        public ConcurrentDictionary<TopicName, TopicMetadata> ByName { get; } = new();
     }
 }

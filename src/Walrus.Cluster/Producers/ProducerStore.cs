@@ -81,15 +81,10 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
     private static bool TryParse(TopicName name, out PartitionId partition)
     {
         partition = default;
-        if (!name.Value.StartsWith(Prefix, StringComparison.Ordinal))
-        {
-            return false;
-        }
-
-        string[] parts = name.Value[Prefix.Length..].Split('.');
-        if (parts.Length != 2
-            || !long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out long topic)
-            || !int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+        if (!name.Value.StartsWith(Prefix, StringComparison.Ordinal)
+            || name.Value[Prefix.Length..].Split('.') is not [var first, var second]
+            || !long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out long topic)
+            || !int.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             || topic is <= 0 or > Limits.MetadataNumberMax || number >= Limits.TopicPartitionsMax)
         {
             return false;

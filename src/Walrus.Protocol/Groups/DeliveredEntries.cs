@@ -13,7 +13,7 @@ public static class DeliveredEntries
 {
     private const byte LineEnd = (byte)'\n';
     private const int Words = 5;
-    private const int PieceBytes = 64 * 1024;
+    private const int PieceBytes = 256 * 1024; // Each piece is a system call, and wakes the receiver.
 
     /// <summary>Bytes that <see cref="Write"/> writes.</summary>
     public static int Measure(IReadOnlyList<DeliveredEntry> entries)

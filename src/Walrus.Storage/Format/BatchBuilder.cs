@@ -80,6 +80,19 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     public void Add(EntryTimestamp defaultTimestamp, in NewEntry entry) =>
         Add(entry.Timestamp ?? defaultTimestamp, entry.Key.HasValue, entry.Key.GetValueOrDefault().Span, entry.Value.Span, entry.Headers);
 
+    /// <summary>Adds an entry from its parts; copies them.</summary>
+    /// <inheritdoc cref="Add(EntryTimestamp, in NewEntry)" path="/exception"/>
+    public void Add(EntryTimestamp timestamp, bool hasKey, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, IReadOnlyList<EntryHeader>? headers)
+    {
+        long timestampDelta = Count == 0 ? 0 : unchecked(timestamp.UnixMilliseconds - _baseTimestamp.UnixMilliseconds);
+        long fields = BytesWithLength(hasKey ? key.Length : null) + BytesWithLength(value.Length) + (headers is null ? 1 : HeadersBytes(headers));
+        SpanWriter writer = BeginEntry(1L + VarInt.Length(timestampDelta) + VarInt.Length(Count) + fields, timestampDelta);
+        WriteOptional(ref writer, hasKey, key);
+        WriteOptional(ref writer, isPresent: true, value);
+        WriteHeaders(ref writer, headers);
+        EndEntry(writer, timestamp);
+    }
+
     /// <summary>
     /// Completes header, Kafka's checksum and frame, and returns the whole record without padding. The span is this builder's memory: valid
     /// until the next call other than to a property. May be called again, for another place.
@@ -195,17 +208,6 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     {
         writer.VarInt(isPresent ? bytes.Length : NullLength);
         writer.Bytes(bytes);
-    }
-
-    private void Add(EntryTimestamp timestamp, bool hasKey, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, IReadOnlyList<EntryHeader>? headers)
-    {
-        long timestampDelta = Count == 0 ? 0 : unchecked(timestamp.UnixMilliseconds - _baseTimestamp.UnixMilliseconds);
-        long fields = BytesWithLength(hasKey ? key.Length : null) + BytesWithLength(value.Length) + (headers is null ? 1 : HeadersBytes(headers));
-        SpanWriter writer = BeginEntry(1L + VarInt.Length(timestampDelta) + VarInt.Length(Count) + fields, timestampDelta);
-        WriteOptional(ref writer, hasKey, key);
-        WriteOptional(ref writer, isPresent: true, value);
-        WriteHeaders(ref writer, headers);
-        EndEntry(writer, timestamp);
     }
 
     // Differences wrap around, here and in the reader alike, so that even the most distant times come back as they were.

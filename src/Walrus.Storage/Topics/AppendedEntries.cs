@@ -20,13 +20,9 @@ internal readonly ref struct AppendedEntries
     /// <summary>Encodes the entries. When one of a batch is refused, those before it stay in <paramref name="builder"/>.</summary>
     public void AddTo(BatchBuilder builder, EntryTimestamp now)
     {
-        if (HasKey)
+        if (Batch.IsEmpty)
         {
-            builder.Add(now, Key, Value);
-        }
-        else if (Batch.IsEmpty)
-        {
-            builder.Add(now, Value);
+            builder.Add(now, HasKey, Key, Value, headers: null);
         }
 
         foreach (ref readonly NewEntry entry in Batch)

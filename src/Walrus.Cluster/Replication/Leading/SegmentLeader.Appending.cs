@@ -42,15 +42,13 @@ internal sealed partial class SegmentLeader
             return;
         }
 
-        _copy.Arrived();
         if (_step is null)
         {
-            _fence.Exit();
-            _copy.Moved.Raise();
-            Complete(waiter, new AppendOutcome(AppendFate.Acknowledged, result.First));
+            Complete(waiter, AcknowledgeAlone(result));
         }
         else
         {
+            _copy.Arrived();
             waiter.Offset = result.First;
             Grown(result.First + result.Count, waiter);
         }
@@ -130,10 +128,24 @@ internal sealed partial class SegmentLeader
     private ValueTask<AppendOutcome> Begin(ValueTask<AppendResult> local, AckPolicy policy, bool isForQuorum)
     {
         bool isDetached = policy == AckPolicy.None;
+        if (_step is null && !isDetached && local.IsCompletedSuccessfully)
+        {
+            return new ValueTask<AppendOutcome>(AcknowledgeAlone(local.Result));
+        }
+
         AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum, isDetached);
         ValueTask<AppendOutcome> task = isDetached ? new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Acknowledged)) : waiter.Task;
         waiter.Begin(local);
         return task;
+    }
+
+    /// <summary>The only copy has the entries.</summary>
+    private AppendOutcome AcknowledgeAlone(in AppendResult result)
+    {
+        _copy.Arrived();
+        _fence.Exit();
+        _copy.Moved.Raise();
+        return new AppendOutcome(AppendFate.Acknowledged, result.First);
     }
 
     /// <summary>An append that was let in, and that the log threw back before it began.</summary>
