@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
@@ -12,6 +13,7 @@ namespace Walrus.Protocol;
 public static class DeliveredEntries
 {
     private const byte LineEnd = (byte)'\n';
+    private const byte Space = (byte)' ';
     private const int Words = 5;
     private const int PieceBytes = 256 * 1024; // Each piece is a system call, and wakes the receiver.
 
@@ -52,9 +54,7 @@ public static class DeliveredEntries
             }
 
             Span<byte> room = piece.Slice(used, wanted);
-            _ = Utf8.TryWrite(
-                room, CultureInfo.InvariantCulture, $"{entry.Partition} {entry.Offset} {entry.Count} {entry.Receipt} {entry.Payload.Length}\n", out int headBytes);
-            entry.Payload.Span.CopyTo(room[headBytes..]);
+            entry.Payload.Span.CopyTo(WriteHead(room, entry));
             room[^1] = LineEnd;
             used += wanted;
         }
@@ -95,13 +95,29 @@ public static class DeliveredEntries
     private static bool TryNumber(string text, long max, out long number) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number <= max;
 
-    private static int HeadBytes(DeliveredEntry entry) =>
+    private static int HeadBytes(in DeliveredEntry entry) =>
         Digits(entry.Partition) + Digits(entry.Offset) + Digits(entry.Count) + entry.Receipt.Length + Digits(entry.Payload.Length) + Words;
+
+    /// <summary>Returns the room behind the head's line.</summary>
+    private static Span<byte> WriteHead(Span<byte> room, in DeliveredEntry entry)
+    {
+        room = WriteNumber(WriteNumber(WriteNumber(room, entry.Partition, Space), entry.Offset, Space), entry.Count, Space);
+        int receiptBytes = Encoding.UTF8.GetBytes(entry.Receipt, room);
+        room[receiptBytes] = Space;
+        return WriteNumber(room[(receiptBytes + 1)..], entry.Payload.Length, LineEnd);
+    }
+
+    private static Span<byte> WriteNumber(Span<byte> room, long number, byte end)
+    {
+        _ = Utf8Formatter.TryFormat(number, room, out int digits);
+        room[digits] = end;
+        return room[(digits + 1)..];
+    }
 
     private static int Digits(long number)
     {
         int digits = 1;
-        for (; number >= 10; number /= 10)
+        for (ulong bound = 10; number > 0 && (ulong)number >= bound; bound *= 10)
         {
             digits++;
         }
