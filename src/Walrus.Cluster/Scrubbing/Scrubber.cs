@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// Reads this node's sealed copies against their checksums, all of them again and again, no faster than it is allowed to. What is damaged is condemned
 /// (<see cref="ISealedCopies.MarkDamaged"/>); <see cref="GapFiller"/> replaces it.
 /// </summary>
-/// <param name="node">Whose copies they are.</param>
+/// <param name="node">The node that holds the copies.</param>
 /// <param name="copies">The copies.</param>
 /// <param name="options">How fast, and how often.</param>
 /// <param name="time">The clock.</param>

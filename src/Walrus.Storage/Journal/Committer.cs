@@ -70,7 +70,7 @@ internal sealed partial class Committer : IDisposable
 
     /// <summary>
     /// Queues work; the order of calls is the order in the journal. Nothing happens to it before <see cref="Kick"/> or another's group.
-    /// After <see cref="Stop"/> the work fails at once.
+    /// After <see cref="Stop"/> the work fails at once. With <paramref name="isUrgent"/> it goes before all other work (<see cref="EnqueueUrgent"/>).
     /// </summary>
     public void Add(StagedWork work, bool isUrgent = false)
     {

@@ -18,6 +18,7 @@ internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKe
 
     /// <summary>
     /// Writes what stands for <paramref name="file"/> from its publication on, durable but not yet published. Null when no entry lies there.
+    /// Only a file that <paramref name="isFull"/> may be kept as it is.
     /// </summary>
     /// <inheritdoc cref="Packer.Write"/>
     /// <exception cref="CheckpointTooLargeException">There are as many packs as the checkpoint can name.</exception>
