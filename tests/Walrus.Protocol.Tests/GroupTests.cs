@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using System.Text;
 using FsCheck.Fluent;
 
@@ -82,6 +83,21 @@ public sealed class GroupTests
     [Fact]
     public void Group_WhoseNameIsTooLong_IsCutInTheAnswer() =>
         RequestParser.Parse(Encoding.UTF8.GetBytes($"GROUP logs {new string('g', 300)}")).Error.ShouldBe($"invalid group name {new string('g', Limits.NameCharsMax)}...");
+
+    /// <summary>A socket's pipe sends each of its pieces by itself.</summary>
+    [Fact]
+    public async Task WriteDelivered_HalfAMegabyte_IsOnePieceOfAPipe()
+    {
+        DeliveredEntry[] entries = [.. Enumerable.Range(0, 512).Select(i => new DeliveredEntry(0, i, 1, DeliveredEntry.NoReceipt, new byte[1_024]))];
+        Pipe pipe = new(new PipeOptions(pauseWriterThreshold: 0));
+
+        ResponseWriter.WriteDelivered(pipe.Writer, entries);
+        await pipe.Writer.CompleteAsync();
+
+        ReadOnlySequence<byte> frame = (await pipe.Reader.ReadAsync()).Buffer;
+        frame.IsSingleSegment.ShouldBeTrue();
+        DeliveredEntries.TryParse(frame.First[(FrameWriter.HeaderBytes + "OK ".Length)..]).ShouldNotBeNull().Count.ShouldBe(entries.Length);
+    }
 
     [Fact]
     public void DeliveredEntries_OfAnyBytes_ComeBack() => Prop.ForAll<byte[][]>(payloads =>

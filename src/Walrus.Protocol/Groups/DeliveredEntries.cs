@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
-using System.Text.Unicode;
 
 namespace Walrus.Protocol;
 
@@ -15,8 +14,6 @@ public static class DeliveredEntries
     private const byte LineEnd = (byte)'\n';
     private const byte Space = (byte)' ';
     private const int Words = 5;
-    private const int PieceBytes = 256 * 1024; // Each piece is a system call, and wakes the receiver.
-
     /// <summary>Bytes that <see cref="Write"/> writes.</summary>
     public static int Measure(IReadOnlyList<DeliveredEntry> entries)
     {
@@ -30,36 +27,27 @@ public static class DeliveredEntries
         return bytes;
     }
 
-    /// <summary>Writes entries in a few large pieces: an answer may be half a megabyte, and is copied once.</summary>
-    public static void Write(IBufferWriter<byte> output, IReadOnlyList<DeliveredEntry> entries) => WriteMeasured(output, entries, Measure(entries));
-
-    /// <summary>As <see cref="Write"/>, of entries that <see cref="Measure"/> gave <paramref name="bytes"/> for.</summary>
-    internal static void WriteMeasured(IBufferWriter<byte> output, IReadOnlyList<DeliveredEntry> entries, int bytes)
+    /// <summary>Writes entries in one piece of <paramref name="output"/>.</summary>
+    public static void Write(IBufferWriter<byte> output, IReadOnlyList<DeliveredEntry> entries)
     {
         ArgumentNullException.ThrowIfNull(output);
-        int left = bytes;
-        int wanted = Digits(entries.Count) + 1;
-        Span<byte> piece = output.GetSpan(Math.Max(wanted, Math.Min(left, PieceBytes)));
-        _ = Utf8.TryWrite(piece, CultureInfo.InvariantCulture, $"{entries.Count}\n", out int used);
+        int bytes = Measure(entries);
+        WriteInto(output.GetSpan(bytes), entries);
+        output.Advance(bytes);
+    }
+
+    /// <summary>As <see cref="Write"/>, into at least as much room as <see cref="Measure"/> gave.</summary>
+    internal static void WriteInto(Span<byte> room, IReadOnlyList<DeliveredEntry> entries)
+    {
+        room = WriteNumber(room, entries.Count, LineEnd);
         for (int i = 0; i < entries.Count; i++)
         {
             DeliveredEntry entry = entries[i];
-            wanted = HeadBytes(entry) + entry.Payload.Length + 1;
-            if (piece.Length - used < wanted)
-            {
-                output.Advance(used);
-                left -= used;
-                piece = output.GetSpan(Math.Max(wanted, Math.Min(left, PieceBytes)));
-                used = 0;
-            }
-
-            Span<byte> room = piece.Slice(used, wanted);
-            entry.Payload.Span.CopyTo(WriteHead(room, entry));
-            room[^1] = LineEnd;
-            used += wanted;
+            room = WriteHead(room, entry);
+            entry.Payload.Span.CopyTo(room);
+            room[entry.Payload.Length] = LineEnd;
+            room = room[(entry.Payload.Length + 1)..];
         }
-
-        output.Advance(used);
     }
 
     /// <summary>The entries, whose payloads are slices of <paramref name="bytes"/>; null when these are not the bytes of any.</summary>
@@ -99,7 +87,7 @@ public static class DeliveredEntries
         Digits(entry.Partition) + Digits(entry.Offset) + Digits(entry.Count) + entry.Receipt.Length + Digits(entry.Payload.Length) + Words;
 
     /// <summary>Returns the room behind the head's line.</summary>
-    private static Span<byte> WriteHead(Span<byte> room, in DeliveredEntry entry)
+    private static Span<byte> WriteHead(Span<byte> room, scoped in DeliveredEntry entry)
     {
         room = WriteNumber(WriteNumber(WriteNumber(room, entry.Partition, Space), entry.Offset, Space), entry.Count, Space);
         int receiptBytes = Encoding.UTF8.GetBytes(entry.Receipt, room);

@@ -34,10 +34,13 @@ public static class ResponseWriter
     /// <summary><c>OK</c> and the entries: the answer to TAKE and RECEIVE, an extension.</summary>
     public static void WriteDelivered(IBufferWriter<byte> output, IReadOnlyList<DeliveredEntry> entries)
     {
-        int bytes = DeliveredEntries.Measure(entries);
-        FrameWriter.WriteHeader(output, ResponseWords.OkAndBlank.Length + bytes);
-        output.Write(ResponseWords.OkAndBlank);
-        DeliveredEntries.WriteMeasured(output, entries, bytes);
+        // In one piece, head included: a pipe sends each piece by itself, and each send wakes the receiver.
+        int bodyBytes = ResponseWords.OkAndBlank.Length + DeliveredEntries.Measure(entries);
+        Span<byte> frame = output.GetSpan(FrameWriter.HeaderBytes + bodyBytes);
+        FrameWriter.WriteHeader(frame, bodyBytes);
+        ResponseWords.OkAndBlank.CopyTo(frame[FrameWriter.HeaderBytes..]);
+        DeliveredEntries.WriteInto(frame[(FrameWriter.HeaderBytes + ResponseWords.OkAndBlank.Length)..], entries);
+        output.Advance(FrameWriter.HeaderBytes + bodyBytes);
     }
 
     /// <summary><c>EMPTY</c>: GET and FETCH at the end.</summary>
