@@ -20,13 +20,10 @@ public sealed class WalrusProducer : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<TopicName, TopicRoute> _topics = new();
     private readonly CancellationTokenSource _stop = new();
-    private readonly Lock _gate = new();
     private readonly WalrusProducerOptions _options;
     private readonly ServerRing _servers;
     private readonly ProducerParts _parts;
     private readonly long _deliveryTicks;
-    private PutRound _round = new();
-    private long _bytesWaiting;
     private int _isDisposed;
 
     /// <summary>Prepares a producer; it connects with the first put.</summary>
@@ -93,26 +90,13 @@ public sealed class WalrusProducer : IAsyncDisposable
         cancellationToken.ThrowIfCancellationRequested();
         TopicName name = new(topic);
         Require(name, item.Bytes);
-        Task<ProducedEntry> end = EndAsync(item, Enter(item.Bytes));
+        _parts.Puts.Add(item);
         _topics.GetOrAdd(name, static (topicName, parts) => new TopicRoute(parts, topicName), _parts).Add(item);
-        return cancellationToken.CanBeCanceled ? end.WaitAsync(cancellationToken) : end;
+        return cancellationToken.CanBeCanceled ? item.Task.WaitAsync(cancellationToken) : item.Task;
     }
 
     /// <summary>Completes when everything that was put before has come to its end, good or bad.</summary>
-    public Task FlushAsync(CancellationToken cancellationToken = default)
-    {
-        lock (_gate)
-        {
-            if (_round.IsIdle)
-            {
-                return Task.CompletedTask;
-            }
-
-            Task end = _round.End;
-            _round = _round.Close();
-            return end.WaitAsync(cancellationToken);
-        }
-    }
+    public Task FlushAsync(CancellationToken cancellationToken = default) => _parts.Puts.FlushAsync(cancellationToken);
 
     /// <summary>
     /// Ends everything: what is not acknowledged fails with <see cref="ObjectDisposedException"/> and may be stored. <see cref="FlushAsync"/> first, to wait
@@ -138,37 +122,6 @@ public sealed class WalrusProducer : IAsyncDisposable
         {
             throw new ArgumentException(
                 $"An entry of {entryBytes} bytes makes a request of up to {bytes}; {nameof(WalrusProducerOptions.MaxFrameBytes)} is {_options.MaxFrameBytes}.", nameof(entryBytes));
-        }
-    }
-
-    private PutRound Enter(int bytes)
-    {
-        lock (_gate)
-        {
-            if (_bytesWaiting > 0 && _bytesWaiting + bytes + Limits.ReplyBytesMin > Limits.ClientProducerBytesWaitingMax)
-            {
-                throw new ProducerFullException(_bytesWaiting);
-            }
-
-            _bytesWaiting += bytes + Limits.ReplyBytesMin; // An entry costs something also when it is empty.
-            _round.Enter();
-            return _round;
-        }
-    }
-
-    private async Task<ProducedEntry> EndAsync(ProducerItem item, PutRound round)
-    {
-        try
-        {
-            return await item.End.ConfigureAwait(false);
-        }
-        finally
-        {
-            lock (_gate)
-            {
-                _bytesWaiting -= item.Bytes + Limits.ReplyBytesMin;
-                round.Leave();
-            }
         }
     }
 }

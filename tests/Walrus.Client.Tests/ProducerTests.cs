@@ -226,6 +226,19 @@ public sealed class ProducerTests
     }
 
     [Fact]
+    public async Task Flush_WhenItEnds_FindsTheTaskOfEveryPutComplete()
+    {
+        await using FakeServer server = new FakeServer().Serve(new ProducerBroker().Answer);
+        await using WalrusProducer producer = new(Options(server));
+        for (int round = 0; round < 200; round++)
+        {
+            Task<ProducedEntry>[] puts = [.. Enumerable.Range(0, 10).Select(number => producer.PutAsync("logs", Text(number)))];
+            await producer.FlushAsync().Soon();
+            puts.ShouldAllBe(put => put.IsCompletedSuccessfully);
+        }
+    }
+
+    [Fact]
     public async Task Put_ThatIsRefused_FailsAtOnceAndOthersGoOn()
     {
         ProducerBroker broker = new(partitions: 2);

@@ -3,7 +3,7 @@ using Walrus.Protocol;
 namespace Walrus.Client.Producing;
 
 /// <summary>Entries of one partition that are sent as one, with one number. Never taken apart again: so every attempt says the same.</summary>
-internal sealed class ProducerBatch(List<ProducerItem> items)
+internal sealed class ProducerBatch(List<ProducerItem> items, OpenPuts puts)
 {
     private FrameBuffer? _frame;
     private ProducerStamp? _stamp;
@@ -35,7 +35,7 @@ internal sealed class ProducerBatch(List<ProducerItem> items)
         FrameBuffer frame = new(FrameWriter.HeaderBytes);
         if (Kind == RequestKind.Produce)
         {
-            RequestWriter.WriteProduce(frame, topic, partition, stamp, [.. items.Select(static item => item.Record.Value.GetValueOrDefault())]);
+            RequestWriter.WriteProduce(frame, topic, partition, stamp, items.ConvertAll(static item => item.Record.Value.GetValueOrDefault()));
         }
         else
         {
@@ -59,12 +59,9 @@ internal sealed class ProducerBatch(List<ProducerItem> items)
     public void Complete(int partition, long offset)
     {
         _frame?.Dispose(); // Only here is it sure that no attempt still reads it; other ends leave it to the collector.
-        for (int index = 0; index < items.Count; index++)
-        {
-            items[index].Complete(new ProducedEntry(partition, offset + index));
-        }
+        puts.Complete(items, partition, offset);
     }
 
     /// <summary>All of it is given up.</summary>
-    public void Fail(Exception cause) => items.ForEach(item => item.Fail(cause));
+    public void Fail(Exception cause) => items.ForEach(item => puts.Fail(item, cause));
 }

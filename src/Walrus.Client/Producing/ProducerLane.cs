@@ -26,7 +26,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         {
             if (_stoppedBy is not null)
             {
-                item.Fail(_stoppedBy);
+                parts.Puts.Fail(item, _stoppedBy);
                 return;
             }
 
@@ -105,7 +105,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             items.Add(_waiting.Dequeue());
         }
 
-        return new ProducerBatch(items);
+        return new ProducerBatch(items, parts.Puts);
     }
 
     /// <summary>
@@ -288,7 +288,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         {
             while (_waiting.TryPeek(out ProducerItem? item) && parts.IsOver(item.Deadline))
             {
-                _waiting.Dequeue().Fail(cause);
+                parts.Puts.Fail(_waiting.Dequeue(), cause);
             }
         }
     }
@@ -335,7 +335,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
 
             while (_waiting.TryDequeue(out ProducerItem? item))
             {
-                item.Fail(cause);
+                parts.Puts.Fail(item, cause);
             }
 
             _window.Clear();

@@ -2,7 +2,7 @@ namespace Walrus.Client.Producing;
 
 /// <summary>
 /// The puts between two flushes. A flush ends the round and waits for it and those before, not for what others put meanwhile, which may never pause. For use
-/// under the producer's lock.
+/// under the lock of <see cref="OpenPuts"/>.
 /// </summary>
 internal sealed class PutRound
 {

@@ -62,7 +62,7 @@ internal sealed class TopicRoute
         else
         {
             _isKnown = false; // It may have been made since.
-            item.Fail(new ServerErrorException($"unknown partition {partition} of topic {_topic}"));
+            _parts.Puts.Fail(item, new ServerErrorException($"unknown partition {partition} of topic {_topic}"));
         }
     }
 
@@ -126,7 +126,7 @@ internal sealed class TopicRoute
         {
             while (_early.TryPeek(out ProducerItem? item) && over(item))
             {
-                _early.Dequeue().Fail(cause);
+                _parts.Puts.Fail(_early.Dequeue(), cause);
             }
 
             _isLooking = _early.Count > 0;

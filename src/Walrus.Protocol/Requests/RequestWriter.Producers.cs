@@ -1,6 +1,7 @@
 using System.Buffers;
+using System.Buffers.Text;
 using System.Globalization;
-using System.Text;
+using System.Text.Unicode;
 
 namespace Walrus.Protocol;
 
@@ -36,26 +37,30 @@ public static partial class RequestWriter
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
         ArgumentOutOfRangeException.ThrowIfLessThan(entries.Count, 1, nameof(entries));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(entries.Count, Limits.ProducerBatchEntriesMax, nameof(entries));
-        StringBuilder head = new();
-        head.Append(CultureInfo.InvariantCulture, $"PRODUCE {topic.Value} {partition} {producer.Id} {producer.Epoch} {producer.First} ");
         int payloadBytes = 0;
         for (int index = 0; index < entries.Count; index++)
         {
-            head.Append(index == 0 ? "" : ",").Append(CultureInfo.InvariantCulture, $"{entries[index].Length}");
             payloadBytes = checked(payloadBytes + entries[index].Length);
         }
 
-        head.Append(' ');
-        byte[] headBytes = Encoding.UTF8.GetBytes(head.ToString());
-        int bodyBytes = checked(headBytes.Length + payloadBytes);
-        Span<byte> frame = output.GetSpan(FrameWriter.HeaderBytes + bodyBytes);
-        FrameWriter.WriteHeader(frame, bodyBytes);
-        Span<byte> rest = Append(frame[FrameWriter.HeaderBytes..], headBytes);
-        foreach (ReadOnlyMemory<byte> entry in entries)
+        Span<byte> frame = output.GetSpan(checked((int)ProduceOverheadBytesMax(topic, entries.Count) + payloadBytes));
+        Span<byte> rest = frame[FrameWriter.HeaderBytes..];
+        _ = Utf8.TryWrite(rest, CultureInfo.InvariantCulture, $"PRODUCE {topic.Value} {partition} {producer.Id} {producer.Epoch} {producer.First} ", out int written);
+        for (int index = 0; index < entries.Count; index++)
         {
-            rest = Append(rest, entry.Span);
+            rest = rest[written..];
+            _ = Utf8Formatter.TryFormat(entries[index].Length, rest, out written);
+            rest[written++] = index < entries.Count - 1 ? (byte)',' : (byte)' ';
         }
 
-        output.Advance(FrameWriter.HeaderBytes + bodyBytes);
+        rest = rest[written..];
+        for (int index = 0; index < entries.Count; index++)
+        {
+            rest = Append(rest, entries[index].Span);
+        }
+
+        int frameBytes = frame.Length - rest.Length;
+        FrameWriter.WriteHeader(frame, frameBytes - FrameWriter.HeaderBytes);
+        output.Advance(frameBytes);
     }
 }
