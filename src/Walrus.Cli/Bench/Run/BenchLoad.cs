@@ -97,7 +97,9 @@ internal sealed class BenchLoad
                     batch[i] = producer.PutAsync(topic, payload, target, CancellationToken.None);
                 }
 
-                await Task.WhenAll(batch);
+                // The entries of a partition end in their order. Waiting for each would cost a work item of the thread pool for each.
+                await ((Task)batch[^1]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.WhenAll((Task[])batch);
                 Put.Done(intended, batch.Length, (long)batch.Length * _plan.EntryBytes);
             }
             catch (WalrusException failure)
