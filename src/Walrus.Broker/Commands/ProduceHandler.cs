@@ -16,29 +16,17 @@ internal sealed class ProduceHandler(TopicLookup topics, PartitionRouter router)
 
     public RequestKind Kind => RequestKind.Produce;
 
-    public ValueTask<Reply> HandleAsync(in Request request)
-    {
-        // As with PUT: order is decided here.
-        if (_unknown.IsLooking(request.Topic) || topics.Find(request.Topic) is not { } topic)
-        {
-            return LookAndAppendAsync(request.Topic, request.Partition, new SequencedEntries(request.Producer, request.Lengths, request.Payload.ToArray()));
-        }
+    /// <summary>As with PUT, order is decided here. The router has its own copy of the values when it returns.</summary>
+    public ValueTask<Reply> HandleAsync(in Request request) => !_unknown.IsLooking(request.Topic) && topics.Find(request.Topic) is { } topic
+        ? AppendAsync(topic, request)
+        : LookAndAppendAsync(request with { Payload = new ReadOnlySequence<byte>(request.Payload.ToArray()) });
 
-        // The router has its own copy when it returns.
-        int bytes = (int)request.Payload.Length;
-        byte[] values = ArrayPool<byte>.Shared.Rent(bytes);
-        request.Payload.CopyTo(values);
-        ValueTask<Reply> reply = AppendAsync(topic, request.Partition, new SequencedEntries(request.Producer, request.Lengths, values.AsMemory(0, bytes)));
-        ArrayPool<byte>.Shared.Return(values);
-        return reply;
-    }
+    private ValueTask<Reply> LookAndAppendAsync(Request request) => _unknown.RunAsync(
+        request.Topic, () => topics.FindAsync(request.Topic), search => topics.Find(request.Topic) is { } topic ? AppendAsync(topic, request) : new ValueTask<Reply>(search.NotFound));
 
-    private ValueTask<Reply> LookAndAppendAsync(TopicName name, int partition, SequencedEntries entries) =>
-        _unknown.RunAsync(name, () => topics.FindAsync(name), search => topics.Find(name) is { } topic ? AppendAsync(topic, partition, entries) : new ValueTask<Reply>(search.NotFound));
-
-    private ValueTask<Reply> AppendAsync(TopicMetadata topic, int partition, in SequencedEntries entries) => partition < topic.Partitions.Length
-        ? CompleteAsync(topic.Name, router.AppendAsync(topic.PartitionId(partition), entries))
-        : new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownPartition(topic.Name, partition)));
+    private ValueTask<Reply> AppendAsync(TopicMetadata topic, in Request request) => request.Partition < topic.Partitions.Length
+        ? CompleteAsync(topic.Name, router.AppendAsync(topic.PartitionId(request.Partition), request.Producer, request.Lengths.Span, request.Payload))
+        : new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownPartition(topic.Name, request.Partition)));
 
     private static async ValueTask<Reply> CompleteAsync(TopicName name, ValueTask<RoutedAppend> append)
     {

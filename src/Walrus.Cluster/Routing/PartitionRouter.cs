@@ -77,11 +77,12 @@ internal sealed class PartitionRouter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Appends a producer's batch, which must be sound, as <see cref="AppendAsync(PartitionId, in ReadOnlySequence{byte})"/> does an entry; one that is in the
+    /// Appends a producer's batch, which must be sound (<see cref="SequencedEntries"/>), as <see cref="AppendAsync(PartitionId, in ReadOnlySequence{byte})"/> does an entry; one that is in the
     /// log already is acknowledged with its place. Batches of this node's producers keep their order among themselves; entries without a producer do not wait
     /// for them.
     /// </summary>
-    public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in SequencedEntries entries) => Submit(_sequencedGates, new PendingSequenced(this, partition, entries));
+    public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in ProducerStamp stamp, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
+        Submit(_sequencedGates, new PendingSequenced(this, partition, stamp, lengths, values));
 
     /// <summary>
     /// Appends a ready batch, by whichever node. Its place among this node's batches for the partition is decided before this returns, and its bytes are not

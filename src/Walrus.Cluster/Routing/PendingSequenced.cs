@@ -9,12 +9,12 @@ internal sealed class PendingSequenced : PendingCall
     private readonly int[] _lengths;
     private readonly ProducerStamp _stamp;
 
-    public PendingSequenced(PartitionRouter router, PartitionId partition, in SequencedEntries entries)
-        : base(router, partition, SequencedRequestCodec.HeadBytes(entries.Count), entries.Values.Length, entries.Stamp.Id)
+    public PendingSequenced(PartitionRouter router, PartitionId partition, in ProducerStamp stamp, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values)
+        : base(router, partition, SequencedRequestCodec.HeadBytes(lengths.Length), (int)values.Length, stamp.Id)
     {
-        _stamp = entries.Stamp;
-        _lengths = entries.Lengths.ToArray();
-        entries.Values.Span.CopyTo(Values.Span);
+        _stamp = stamp;
+        _lengths = lengths.ToArray();
+        values.CopyTo(Values.Span);
     }
 
     public override MessageKind Kind => AppendService.SequencedKind;

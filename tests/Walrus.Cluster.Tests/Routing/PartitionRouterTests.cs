@@ -296,7 +296,7 @@ public sealed class PartitionRouterTests
         ProducerStamp stamp = new(new ProducerId(1), new ProducerEpoch(0), new SequenceNumber(number));
         if (!isReady)
         {
-            return node.Router.AppendAsync(Logs, new SequencedEntries(stamp, new[] { 1 }, new[] { (byte)number })).AsTask();
+            return node.Router.AppendAsync(Logs, stamp, [1], new ReadOnlySequence<byte>([(byte)number])).AsTask();
         }
 
         byte[] bytes = new byte[BatchHeader.Bytes + 1];

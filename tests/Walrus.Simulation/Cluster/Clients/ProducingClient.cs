@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Walrus.Cluster;
 
@@ -79,7 +80,7 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
     /// <summary>As the command's handler: first the topic is looked up.</summary>
     private ValueTask<RoutedAppend> Produce(SimNode node, in SequencedEntries entries) => node.View.State.FindPartition(partition) is null
         ? new ValueTask<RoutedAppend>(new RoutedAppend(RouteFate.Unavailable, default, "the node has not heard of the topic yet"))
-        : node.Data.Router.AppendAsync(partition, entries);
+        : node.Data.Router.AppendAsync(partition, entries.Stamp, entries.Lengths.Span, new ReadOnlySequence<byte>(entries.Values));
 
     private async Task<ProducerId?> ReserveAsync(Func<bool> isStopped)
     {
