@@ -66,6 +66,10 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         return Saturate(bytes);
     }
 
+    /// <summary>Grows the buffer once for entries of so many <paramref name="bytes"/>, which would else be copied again each time that it doubles.</summary>
+    public void MakeRoom(int bytes) =>
+        PooledBytes.Grow(ref _buffer, Math.Max(_end + bytes, BufferBytesFirst), Count == 0 ? 0 : _end, pool);
+
     /// <summary>Adds an entry without key and headers; copies <paramref name="value"/>.</summary>
     /// <exception cref="EntryTooLargeException">The batch would pass <see cref="Limits.BatchBytesMax"/> or <see cref="Limits.BatchEntriesMax"/>.</exception>
     public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> value) => Add(timestamp, hasKey: false, default, value, headers: null);
@@ -227,12 +231,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
             throw new EntryTooLargeException("The size of a batch in bytes", end - RecordFrame.Bytes, Limits.BatchBytesMax);
         }
 
-        if (end > _buffer.Length)
-        {
-            int bytes = Math.Max(Math.Max((int)end, BufferBytesFirst), Math.Min(_buffer.Length * 2, RecordFrame.RecordBytesMax));
-            PooledBytes.Grow(ref _buffer, bytes, Count == 0 ? 0 : _end, pool);
-        }
-
+        MakeRoom((int)end - _end);
         SpanWriter writer = new(_buffer.AsSpan(_end, (int)end - _end));
         writer.VarInt(body);
         writer.Byte(0);

@@ -101,42 +101,16 @@ internal sealed class JournalWriter(
     /// </summary>
     public bool TryReserve(int recordBytes, JournalReserve reserve = JournalReserve.None)
     {
-        int padded = RecordFrame.PaddedBytes(recordBytes);
-        if (Fits(padded, reserve))
-        {
-            return true;
-        }
-
-        if (ring.TakePrepared() is not { } next)
-        {
-            return false;
-        }
-
-        GoOnIn(next);
-        Invariant.Holds(Fits(padded, reserve), "a record fits into an empty journal file");
-        return true;
+        bool hasRoom = Fits(recordBytes, reserve) || TryBeginNextFile(Level);
+        Invariant.Holds(!hasRoom || Fits(recordBytes, reserve), "a record fits into an empty journal file");
+        return hasRoom;
     }
 
     /// <summary>
     /// Goes on in the next file, whose header says the higher level; false when none is ready. In force with the first record behind it: what is durable of
     /// those makes the header durable, too.
     /// </summary>
-    public bool TryRaise(FormatLevel level)
-    {
-        if (level <= Level)
-        {
-            return true;
-        }
-
-        if (ring.TakePrepared() is not { } next)
-        {
-            return false;
-        }
-
-        Volatile.Write(ref _level, level.Value);
-        GoOnIn(next);
-        return true;
-    }
+    public bool TryRaise(FormatLevel level) => level <= Level || TryBeginNextFile(level);
 
     /// <summary>True when the record fits where <see cref="TryReserve"/> would not have to change files.</summary>
     public bool Fits(int recordBytes, JournalReserve reserve = JournalReserve.None) =>
@@ -157,38 +131,26 @@ internal sealed class JournalWriter(
             return at;
         }
 
-        Span<byte> record = Begin(bytes);
+        MakeStageRoom(bytes);
+        int padded = RecordFrame.PaddedBytes(bytes);
+        Span<byte> record = stage.Place(at, padded);
         frame.CopyTo(record);
         body.CopyTo(record[frame.Length..]);
-        EndRecord(bytes);
+        record[bytes..].Clear();
+        stage.Keep(at, padded); // When the stage is kept, a killed process loses nothing of the record from here on.
+        _next += padded;
         return at;
     }
 
-    /// <summary>
-    /// The memory of a record that was reserved, at <see cref="NextPosition"/>, to build it in place: at most
-    /// <see cref="Limits.JournalStagedRecordBytesMax"/> bytes. <see cref="EndRecord"/> follows, or nothing was written.
-    /// </summary>
-    public Span<byte> Begin(int recordBytes)
+    /// <summary>Drains the stage if a record of at most <see cref="Limits.JournalStagedRecordBytesMax"/> bytes would not fit into it now.</summary>
+    public void MakeStageRoom(int recordBytes)
     {
-        int padded = RecordFrame.PaddedBytes(recordBytes);
-
         // A drain may have ended in the middle of a record. Recovery needs that one whole from the stage, so its drained beginning is not overwritten.
-        if (_next + padded - Current.Written > Limits.JournalStageBytes - Limits.JournalStagedRecordBytesMax)
+        if (_next + RecordFrame.PaddedBytes(recordBytes) - Current.Written > Limits.JournalStageBytes - Limits.JournalStagedRecordBytesMax)
         {
             Current.Publish(_next);
             Current.DrainPages();
         }
-
-        return stage.Place(_next, padded)[..recordBytes];
-    }
-
-    /// <summary>The record that was begun last is finished. When the stage is kept, a killed process loses nothing of it from here on.</summary>
-    private void EndRecord(int recordBytes)
-    {
-        int padded = RecordFrame.PaddedBytes(recordBytes);
-        stage.Place(_next, padded)[recordBytes..].Clear();
-        stage.Keep(_next, padded);
-        _next += padded;
     }
 
     /// <summary>
@@ -284,9 +246,15 @@ internal sealed class JournalWriter(
         Volatile.Write(ref _current, next);
     }
 
-    /// <summary>The current file is full, or may not hold what comes: begins the next generation in <paramref name="next"/>.</summary>
-    private void GoOnIn(IJournalFile next)
+    /// <summary>The current file is full, or may not hold what comes: begins the next generation at <paramref name="level"/>, if a file is ready.</summary>
+    private bool TryBeginNextFile(FormatLevel level)
     {
+        if (ring.TakePrepared() is not { } next)
+        {
+            return false;
+        }
+
+        Volatile.Write(ref _level, level.Value);
         WriteOut();
         JournalFile full = Current;
         full.Drain();
@@ -294,6 +262,7 @@ internal sealed class JournalWriter(
         StartGeneration(next, full.Generation.Next, full.EndPosition, oldestLive: ring.OldestFull?.Generation ?? full.Generation);
         ring.AddFull(full);
         events.Watched?.Raise(new EngineEvent.JournalRolled((long)Current.Generation.Value, next.Path));
+        return true;
     }
 
     private static int FreeingReserveBytes(long fileBytes) => (int)Math.Max(Limits.JournalFreeingReserveBytes, fileBytes / Limits.JournalFreeingShareOfFile);

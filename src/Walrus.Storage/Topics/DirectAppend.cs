@@ -128,7 +128,7 @@ internal sealed class DirectAppend(
     /// <summary>Takes the stage's room now, so that closing the batch never waits for the disk.</summary>
     private void Open(OpenBatchNote note)
     {
-        _ = writer.Begin(OpenBatchNote.PlaceBytes);
+        writer.MakeStageRoom(OpenBatchNote.PlaceBytes);
         note.Begin(writer.NextPosition);
         note.Extend(Finish());
         _isOpen = true;

@@ -14,21 +14,13 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
 
     /// <summary>Encodes one entry. <paramref name="blocks"/> says that the caller waits for the result on its own thread.</summary>
     /// <exception cref="EntryTooLargeException">Nothing was staged.</exception>
-    public ValueTask<AppendResult> Append(ReadOnlySpan<byte> value, bool blocks)
-    {
-        int bytes = BatchBuilder.EntryBytesMax(value.Length);
-        CheckSize(bytes, "The entry");
-        return Append(new AppendedEntries { Value = value }, bytes, producer: null, blocks);
-    }
+    public ValueTask<AppendResult> Append(ReadOnlySpan<byte> value, bool blocks) =>
+        Append(new AppendedEntries { Value = value }, CheckSize(BatchBuilder.EntryBytesMax(value.Length), "The entry"), producer: null, blocks);
 
     /// <summary>Encodes one entry with a key.</summary>
     /// <exception cref="EntryTooLargeException">Nothing was staged.</exception>
-    public ValueTask<AppendResult> Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool blocks)
-    {
-        int bytes = BatchBuilder.EntryBytesMax((long)key.Length + value.Length);
-        CheckSize(bytes, "The entry");
-        return Append(new AppendedEntries { HasKey = true, Key = key, Value = value }, bytes, producer: null, blocks);
-    }
+    public ValueTask<AppendResult> Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool blocks) => Append(
+        new AppendedEntries { HasKey = true, Key = key, Value = value }, CheckSize(BatchBuilder.EntryBytesMax((long)key.Length + value.Length), "The entry"), producer: null, blocks);
 
     /// <summary>
     /// Encodes entries that land as one: all in the same batch. Those of a <paramref name="producer"/> share it only with what the same one numbered directly
@@ -54,8 +46,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
             total += BatchBuilder.EntryBytesMax(entry);
         }
 
-        CheckSize(total, "The batch");
-        return Append(new AppendedEntries { Batch = batch }, (int)total, producer, blocks);
+        return Append(new AppendedEntries { Batch = batch }, CheckSize(total, "The batch"), producer, blocks);
     }
 
     /// <summary>The committer takes <paramref name="batch"/>: no more appends join it.</summary>
@@ -107,6 +98,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
                 BatchBuilder.Mark before = batch.Builder.TakeMark();
                 try
                 {
+                    batch.Builder.MakeRoom(bytes);
                     entries.AddTo(batch.Builder, Now());
                     return batch.Join(entries.Count, bytes).Task;
                 }
@@ -140,13 +132,11 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
 
     private EntryTimestamp Now() => EntryTimestamp.From(context.Time.GetUtcNow());
 
-    private void CheckSize(long bytes, string what)
+    /// <summary>Returns <paramref name="bytes"/> when a batch can hold that many.</summary>
+    private int CheckSize(long bytes, string what)
     {
-        long max = Math.Min(Limits.BatchBytesMax, context.Writer.RecordBytesMax);
-        if (bytes + RecordFrame.Bytes + BatchHeader.Bytes > max)
-        {
-            throw new EntryTooLargeException($"{what}'s size in bytes", bytes, max - RecordFrame.Bytes - BatchHeader.Bytes);
-        }
+        long max = Math.Min(Limits.BatchBytesMax, context.Writer.RecordBytesMax) - RecordFrame.Bytes - BatchHeader.Bytes;
+        return bytes <= max ? (int)bytes : throw new EntryTooLargeException($"{what}'s size in bytes", bytes, max);
     }
 
     /// <summary>The batch that takes the entries: the open one while it has room, else a new one, which the caller hands to the committer.</summary>

@@ -58,15 +58,10 @@ internal sealed partial class SegmentLeader
     {
         int bytes = checked((int)value.Length);
         byte[] whole = ArrayPool<byte>.Shared.Rent(bytes);
-        try
-        {
-            value.CopyTo(whole);
-            return log.AppendAsync(whole.AsSpan(0, bytes)); // Copied before it returns.
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(whole);
-        }
+        value.CopyTo(whole);
+        ValueTask<AppendResult> append = log.AppendAsync(whole.AsSpan(0, bytes)); // Copied before it returns. After a fault the array is the collector's.
+        ArrayPool<byte>.Shared.Return(whole);
+        return append;
     }
 
     /// <summary>Appends a batch without a producer.</summary>
