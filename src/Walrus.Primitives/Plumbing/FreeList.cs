@@ -1,22 +1,28 @@
-using System.Collections.Concurrent;
 using System.ComponentModel;
 
 namespace Walrus;
 
 /// <summary>Keeps up to <paramref name="keptMax"/> objects for reuse. Thread-safe.</summary>
+/// <remarks>
+/// Each processor has a stack, and turns to the next ones only when its own is empty or full. So threads seldom meet, and get the object that is most likely in
+/// their cache.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FreeList<T>(int keptMax)
     where T : class
 {
-    private readonly ConcurrentQueue<T> _free = new();
-    private int _count;
+    private const int StacksMax = 8;
+    private const int StackItemsMax = 8_192;
+
+    private readonly ProcessorStack[] _stacks = MakeStacks(Math.Clamp(Math.Min(Environment.ProcessorCount, keptMax), 1, StacksMax), keptMax);
 
     /// <summary>A kept object; null when there is none.</summary>
     public T? Take()
     {
-        if (_free.TryDequeue(out T? item))
+        T? item = null;
+        for (int own = Thread.GetCurrentProcessorId(), i = 0; item is null && i < _stacks.Length; i++)
         {
-            _ = Interlocked.Decrement(ref _count);
+            item = _stacks[(own + i) % _stacks.Length].Pop();
         }
 
         return item;
@@ -25,13 +31,44 @@ public sealed class FreeList<T>(int keptMax)
     /// <summary>Keeps <paramref name="item"/>; false when the list is full and the caller still owns it.</summary>
     public bool Keep(T item)
     {
-        if (Interlocked.Increment(ref _count) > keptMax)
+        bool isKept = false;
+        for (int own = Thread.GetCurrentProcessorId(), i = 0; !isKept && i < _stacks.Length; i++)
         {
-            _ = Interlocked.Decrement(ref _count);
-            return false;
+            isKept = _stacks[(own + i) % _stacks.Length].TryPush(item);
         }
 
-        _free.Enqueue(item);
-        return true;
+        return isKept;
+    }
+
+    private static ProcessorStack[] MakeStacks(int count, int keptMax) => [.. Enumerable.Range(0, count).Select(_ => new ProcessorStack(Math.Clamp(keptMax / count, 0, StackItemsMax)))];
+
+    /// <summary>Gets its whole array at once, which keeps two stacks on separate cache lines. Nothing under its lock can throw.</summary>
+    private sealed class ProcessorStack(int capacity)
+    {
+        private readonly Stack<T> _items = new(capacity);
+        private SpinLock _gate = new(enableThreadOwnerTracking: false);
+
+        public T? Pop()
+        {
+            bool isEntered = false;
+            _gate.Enter(ref isEntered);
+            _ = _items.TryPop(out T? item);
+            _gate.Exit(useMemoryBarrier: false);
+            return item;
+        }
+
+        public bool TryPush(T item)
+        {
+            bool isEntered = false;
+            _gate.Enter(ref isEntered);
+            bool hasRoom = _items.Count < capacity;
+            if (hasRoom)
+            {
+                _items.Push(item);
+            }
+
+            _gate.Exit(useMemoryBarrier: false);
+            return hasRoom;
+        }
     }
 }
