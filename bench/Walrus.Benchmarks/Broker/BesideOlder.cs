@@ -12,9 +12,6 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
     private const int ManyTopics = 1_000;
     private const int ReadBytes = 1_000;
 
-    /// <summary>Runs that do not count: the runtime compiles for the first seconds of each kind of load.</summary>
-    private const int WarmUps = 2;
-
     public static async Task MeasureAsync(BenchOptions options, GoalTable table)
     {
         if (options.OlderProgram is null)
@@ -83,19 +80,25 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
     private async Task UnflushedAsync()
     {
         await CompareAsync($"fsync none, PUT, {ManyTopics:N0} topics, 64 x 16", cluster => PutAsync(cluster, 1, "many", depth: 16, ManyTopics));
-        foreach ((int batch, double wanted) in new[] { (64, 1.0), (256, 2.0) })
-        {
-            List<(BenchCluster Of, double P99)> latencies = [];
-            await CompareAsync($"fsync none, PRODUCE, {batch} x {CliProgram.ProducedBytes} B, 4 connections, entries", async cluster =>
-            {
-                (double rate, double p99) = await CliProgram.ProduceAsync(cluster.Address(1), batch, options.Time);
-                latencies.Add((cluster, p99));
-                return rate;
-            }, wanted);
-            table.Note($"99th percentile {P99Of(newer):N1} ms, the older build's {P99Of(older):N1} ms");
+        string olderCli = Path.Combine(Path.GetDirectoryName(options.OlderProgram)!, "walrus-cli");
+        await ProduceAsync(batch: 64, olderCli, wanted: 1);
+        await ProduceAsync(batch: 256, olderCli, wanted: 2);
+        await ProduceAsync(batch: 256, olderCli: null, wanted: 1);
+    }
 
-            double P99Of(BenchCluster cluster) => latencies.Where(run => run.Of == cluster).Select(static run => run.P99).Median();
-        }
+    /// <summary>Client and node share the cores, so both count. Without <paramref name="olderCli"/> this build's client loads both nodes.</summary>
+    private async Task ProduceAsync(int batch, string? olderCli, double wanted)
+    {
+        List<(BenchCluster Of, double P99)> latencies = [];
+        await CompareAsync($"fsync none, PRODUCE, {batch} x {CliProgram.ProducedBytes} B, {(olderCli is null ? "this client" : "own clients")}, entries", async cluster =>
+        {
+            (double rate, double p99) = await CliProgram.ProduceAsync(cluster.Address(1), batch, options.Time, cluster == older ? olderCli : null);
+            latencies.Add((cluster, p99));
+            return rate;
+        }, wanted);
+        table.Note($"99th percentile {P99Of(newer):N1} ms, the older build's {P99Of(older):N1} ms");
+
+        double P99Of(BenchCluster cluster) => latencies.Where(run => run.Of == cluster).Select(static run => run.P99).Median();
     }
 
     private Task ForwardedAsync() => CompareAsync("three nodes, PUT through a node that does not lead, 64 x 1", async cluster =>
@@ -121,18 +124,5 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
         await Task.WhenAll(Enumerable.Range(0, topics).Select(topic => client.RegisterAsync(LoadLine.TopicName(name, topic))));
     }
 
-    private async Task CompareAsync(string what, Func<BenchCluster, Task<double>> rate, double wanted = 1)
-    {
-        List<(double Newer, double Older)> runs = (await Series.RepeatAsync(WarmUps + options.Runs, async run => await BothAsync(rate, isNewerFirst: run % 2 == 0)))[WarmUps..];
-        table.Line(
-            what, $"{runs.Select(static run => run.Newer).Median():N0}/s", $"{runs.Select(static run => run.Older).Median():N0}/s: the older build",
-            runs.Select(static run => run.Newer / run.Older).Median(), Goal.AtLeast(wanted));
-    }
-
-    private async Task<(double Newer, double Older)> BothAsync(Func<BenchCluster, Task<double>> rate, bool isNewerFirst)
-    {
-        double first = await rate(isNewerFirst ? newer : older);
-        double second = await rate(isNewerFirst ? older : newer);
-        return isNewerFirst ? (first, second) : (second, first);
-    }
+    private Task CompareAsync(string what, Func<BenchCluster, Task<double>> rate, double wanted = 1) => Turns.CompareAsync(table, options.Runs, what, newer, older, rate, wanted);
 }

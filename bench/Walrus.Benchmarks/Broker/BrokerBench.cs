@@ -16,6 +16,7 @@ internal static class BrokerBench
         ["broker-steady"] = SteadyState.MeasureAsync,
         ["broker-grants"] = GrantsCost.MeasureAsync,
         ["broker-older"] = BesideOlder.MeasureAsync,
+        ["broker-older-engine"] = EngineBesideOlder.MeasureAsync,
     };
 
     public static IReadOnlyList<string> Parts { get; } = [All, .. Measures.Keys];
