@@ -225,6 +225,22 @@ public sealed class ProducerTests
         }
     }
 
+    /// <summary>Large frames are sent from their own memory, and small ones through the connection's buffer.</summary>
+    [Fact]
+    public async Task Puts_LargeAndSmallInTurnWithAnUnknownOutcomeAmongThem_AreStoredWholeOnceAndInOrder()
+    {
+        int requests = 0;
+        ProducerBroker broker = new() { Instead = _ => Interlocked.Increment(ref requests) == 7 ? "ERR outcome unknown: the leader went away" : null };
+        await using FakeServer server = new FakeServer().Serve(broker.Answer);
+        await using WalrusProducer producer = new(Options(server, batchBytes: 1));
+        string[] values = [.. Enumerable.Range(0, 24).Select(number => new string((char)('a' + number), number % 3 == 0 ? 10 : 100_000))];
+
+        ProducedEntry[] places = await Task.WhenAll(values.Select(value => producer.PutAsync("logs", Encoding.ASCII.GetBytes(value)))).Soon();
+
+        places.Select(place => place.Offset).ShouldBe(Enumerable.Range(0, values.Length).Select(number => (long)number));
+        broker.Entries().ShouldBe(values);
+    }
+
     [Fact]
     public async Task Flush_WhenItEnds_FindsTheTaskOfEveryPutComplete()
     {

@@ -102,8 +102,8 @@ internal sealed class Connection : IDisposable
             while (!_isClosed)
             {
                 output.Clear();
-                _queue.TakeForWriting(output, Limits.ClientWriteBytesTarget, _time.GetTimestamp());
-                if (output.WrittenBytes == 0)
+                ReadOnlyMemory<byte> lent = _queue.TakeForWriting(output, Limits.ClientWriteBytesTarget, _time.GetTimestamp());
+                if (output.WrittenBytes == 0 && lent.IsEmpty)
                 {
                     await _work.WaitAsync().ConfigureAwait(false);
                     // Lets the callers that were answered together ask again together: with 64 callers in a loop this made twelve
@@ -116,6 +116,11 @@ internal sealed class Connection : IDisposable
                 while (!rest.IsEmpty)
                 {
                     rest = rest[await _wire.SendAsync(rest).ConfigureAwait(false)..];
+                }
+
+                while (!lent.IsEmpty)
+                {
+                    lent = lent[await _wire.SendAsync(lent).ConfigureAwait(false)..];
                 }
             }
 

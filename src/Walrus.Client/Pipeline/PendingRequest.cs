@@ -42,6 +42,9 @@ internal abstract class PendingRequest
     /// <summary>True when nothing is left to write.</summary>
     public abstract bool IsWritten { get; }
 
+    /// <summary>Its frame, when that is sent from where it lies and <see cref="Write"/> leaves it out; else empty. It may be read after the request has failed.</summary>
+    public virtual ReadOnlyMemory<byte> LentFrame => default;
+
     /// <summary>For messages: <c>PUT logs</c>.</summary>
     public string Description => Topic.Value.Length == 0 ? KindWord : $"{KindWord} {Topic}";
 

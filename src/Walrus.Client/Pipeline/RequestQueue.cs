@@ -80,10 +80,12 @@ internal sealed class RequestQueue
     /// Writes waiting requests to <paramref name="output"/>, which they enter the order of answers with, until the buffer has about
     /// <paramref name="bytesTarget"/> or the in-flight limit is reached. From then on their bytes count as sent.
     /// </summary>
-    public void TakeForWriting(FrameBuffer output, int bytesTarget, long now)
+    /// <returns>A <see cref="PendingRequest.LentFrame"/> to send behind the buffer, or nothing.</returns>
+    public ReadOnlyMemory<byte> TakeForWriting(FrameBuffer output, int bytesTarget, long now)
     {
         lock (_lock)
         {
+            ReadOnlyMemory<byte> lent = default;
             while (_closed is null && _waiting.Count > 0)
             {
                 PendingRequest request = _waiting[0];
@@ -94,12 +96,13 @@ internal sealed class RequestQueue
                     continue;
                 }
 
-                if (_framesInFlight == _inFlightMax || output.WrittenBytes >= bytesTarget)
+                if (_framesInFlight == _inFlightMax || output.WrittenBytes >= bytesTarget || !lent.IsEmpty)
                 {
-                    return;
+                    break;
                 }
 
                 request.Write(output);
+                lent = request.LentFrame;
                 _heardAt = _framesInFlight == 0 ? now : _heardAt;
                 _framesInFlight++;
                 if (!request.IsInFlight)
@@ -108,6 +111,8 @@ internal sealed class RequestQueue
                     _inFlight.AddLast(request);
                 }
             }
+
+            return lent;
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed class SingleRequest :
     IValueTaskSource<FetchedEntry?>,
     IValueTaskSource<byte[]>
 {
+    /// <summary>From here on a copy costs more than a send of its own.</summary>
+    private const int LentFrameBytesMin = 32 * 1024;
+
     private readonly RequestPool _pool;
     private ManualResetValueTaskSourceCore<Answer> _core = new() { RunContinuationsAsynchronously = true };
     private CancellationTokenRegistration _registration;
@@ -35,6 +38,8 @@ internal sealed class SingleRequest :
     public SingleRequest(RequestPool pool) => _pool = pool;
 
     public override bool IsWritten => _isWritten;
+
+    public override ReadOnlyMemory<byte> LentFrame => Kind == RequestKind.Produce && _payload.Length >= LentFrameBytesMin ? _payload : default;
 
     /// <summary>Makes this a request without further arguments than a topic.</summary>
     public SingleRequest As(RequestKind kind, TopicName topic = default)
@@ -203,6 +208,8 @@ internal sealed class SingleRequest :
                 break;
             case RequestKind.Put:
                 RequestWriter.WritePut(output, Topic, _payload.Span);
+                break;
+            case RequestKind.Produce when !LentFrame.IsEmpty:
                 break;
             case RequestKind.Produce or RequestKind.Append or RequestKind.SetAccess or RequestKind.Save or RequestKind.Restore:
                 _payload.Span.CopyTo(output.GetSpan(_payload.Length));

@@ -58,7 +58,12 @@ internal sealed class ProducerBatch(List<ProducerItem> items, OpenPuts puts)
     /// <summary>All of it is stored from <paramref name="offset"/> on.</summary>
     public void Complete(int partition, long offset)
     {
-        _frame?.Dispose(); // Only here is it sure that no attempt still reads it; other ends leave it to the collector.
+        // An attempt that got no answer may still be sending from the frame. Then, and at other ends, the collector gets it.
+        if (!MayBeStored)
+        {
+            _frame?.Dispose();
+        }
+
         puts.Complete(items, partition, offset);
     }
 
