@@ -11,6 +11,7 @@ internal sealed class SocketPipes : IDuplexPipe
 {
     private const int SmallPieceBytes = 2 * 1024;
     private const int LargePieceBytes = 64 * 1024;
+    private const int PieceGrowth = 4;
 
     /// <summary>
     /// Begins to receive, at most <paramref name="readAheadBytes"/> and one piece beyond what the reader has examined. Calls <paramref name="onEnd"/> when
@@ -50,18 +51,18 @@ internal sealed class SocketPipes : IDuplexPipe
         IOException? failure = null;
         try
         {
-            bool isMoreWaiting = false;
+            int pieceBytes = SmallPieceBytes;
             while (true)
             {
-                if (!isMoreWaiting)
+                if (pieceBytes == SmallPieceBytes)
                 {
                     _ = await socket.ReceiveAsync(Memory<byte>.Empty);
                 }
 
-                Memory<byte> room = into.GetMemory(isMoreWaiting ? LargePieceBytes : SmallPieceBytes);
+                Memory<byte> room = into.GetMemory(pieceBytes);
                 int bytes = await socket.ReceiveAsync(room);
                 into.Advance(bytes);
-                isMoreWaiting = bytes == room.Length;
+                pieceBytes = bytes < room.Length ? SmallPieceBytes : Math.Clamp(PieceGrowth * bytes, LargePieceBytes, PieceGrowth * LargePieceBytes);
                 if (bytes == 0 || (await into.FlushAsync()).IsCompleted)
                 {
                     break;
