@@ -105,6 +105,10 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
 
             long startedAt = services.Time.GetTimestamp();
             window.Add(Start(request), demand, startedAt);
+            if (request.Kind is RequestKind.Take or RequestKind.Receive)
+            {
+                window.Added.Raise(); // The next one reads half a megabyte on this thread: meanwhile this one's answer can leave on another.
+            }
         }
 
         _bytesKept = buffer.Length;
