@@ -18,6 +18,18 @@ public sealed class TopicNameCacheTests
         }
     }
 
+    [Fact]
+    public void TryGet_ByThreadsWhoseNamesShareOnePlace_GivesEachItsOwn()
+    {
+        TopicNameCache names = new(places: 1);
+        Parallel.For(0, 4, thread =>
+        {
+            string own = $"topic-{thread}";
+            byte[] bytes = Encoding.ASCII.GetBytes(own);
+            Enumerable.Range(0, 100_000).Count(_ => names.TryGet(bytes, out TopicName name) && name.Value == own).ShouldBe(100_000);
+        });
+    }
+
     [Theory]
     [InlineData("logs")]
     [InlineData("тема")]

@@ -1,5 +1,6 @@
 using Walrus.Broker.Commands;
 using Walrus.Broker.Metrics;
+using Walrus.Protocol;
 
 namespace Walrus.Broker.Connections;
 
@@ -11,4 +12,10 @@ namespace Walrus.Broker.Connections;
 /// <param name="Time">Measures.</param>
 /// <param name="AppendRoom">Completes when the engine takes an append without blocking its caller.</param>
 internal sealed record ConnectionServices(
-    GuardedCommands Commands, WindowLimits Window, int FrameBytesMax, ConnectionProbe Probe, TimeProvider Time, Func<ValueTask> AppendRoom);
+    GuardedCommands Commands, WindowLimits Window, int FrameBytesMax, ConnectionProbe Probe, TimeProvider Time, Func<ValueTask> AppendRoom)
+{
+    private const int NamePlaces = 16_384;
+
+    /// <summary>The topic names in requests. One cache for all holds those of a client that writes to thousands of topics.</summary>
+    public TopicNameCache Names { get; } = new(NamePlaces);
+}

@@ -13,7 +13,6 @@ namespace Walrus.Broker.Connections;
 internal sealed class RequestReader(PipeReader input, RequestWindow window, ConnectionServices services, ClientSession session, Action? onHalfFrame, CancellationToken left) : IFrameIdleTarget
 {
     private readonly FrameReader _frames = new(services.FrameBytesMax);
-    private TopicNameCache? _names;
     private long _midFrameSince = IFrameIdleTarget.NotInFrame;
     private long _bytesKept;
     private volatile bool _isStopping;
@@ -133,7 +132,7 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
     {
         if (status == FrameReadStatus.Frame)
         {
-            return RequestParser.Parse(body, _names ??= new TopicNameCache());
+            return RequestParser.Parse(body, services.Names);
         }
 
         services.Probe.InvalidFrame();

@@ -4,23 +4,34 @@ using System.Text.Unicode;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Remembers the names that a connection uses, so that parsing a warm command makes no string. A fixed number of places, each
-/// overwritten by the next name that falls on it: bounded whatever a client sends. Not for concurrent use: one per connection.
+/// Remembers the names that clients use, so that parsing a warm command makes no string. A fixed number of places, each overwritten by the next name that falls
+/// on it: bounded whatever a client sends. Thread-safe, because a place is one reference that is read once.
 /// </summary>
 public sealed class TopicNameCache
 {
-    // A power of two; a connection that uses more names than this makes one short string per miss, which is harmless.
-    private const int Places = 64;
+    private const int PlacesByDefault = 64;
 
-    private readonly TopicName[] _names = new TopicName[Places];
+    private readonly TopicName[] _names;
 
+    /// <summary>A cache for the names of one connection.</summary>
+    public TopicNameCache()
+        : this(PlacesByDefault)
+    {
+    }
+
+    /// <summary>A cache with so many <paramref name="places"/>; names that share one make a short string for each miss.</summary>
+    public TopicNameCache(int places)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(places);
+        _names = new TopicName[places];
+    }
     /// <summary>False when the bytes are no topic name (internal names are names).</summary>
     public bool TryGet(ReadOnlySpan<byte> bytes, out TopicName name)
     {
         ref TopicName place = ref _names[PlaceOf(bytes)];
-        if (!bytes.IsEmpty && Spell(bytes, place.Value))
+        name = place;
+        if (!bytes.IsEmpty && Spell(bytes, name.Value))
         {
-            name = place;
             return true;
         }
 
@@ -54,7 +65,7 @@ public sealed class TopicNameCache
         return Encoding.UTF8.TryGetBytes(name, encoded, out int count) && bytes.SequenceEqual(encoded[..count]);
     }
 
-    private static int PlaceOf(ReadOnlySpan<byte> bytes)
+    private int PlaceOf(ReadOnlySpan<byte> bytes)
     {
         uint hash = (uint)bytes.Length;
         foreach (byte value in bytes[^Math.Min(bytes.Length, 16)..])
@@ -62,6 +73,6 @@ public sealed class TopicNameCache
             hash = (hash * 31) + value;
         }
 
-        return (int)((hash ^ (hash >> 6)) % Places);
+        return (int)((hash ^ (hash >> 6)) % (uint)_names.Length);
     }
 }
