@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Walrus.Broker.Access;
 using Walrus.Broker.Commands;
+using Walrus.Protocol;
 
 namespace Walrus.Broker.Connections;
 
@@ -15,6 +16,9 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
 
     private bool _isBroken;
 
+    // Answers that are alike are counted together, before the client can have them. Each count has to look its metric up by two tags.
+    private (RequestKind Kind, ReplyOutcome Outcome) _alike;
+    private int _uncounted;
     /// <summary>The first defect that a request met; it closes the connection, as its answer is missing.</summary>
     public Exception? Defect { get; private set; }
 
@@ -70,7 +74,14 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
     /// <summary>Gives the bytes of memory that the answer held.</summary>
     private int Write(in PendingReply pending, in Reply reply)
     {
-        services.Probe.Answered(pending.Demand.Kind, reply.Outcome, services.Time.GetElapsedTime(pending.StartedAt));
+        if (_alike != (pending.Demand.Kind, reply.Outcome))
+        {
+            CountAnswers();
+            _alike = (pending.Demand.Kind, reply.Outcome);
+        }
+
+        _uncounted++;
+        services.Probe.Took(pending.Demand.Kind, services.Time.GetElapsedTime(pending.StartedAt));
         if (!_isBroken)
         {
             reply.WriteTo(output);
@@ -87,8 +98,18 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
         OnDefect?.Invoke();
     }
 
+    private void CountAnswers()
+    {
+        if (_uncounted > 0)
+        {
+            services.Probe.Answered(_alike.Kind, _alike.Outcome, _uncounted);
+            _uncounted = 0;
+        }
+    }
+
     private async ValueTask FlushAsync()
     {
+        CountAnswers();
         if (!HasUnsent)
         {
             return;

@@ -58,13 +58,12 @@ internal sealed class ConnectionProbe
     /// <summary>A connection was closed in the middle of a frame.</summary>
     public void IdleFrame() => _protocolErrors.Add(1, new KeyValuePair<string, object?>("kind", "idle_frame"));
 
-    /// <summary>A request was answered.</summary>
-    public void Answered(RequestKind kind, ReplyOutcome outcome, TimeSpan took)
-    {
-        KeyValuePair<string, object?> command = new("command", CommandTags[(int)kind]);
-        _requests.Add(1, command, new KeyValuePair<string, object?>("outcome", OutcomeTags[(int)outcome]));
-        _duration.Record(took.TotalSeconds, command);
-    }
+    /// <summary>So many requests were answered alike.</summary>
+    public void Answered(RequestKind kind, ReplyOutcome outcome, int count) =>
+        _requests.Add(count, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]), new KeyValuePair<string, object?>("outcome", OutcomeTags[(int)outcome]));
+
+    /// <summary>How long one request took.</summary>
+    public void Took(RequestKind kind, TimeSpan took) => _duration.Record(took.TotalSeconds, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]));
 
     /// <summary>A request of a Kafka client was answered. Its errors stand in the answer, one for each partition.</summary>
     public void AnsweredKafka(ApiKey key, TimeSpan took)

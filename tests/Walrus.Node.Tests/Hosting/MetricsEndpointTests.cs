@@ -62,6 +62,20 @@ public sealed partial class MetricsEndpointTests
     }
 
     [Fact]
+    public async Task Requests_AnsweredTogether_AreEachCountedWhenTheClientHasTheAnswers()
+    {
+        await using NodeFixture node = await NodeFixture.StartAsync();
+        using RawConnection client = await node.ConnectAsync();
+        await client.AskAllAsync("REGISTER counted", "PUT counted a", "PUT counted b", "GET counted", "GET counted", "GET counted", "PUT counted c");
+
+        (_, string body) = await node.HttpGetAsync("/metrics");
+
+        body.ShouldContain("walrus_node_requests_total{command=\"PUT\",outcome=\"ok\"} 3\n");
+        body.ShouldContain("walrus_node_requests_total{command=\"GET\",outcome=\"ok\"} 2\n");
+        body.ShouldContain("walrus_node_requests_total{command=\"GET\",outcome=\"empty\"} 1\n");
+    }
+
+    [Fact]
     public async Task Metrics_OfAFreshNode_HaveEveryNameThatIsDocumented()
     {
         await using NodeFixture node = await NodeFixture.StartAsync();
