@@ -11,7 +11,6 @@ internal sealed class SocketPipes : IDuplexPipe
 {
     private const int SmallPieceBytes = 2 * 1024;
     private const int LargePieceBytes = 64 * 1024;
-    private const int PieceGrowth = 4;
 
     /// <summary>
     /// Begins to receive, at most <paramref name="readAheadBytes"/> and one piece beyond what the reader has examined. Calls <paramref name="onEnd"/> when
@@ -51,18 +50,18 @@ internal sealed class SocketPipes : IDuplexPipe
         IOException? failure = null;
         try
         {
-            int pieceBytes = SmallPieceBytes;
+            bool isMoreWaiting = false;
             while (true)
             {
-                if (pieceBytes == SmallPieceBytes)
+                if (!isMoreWaiting)
                 {
                     _ = await socket.ReceiveAsync(Memory<byte>.Empty);
                 }
 
-                Memory<byte> room = into.GetMemory(pieceBytes);
+                Memory<byte> room = into.GetMemory(isMoreWaiting ? LargePieceBytes : SmallPieceBytes);
                 int bytes = await socket.ReceiveAsync(room);
                 into.Advance(bytes);
-                pieceBytes = bytes < room.Length ? SmallPieceBytes : Math.Clamp(PieceGrowth * bytes, LargePieceBytes, PieceGrowth * LargePieceBytes);
+                isMoreWaiting = bytes == room.Length;
                 if (bytes == 0 || (await into.FlushAsync()).IsCompleted)
                 {
                     break;
