@@ -8,7 +8,7 @@ namespace Walrus.Client;
 /// Knows no socket and no clock: time is a timestamp that the caller passes in.
 /// </summary>
 /// <remarks>
-/// Memory: frames exist only in the writer's buffer and are written only up to the in-flight limit. A waiting request is one small
+/// Memory: frames, other than a producer's own, exist only in the writer's buffer and are written only up to the in-flight limit. A waiting request is one small
 /// object and the caller's own payload, which the caller, being made to wait, does not add to.
 /// </remarks>
 internal sealed class RequestQueue

@@ -6,7 +6,7 @@ namespace Walrus.Client;
 
 /// <summary>
 /// A request of one frame, awaited through itself and reused: a warm PUT allocates nothing. Each awaitable is awaited once, as with
-/// every <see cref="ValueTask"/>. The payload is borrowed from the caller until the awaitable completes.
+/// every <see cref="ValueTask"/>. The payload is borrowed from the caller until the awaitable completes; a <see cref="LentFrame"/> also after a failure.
 /// </summary>
 internal sealed class SingleRequest :
     PendingRequest,
@@ -15,7 +15,7 @@ internal sealed class SingleRequest :
     IValueTaskSource<FetchedEntry?>,
     IValueTaskSource<byte[]>
 {
-    /// <summary>From here on a copy costs more than a send of its own.</summary>
+    /// <summary>Smaller frames are copied, so that several leave in one send.</summary>
     private const int LentFrameBytesMin = 32 * 1024;
 
     private readonly RequestPool _pool;
