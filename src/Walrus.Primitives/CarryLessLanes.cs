@@ -16,14 +16,14 @@ internal static class CarryLessLanes
     /// <summary>Lanes.</summary>
     public const int Count = 3;
 
-    /// <summary>Most words of a lane in one go: beyond it putting together costs nothing any more.</summary>
-    public const int WordsMax = 128;
+    /// <summary>
+    /// Most words of a lane in one go. Lanes are long for the processor's prefetcher, which loses track of short ones: bytes that are not in this core's cache,
+    /// such as a batch that another core received, then take up to three times as long.
+    /// </summary>
+    public const int WordsMax = 4_096;
 
     /// <summary>Fewest bytes for which three lanes beat one.</summary>
     public const int BytesMin = 144;
-
-    private const uint Polynomial = 0x82F63B78; // Bit-reflected: bit 31 is x^0.
-    private const uint One = 0x8000_0000;
 
     /// <summary>At index n: what moves a remainder over n words.</summary>
     private static readonly uint[] Factors = MakeFactors();
@@ -66,16 +66,10 @@ internal static class CarryLessLanes
     private static uint[] MakeFactors()
     {
         var factors = new uint[(2 * WordsMax) + 1];
-        uint power = One;
-        int exponent = 0;
-        for (int words = 1; words < factors.Length; words++)
+        factors[1] = 1; // x^31, bit-reflected.
+        for (int words = 2; words < factors.Length; words++)
         {
-            for (; exponent < (words * 64) - 33; exponent++)
-            {
-                power = (power >> 1) ^ ((power & 1) * Polynomial);
-            }
-
-            factors[words] = power;
+            factors[words] = BitOperations.Crc32C(factors[words - 1], 0UL); // A word of zeroes multiplies with x^64.
         }
 
         return factors;

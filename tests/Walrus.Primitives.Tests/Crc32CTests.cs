@@ -52,7 +52,7 @@ public sealed class Crc32CTests
     [Fact]
     public void Append_EveryLengthBeyondTheLanes_EqualsOneBitAtATime()
     {
-        // Past three full lanes of 1 KiB each, so that short, full and repeated lanes all occur.
+        // Every number of bytes that short lanes leave over, behind a checksum that is not zero.
         byte[] bytes = new byte[7_000];
         new Random(20).NextBytes(bytes);
         const int start = 3; // Not aligned.
@@ -62,6 +62,21 @@ public sealed class Crc32CTests
         {
             Crc32C.Append(before, bytes.AsSpan(start, length)).ShouldBe(slow, $"{length} bytes");
             slow = OneBitAtATime(bytes.AsSpan(start + length, 1), slow);
+        }
+    }
+
+    [Fact]
+    public void Compute_EveryLengthOfALane_EqualsOneBitAtATime()
+    {
+        // Each step is a byte shorter than a word for each lane, so every factor is used; the last lengths take two full rounds and a short one.
+        const int step = (CarryLessLanes.Count * sizeof(ulong)) - 1;
+        byte[] bytes = new byte[(2 * CarryLessLanes.Count * CarryLessLanes.WordsMax * sizeof(ulong)) + 1_000];
+        new Random(21).NextBytes(bytes);
+        uint slow = 0;
+        for (int length = step; length <= bytes.Length; length += step)
+        {
+            slow = OneBitAtATime(bytes.AsSpan(length - step, step), slow);
+            Crc32C.Compute(bytes.AsSpan(0, length)).ShouldBe(slow, $"{length} bytes");
         }
     }
 
