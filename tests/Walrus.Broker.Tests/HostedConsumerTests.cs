@@ -12,7 +12,12 @@ using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests;
 
+/// <summary>Runs alone: a listener for traces makes every client of the process add a header to its entries, also those of other tests.</summary>
+[CollectionDefinition(nameof(TracedClients), DisableParallelization = true)]
+public sealed class TracedClients;
+
 /// <summary>An application with consumers, as a team writes it.</summary>
+[Collection(nameof(TracedClients))]
 public sealed class HostedConsumerTests
 {
     [Fact]
@@ -43,7 +48,7 @@ public sealed class HostedConsumerTests
     [Fact]
     public async Task Entry_PutAndHandled_HasSpansAndMetricsByTheMessagingConventions()
     {
-        const string Topic = "measured"; // Listeners hear the other tests of this process, too.
+        const string Topic = "measured";
         const string Destination = "messaging.destination.name";
         ConcurrentQueue<Activity> spans = [];
         ConcurrentQueue<string> measured = [];
