@@ -38,7 +38,7 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         const string where = " (topic orders, partition 0, offsets 0 to 99)";
 
         byte[] changed = [.. good];
-        changed[good.Length / 2] ^= 1;
+        changed[64 + 61 + 2] ^= 1; // In the first entry, behind the headers of file and batch: how many batches there are depends on timing.
         await File.WriteAllBytesAsync(file, changed);
         (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is damaged: the batch at byte 64 does not match its checksum{where}");
         (await FailAsync("restore", Target, "orders", "--as", "again")).ShouldBe($"{file} is damaged: the batch at byte 64 does not match its checksum");
