@@ -164,6 +164,34 @@ public sealed class BatchTests
         (await next)!.Value.Text().ShouldBe("next");
     }
 
+    [Fact]
+    public async Task PutBatch_CancelledWhileItIsSubmitted_SendsNothing()
+    {
+        await using FakeServer server = new();
+        using CancellationTokenSource cancel = new();
+        WalrusClientOptions options = server.Options;
+        options.TimeProvider = new CancellingClock(cancel);
+        await using WalrusClient client = new(options);
+
+        await Should.ThrowAsync<OperationCanceledException>(() => client.PutBatchAsync("logs", Payloads(100), cancel.Token).Soon());
+
+        Task<ReadOnlyMemory<byte>?> next = client.GetAsync("logs").Soon();
+        FakePeer peer = await server.AcceptAsync();
+        (await peer.ReadAsync()).ShouldBe("GET logs");
+        await peer.AnswerAsync("EMPTY");
+        (await next).ShouldBeNull();
+    }
+
     private static ReadOnlyMemory<byte>[] Payloads(int count) =>
         [.. Enumerable.Range(0, count).Select(i => (ReadOnlyMemory<byte>)Encoding.ASCII.GetBytes($"{i}"))];
+
+    /// <summary>Cancels when the client reads the time for a request's deadline, just before the request is queued.</summary>
+    private sealed class CancellingClock(CancellationTokenSource cancel) : TimeProvider
+    {
+        public override long GetTimestamp()
+        {
+            cancel.Cancel();
+            return base.GetTimestamp();
+        }
+    }
 }

@@ -47,10 +47,11 @@ internal sealed class RequestPipeline : IAsyncDisposable
     /// <summary>Submits a batch and waits for it.</summary>
     public async Task<PutBatchResult> RunAsync(BatchRequest batch, CancellationToken cancellationToken)
     {
-        SubmitCore(batch, cancellationToken);
+        // Watched first: the link may send thousands of entries before this thread runs again, and a cancellation has to stop them.
         CancellationTokenRegistration registration = Watch(batch, cancellationToken);
         try
         {
+            SubmitCore(batch, cancellationToken);
             return await batch.Task.ConfigureAwait(false);
         }
         finally
@@ -71,7 +72,6 @@ internal sealed class RequestPipeline : IAsyncDisposable
 
     private void SubmitCore(PendingRequest request, CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
         _queue.Submit(request, _time.GetTimestamp(), cancellationToken);
         if (Volatile.Read(ref _isTimerArmed) == 0 && Interlocked.Exchange(ref _isTimerArmed, 1) == 0)
         {
