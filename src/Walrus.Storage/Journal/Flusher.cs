@@ -71,7 +71,10 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     public void FlushFull(JournalFile full)
     {
         health.ThrowIfFailed();
-        Guard(() => writer.FlushFull(full), full.File.Path, activity: null);
+        if (writer.FlushedTo.Generation <= full.Generation)
+        {
+            Guard(() => writer.Dirty.FlushFull(full), full.File.Path, activity: null);
+        }
     }
 
     /// <summary>
@@ -148,7 +151,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         }
     }
 
-    private void FlushFiles(Activity? activity) => Guard(writer.FlushFiles, writer.Current.File.Path, activity);
+    private void FlushFiles(Activity? activity) => Guard(writer.Dirty.FlushAll, writer.Current.File.Path, activity);
 
     /// <summary>Whatever goes wrong with a flush is the engine's end.</summary>
     private void Guard(Action flush, string path, Activity? activity)

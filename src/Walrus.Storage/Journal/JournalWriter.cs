@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 using Walrus.Storage.Telemetry;
@@ -23,9 +22,6 @@ internal sealed class JournalWriter(
     private readonly OpenBatchNote _note = new(stage);
     private readonly int _reserveBytes = ReserveBytes(ring.FilesEverMax, ring.FileBytes);
     private readonly int _freeingReserveBytes = FreeingReserveBytes(ring.FileBytes);
-    private readonly Lock _flushGate = new();
-    private Exception? _failedFlush;
-    private ImmutableList<JournalFile> _dirty = [];
     private int _next;
     private ulong _flushedTo;
     private JournalFile? _current;
@@ -85,6 +81,9 @@ internal sealed class JournalWriter(
 
     /// <summary>Where an open batch is kept; null when the stage does not survive a killed process, or the store's level does not allow one.</summary>
     public OpenBatchNote? Note => stage.IsKept && Level >= StoreLevels.OpenBatches ? _note : null;
+
+    /// <summary>The files that it has written to since their last flush.</summary>
+    public DirtyFiles Dirty { get; } = new();
 
     /// <summary>How it writes.</summary>
     public PatientWrites Writes { get; } = new();
@@ -168,7 +167,7 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// Whether <see cref="WriteOut"/> and <see cref="FlushFiles"/> would be one step: there is something to write, the backend links the two, and only
+    /// Whether <see cref="WriteOut"/> and <see cref="DirtyFiles.FlushAll"/> would be one step: there is something to write, the backend links the two, and only
     /// the current file needs a flush. Under the committer's role, which alone could make it false again.
     /// </summary>
     public bool CanWriteOutAndFlush
@@ -177,7 +176,7 @@ internal sealed class JournalWriter(
         {
             JournalFile current = Current;
             int staged = _next - current.Written;
-            return staged > 0 && !stage.IsKept && current.File.LinksFlush && stage.Piece(current.Written, staged).Length >= staged && Volatile.Read(ref _dirty).Count == 1;
+            return staged > 0 && !stage.IsKept && current.File.LinksFlush && stage.Piece(current.Written, staged).Length >= staged && Dirty.Count == 1;
         }
     }
 
@@ -189,7 +188,7 @@ internal sealed class JournalWriter(
     public void WriteOutAndFlush()
     {
         JournalFile current = Current;
-        FlushOnce(current, stage.Piece(current.Written, _next - current.Written));
+        Dirty.Flush(current, stage.Piece(current.Written, _next - current.Written));
         stage.Restart(_next);
     }
 
@@ -240,7 +239,7 @@ internal sealed class JournalWriter(
             next.Append(record);
         }
 
-        _ = ImmutableInterlocked.Update(ref _dirty, static (dirty, next) => dirty.Add(next), next);
+        Dirty.Add(next);
         _next = next.End;
         stage.Restart(_next);
         Volatile.Write(ref _current, next);
@@ -292,72 +291,9 @@ internal sealed class JournalWriter(
     {
         if (FlushedTo.Generation < current.Generation)
         {
-            FlushOnce(current);
+            Dirty.Flush(current);
         }
     }
-
-    /// <summary>Makes a file durable that takes no more records. Thread-safe; runs beside appends.</summary>
-    /// <exception cref="StorageException">Final.</exception>
-    public void FlushFull(JournalFile file)
-    {
-        if (FlushedTo.Generation <= file.Generation)
-        {
-            FlushOnce(file);
-            Forget(file);
-        }
-    }
-
-    /// <summary>
-    /// One flush at a time, and none after one that failed: the kernel reports a lost page to one caller only, and the other's flush of the
-    /// same file would seem to have succeeded. With <paramref name="records"/> they are written in the same step.
-    /// </summary>
-    private void FlushOnce(JournalFile file, ReadOnlySpan<byte> records = default)
-    {
-        lock (_flushGate)
-        {
-            if (_failedFlush is { } before)
-            {
-                throw new FlushFailedException(file.File.Path, "an earlier flush of the journal failed", before);
-            }
-
-            try
-            {
-                if (records.IsEmpty)
-                {
-                    file.Drain();
-                    file.File.Flush();
-                }
-                else
-                {
-                    file.AppendAndFlush(records);
-                }
-            }
-            catch (Exception fault)
-            {
-                _failedFlush = fault;
-                throw;
-            }
-        }
-    }
-
-    /// <summary>
-    /// Flushes every file written to since the last call, oldest first. Called under the flusher's gate, beside appends.
-    /// </summary>
-    /// <exception cref="FlushFailedException">Final.</exception>
-    public void FlushFiles()
-    {
-        ImmutableList<JournalFile> files = Volatile.Read(ref _dirty);
-        for (int i = 0; i < files.Count; i++)
-        {
-            FlushOnce(files[i]);
-            if (i < files.Count - 1)
-            {
-                Forget(files[i]); // It takes no more records, so one flush was enough.
-            }
-        }
-    }
-
-    private void Forget(JournalFile flushed) => ImmutableInterlocked.Update(ref _dirty, static (dirty, file) => dirty.Remove(file), flushed);
 
     /// <summary>How far back the newest headers lead: that of the generation that <paramref name="Began"/> last, and the one before.</summary>
     private sealed record Walk(Generation Began, Generation Oldest, Generation OldestBefore);
