@@ -3,9 +3,7 @@ namespace Walrus.Storage.Journal;
 /// <content>Lends the role to a caller that writes directly, without the queue.</content>
 internal sealed partial class Committer
 {
-    private const int RoleLooksMax = 50;
-    private const int RoleLookSpins = 10;
-    private static readonly TimeSpan RolePatience = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan RolePatience = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan OpenBatchLookInterval = TimeSpan.FromMilliseconds(1);
 
     private Action? _closeBatch;
@@ -20,13 +18,13 @@ internal sealed partial class Committer
     /// Takes the role for a write without a queue; <see cref="ReturnRole"/> follows. False when another thread holds it for longer than a moment, or anything
     /// waits: a caller's earlier appends may be among it, and nothing may overtake them. False for good once the engine has stopped or failed.
     /// </summary>
-    /// <param name="blocks">
-    /// The caller blocks until its append is done, so it may sleep until the role is free. With more writers than cores the holder is often not running; the
-    /// queue would then cost every append two changes of threads.
-    /// </param>
-    public bool TryTakeRole(bool blocks)
+    /// <remarks>
+    /// The caller sleeps for that moment, because with more threads than cores the holder is often not running. Once one caller queues, all do until the queue
+    /// runs empty, and each pays two changes of threads. A group may take long, so no caller waits for one.
+    /// </remarks>
+    public bool TryTakeRole()
     {
-        if (!(blocks ? !_hasQueued && !_isGroupRunning && _role.TryEnter(RolePatience) : TryEnterRole()))
+        if (_hasQueued || _isGroupRunning || !_role.TryEnter(RolePatience))
         {
             return false;
         }
@@ -85,26 +83,5 @@ internal sealed partial class Committer
                 _role.Exit();
             }
         }
-    }
-
-    /// <summary>Another caller's write takes a fraction of a microsecond, so it is worth a look or two; a group takes long.</summary>
-    private bool TryEnterRole()
-    {
-        for (int look = 0; look < RoleLooksMax; look++)
-        {
-            if (_hasQueued || _isGroupRunning)
-            {
-                return false;
-            }
-
-            if (_role.TryEnter())
-            {
-                return true;
-            }
-
-            Thread.SpinWait(RoleLookSpins);
-        }
-
-        return false;
     }
 }

@@ -26,10 +26,10 @@ internal sealed class DirectAppend(
 
     /// <summary>Appends entries of at most <paramref name="bytesMax"/>. False when they have to queue: nothing was done.</summary>
     /// <exception cref="StorageException">The write failed, and with it the engine.</exception>
-    public bool TryAppend(PartitionIndex index, EntryTimestamp now, in AppendedEntries entries, int bytesMax, bool blocks, out AppendResult result)
+    public bool TryAppend(PartitionIndex index, EntryTimestamp now, in AppendedEntries entries, int bytesMax, out AppendResult result)
     {
         result = default;
-        if (HasHeaders(entries.Batch) || !committer.TryTakeRole(blocks))
+        if (HasHeaders(entries.Batch) || !committer.TryTakeRole())
         {
             return false;
         }

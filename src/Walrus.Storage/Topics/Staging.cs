@@ -76,7 +76,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     private ValueTask<AppendResult> Append(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool blocks)
     {
         long started = StartMeasuring();
-        if (producer is null && context.Direct is { } direct && direct.TryAppend(log.Index, Now(), entries, bytes, blocks, out AppendResult result))
+        if (producer is null && context.Direct is { } direct && direct.TryAppend(log.Index, Now(), entries, bytes, out AppendResult result))
         {
             Measured(started);
             return new ValueTask<AppendResult>(result);

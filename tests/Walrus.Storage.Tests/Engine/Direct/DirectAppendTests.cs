@@ -100,6 +100,34 @@ public sealed class DirectAppendTests
         }
     }
 
+    [Fact]
+    public async Task AppendAsync_BesideAWriterThatHangsOnTheDisk_ReturnsItsTaskAndLandsLater()
+    {
+        GateFileSystem gate = new(new SimFileSystem());
+        using TestStore store = new(Place.New(PlaceKind.Simulated), gate) { Fsync = FsyncSchedule.NoFsync, FileBytes = 16 * 1024 * 1024 };
+        (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
+        await using LogEngine held = engine;
+        TaskCompletionSource hangs = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using ManualResetEventSlim goesOn = new();
+        gate.BeforeWrite = (path, position) =>
+        {
+            if (!path.EndsWith("stage", StringComparison.Ordinal))
+            {
+                _ = hangs.TrySetResult();
+                goesOn.Wait(TestStore.Patience).ShouldBeTrue();
+            }
+        };
+        Task<AppendResult> large = Task.Run(() => log.Append(new byte[Limits.JournalStagedRecordBytesMax])); // It goes to the file by itself, under the role.
+        await hangs.Task.Within();
+
+        Task<AppendResult> beside = log.AppendAsync("small"u8).AsTask();
+
+        beside.IsCompleted.ShouldBeFalse();
+        goesOn.Set();
+        (await large.Within()).First.Value.ShouldBe(0);
+        (await beside.Within()).First.Value.ShouldBe(1);
+    }
+
     /// <summary>Many files of a small ring: each change of files, and each wait for room, goes through the queue and back.</summary>
     [Theory]
     [EveryPlace]
