@@ -15,7 +15,7 @@ namespace Walrus.Benchmarks;
 /// </summary>
 internal static class BenchCommand
 {
-    private const string Usage = "PART of sustained-PART: one, four, idle\nPART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older, older-engine\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench [append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
+    private const string Usage = "PART of sustained-PART: one, four, idle\nPART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older, older-topics, older-produce, older-engine\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench [append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
 
     public static async Task<int> RunAsync(string[] args)
     {

@@ -14,18 +14,30 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
 
     public static async Task MeasureAsync(BenchOptions options, GoalTable table)
     {
+        if (HasOlder(options, table))
+        {
+            await StartAsync(options, table);
+            await WithAsync(options, table, 1, "each", static both => both.DurableAsync());
+            await WithAsync(options, table, 3, "each", static both => both.ForwardedAsync());
+        }
+    }
+
+    /// <summary>A part of its own, because it writes little and so can have the many runs that a small difference needs.</summary>
+    public static Task MeasureTopicsAsync(BenchOptions options, GoalTable table) =>
+        HasOlder(options, table) ? WithAsync(options, table, 1, "none", static both => both.ManyTopicsAsync()) : Task.CompletedTask;
+
+    public static Task MeasureProduceAsync(BenchOptions options, GoalTable table) =>
+        HasOlder(options, table) ? WithAsync(options, table, 1, "none", static both => both.BatchesAsync()) : Task.CompletedTask;
+
+    private static bool HasOlder(BenchOptions options, GoalTable table)
+    {
         if (options.OlderProgram is null)
         {
             table.Note("the comparison with an earlier build is left out: name its walrus with --older");
-            return;
         }
 
-        await StartAsync(options, table);
-        await WithAsync(options, table, 1, "each", static both => both.DurableAsync());
-        await WithAsync(options, table, 1, "none", static both => both.UnflushedAsync());
-        await WithAsync(options, table, 3, "each", static both => both.ForwardedAsync());
+        return options.OlderProgram is not null;
     }
-
     private static async Task WithAsync(BenchOptions options, GoalTable table, int nodes, string fsync, Func<BesideOlder, Task> measure)
     {
         string directory = Path.Combine(options.Directory, "beside");
@@ -77,9 +89,10 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
             "TAKE by batches, 1,000 B, entries", async cluster => (await OwnProgram.LoadAsync(Read(cluster, LoadVerb.Take) with { Depth = 8, Group = Guid.NewGuid().ToString("N") })).EntriesPerSecond);
     }
 
-    private async Task UnflushedAsync()
+    private Task ManyTopicsAsync() => CompareAsync($"fsync none, PUT, {ManyTopics:N0} topics, 64 x 16", cluster => PutAsync(cluster, 1, "many", depth: 16, ManyTopics));
+
+    private async Task BatchesAsync()
     {
-        await CompareAsync($"fsync none, PUT, {ManyTopics:N0} topics, 64 x 16", cluster => PutAsync(cluster, 1, "many", depth: 16, ManyTopics));
         string olderCli = Path.Combine(Path.GetDirectoryName(options.OlderProgram)!, "walrus-cli");
         await ProduceAsync(batch: 64, olderCli, wanted: 1);
         await ProduceAsync(batch: 256, olderCli, wanted: 2);

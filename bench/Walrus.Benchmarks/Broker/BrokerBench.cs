@@ -16,6 +16,8 @@ internal static class BrokerBench
         ["broker-steady"] = SteadyState.MeasureAsync,
         ["broker-grants"] = GrantsCost.MeasureAsync,
         ["broker-older"] = BesideOlder.MeasureAsync,
+        ["broker-older-topics"] = BesideOlder.MeasureTopicsAsync,
+        ["broker-older-produce"] = BesideOlder.MeasureProduceAsync,
         ["broker-older-engine"] = EngineBesideOlder.MeasureAsync,
     };
 
