@@ -37,9 +37,11 @@ public static partial class Limits
     /// </summary>
     public const int KeptBatchBytesMin = 512;
 
-    /// <summary>Bytes of the newest kept journal files that stay in the page cache.</summary>
+    /// <summary>Bytes of the newest kept journal files that stay in the page cache while entries are being read.</summary>
     public const int KeptCachedBytes = 256 * 1024 * 1024;
 
+    /// <summary>For so long after a read they stay. A reader that pauses longer behind a fast writer is more than those bytes behind anyway.</summary>
+    public static readonly TimeSpan KeptCachedAfterRead = TimeSpan.FromSeconds(1);
     /// <summary>
     /// Bytes to which address, position and length of a write past the page cache are multiples: the largest logical block of common disks.
     /// </summary>

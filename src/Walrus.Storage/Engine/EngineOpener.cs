@@ -155,6 +155,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             Packs = new PackSet(files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number))),
             Decompressor = new BatchDecompressor(codecs),
             ReadAhead = new PackReadAhead(files.WantsReadAhead(_folders.Root)),
+            Reads = new RecentReads(time),
             Times = times,
             Consistency = options.Consistency,
             FlushesEach = options.Fsync.IsEach,

@@ -22,7 +22,7 @@ internal sealed class EngineParts : IDisposable
     {
         bool compresses = options.PackCompression != PackCompression.None;
         var packer = new Packer(encoding, context.Catalog, context.Packs, context.Meter);
-        var keeper = new FileKeeper(files, context.Catalog, context.Packs, context.Flusher);
+        var keeper = new FileKeeper(files, context.Catalog, context.Packs, context.Flusher, context.Reads);
         var merger = new PackMerger(encoding, context.Catalog, context.Packs, context.Committer);
         Context = context;
         _history = new HistoryWriter(context, packer, keeper, options.Keeping, compresses);

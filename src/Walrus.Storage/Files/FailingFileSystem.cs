@@ -96,6 +96,8 @@ internal sealed class FailingFileSystem(IFileSystem inner, DiskFaults faults) : 
             return inner.PunchHole(position, bytes);
         }
 
+        public void LeaveCache() => inner.LeaveCache();
+
         public void Flush()
         {
             using DiskFaults.Passage passage = faults.Enter(Flushing, Path);

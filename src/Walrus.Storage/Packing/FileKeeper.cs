@@ -11,7 +11,7 @@ namespace Walrus.Storage.Packing;
 /// written beside it. Publishing that pack is the one step that turns the file from journal into history; before it, a crash leaves a journal file like any
 /// other and an index that no record names.
 /// </summary>
-internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSet shelf, Flusher flusher)
+internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSet shelf, Flusher flusher, RecentReads reads)
 {
     private readonly Queue<string> _cached = new();
 
@@ -29,15 +29,16 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
     }
 
     /// <summary>
-    /// The newest kept files stay in the page cache, for followers and consumers that are a little behind. Older ones leave it, because the kernel gives their
-    /// pages to the next file more cheaply than fresh ones.
+    /// The newest kept files stay in the page cache, for followers and consumers that are a little behind. Older ones leave it, and all do while there is no
+    /// reader, because the kernel gives their pages to the next file more cheaply than fresh ones.
     /// </summary>
     private void KeepCached(JournalFile file)
     {
         _cached.Enqueue(file.File.Path);
+        long bytesMax = reads.Any ? Limits.KeptCachedBytes : 0;
         try
         {
-            while (_cached.Count * file.File.Length > Limits.KeptCachedBytes && _cached.TryDequeue(out string? oldest))
+            while (_cached.Count * file.File.Length > bytesMax && _cached.TryDequeue(out string? oldest))
             {
                 using IFile history = files.Open(oldest, FileOpening.ExistingReadOnly);
                 history.LeaveCache();

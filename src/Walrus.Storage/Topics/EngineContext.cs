@@ -42,6 +42,8 @@ internal sealed class EngineContext
 
     public required PackReadAhead ReadAhead { get; init; }
 
+    public required RecentReads Reads { get; init; }
+
     /// <summary>When entries are stored.</summary>
     public required TimeMarks Times { get; init; }
 

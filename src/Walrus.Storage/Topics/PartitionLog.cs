@@ -24,7 +24,7 @@ public sealed partial class PartitionLog
         Chain = chain;
         _context = context;
         Staging = new Staging(this, context);
-        _reader = new PartitionReader(index, topic, context.Writer.Store.Salt, context.EntryCache, context.Decompressor, context.ReadAhead);
+        _reader = new PartitionReader(index, topic, context.Writer.Store.Salt, context.EntryCache, context.Decompressor, context.ReadAhead, context.Reads);
     }
 
     /// <summary>The topic that this is a partition of.</summary>

@@ -13,7 +13,8 @@ namespace Walrus.Storage.Topics;
 /// When a check fails because the file was packed and recycled meanwhile, the layout has changed and the read starts again; when it has
 /// not, the data is corrupt.
 /// </summary>
-internal sealed partial class PartitionReader(PartitionIndex index, TopicName topic, FrameSalt salt, EntryCache cache, BatchDecompressor decompressor, PackReadAhead ahead)
+internal sealed partial class PartitionReader(
+    PartitionIndex index, TopicName topic, FrameSalt salt, EntryCache cache, BatchDecompressor decompressor, PackReadAhead ahead, RecentReads reads)
 {
     /// <summary>
     /// Reads what is there. <paramref name="mayBeCompressed"/> leaves whole batches as they are stored; their entries cannot be looked at then.
@@ -33,6 +34,7 @@ internal sealed partial class PartitionReader(PartitionIndex index, TopicName to
                 return ReadResult.Nothing(ReadOutcome.EndOfLog, from, index.Start, end);
             }
 
+            reads.Note();
             ReadResult? result = FindJournaled(layout, from) is { } run
                 ? ReadJournaled(run, from, end, bytesMax, mayBeCompressed)
                 : ReadPacked(layout.FindPacked(from), from, end, bytesMax, mayBeCompressed);

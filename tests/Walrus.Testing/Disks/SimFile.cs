@@ -66,6 +66,8 @@ internal sealed class SimFile(SimFileSystem disk, SimInode inode, string path, b
         }
     }
 
+    public void LeaveCache() => disk.LeftCache.Enqueue(Path);
+
     public void Flush()
     {
         lock (disk.Gate)

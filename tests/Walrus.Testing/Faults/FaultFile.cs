@@ -43,6 +43,8 @@ internal sealed class FaultFile(FaultFileSystem faults, IFile inner) : IFile
         return inner.PunchHole(position, bytes);
     }
 
+    public void LeaveCache() => inner.LeaveCache();
+
     public void Flush()
     {
         faults.Meet(IoKind.Flush, Path, "flush");

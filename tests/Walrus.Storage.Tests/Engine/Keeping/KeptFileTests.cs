@@ -49,6 +49,28 @@ public sealed class KeptFileTests
         store.Disk.List(TendedStore.Root + "/journal").Count(name => name.EndsWith(".wal", StringComparison.Ordinal)).ShouldBeLessThanOrEqualTo(store.FilesMax);
     }
 
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(0.5, false)]
+    [InlineData(2.0, true)]
+    public async Task KeptFile_ByTheTimeSinceTheLastRead_LeavesThePageCacheOrStays(double? secondsSinceRead, bool leaves)
+    {
+        TendedStore store = Store();
+        (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
+        await log.FillAsync(1, TendedStore.Length);
+        if (secondsSinceRead is { } seconds)
+        {
+            log.ShouldHold(1, TendedStore.Length);
+            store.Time.Advance(TimeSpan.FromSeconds(seconds));
+        }
+
+        await log.FillAsync(Count, TendedStore.Length);
+        await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
+        await engine.DisposeAsync().Within();
+
+        store.Disk.LeftCache.Select(Path.GetFileName).ShouldBe(leaves ? Kept(store).Values : [], ignoreOrder: true);
+    }
+
     [Fact]
     public async Task KeptFile_AfterAPowerCut_HasNoGap()
     {
