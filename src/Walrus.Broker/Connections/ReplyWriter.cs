@@ -19,6 +19,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
     // Answers that are alike are counted together, before the client can have them. Each count has to look its metric up by two tags.
     private (RequestKind Kind, ReplyOutcome Outcome) _alike;
     private int _uncounted;
+
     /// <summary>The first defect that a request met; it closes the connection, as its answer is missing.</summary>
     public Exception? Defect { get; private set; }
 
