@@ -1,6 +1,7 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
+using Walrus.Storage.Tests.Engine.Merging;
 using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Engine.Corruption;
@@ -120,20 +121,24 @@ public sealed class CorruptionTests
         LogEngine engine = new EngineOpener(options, disk, TestStore.DrawIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
         await log.FillAsync(5, 100);
-        time.Advance(TimeSpan.FromSeconds(1));
-        await log.WaitForAsync(new Offset(4), Visibility.Durable).Within();
-        await engine.FlushAsync().Within(); // Behind the mark, which the committer writes in its turn.
+        string path = disk.List("/store/journal").Where(name => name != "stage").Select(name => "/store/journal/" + name).First();
+        byte[] bytes = new byte[64 * 1024];
+        int at = -1;
+
+        // One tick flushes the entries, the committer writes the mark in its turn, and a later tick brings the mark from the stage into the file.
+        await TendedStore.UntilAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromSeconds(1));
+                using IFile file = disk.Open(path, FileOpening.ExistingReadOnly);
+                _ = file.Read(0, bytes);
+                at = bytes.AsSpan().IndexOf(TestLog.Value(4, 100));
+                return at >= 0 && bytes.AsSpan(at + 100 + (RecordFrame.Bytes / 2)).ContainsAnyExcept((byte)0);
+            },
+            "the clock alone puts a mark behind the last entry");
         SimFileSystem left = disk.Kill();
         await engine.DisposeAsync().Within();
 
-        string path = left.List("/store/journal").Where(name => name != "stage").Select(name => "/store/journal/" + name).First();
-        byte[] bytes = new byte[64 * 1024];
-        using (IFile file = left.Open(path, FileOpening.ExistingReadOnly))
-        {
-            _ = file.Read(0, bytes);
-        }
-
-        int at = bytes.AsSpan().IndexOf(TestLog.Value(4, 100));
         left.Corrupt(path, at + 50, 1);
         if (!hasStage)
         {
