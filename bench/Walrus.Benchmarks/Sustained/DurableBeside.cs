@@ -7,6 +7,8 @@ namespace Walrus.Benchmarks.Sustained;
 /// <summary>How long somebody waits for the disk who asks for a flush while another writes as fast as it goes: Raft, in a broker that flushes nothing else.</summary>
 internal static class DurableBeside
 {
+    public const string Name = "sustained-durable";
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     public static async Task MeasureAsync(BenchOptions options)
