@@ -37,10 +37,10 @@ public static partial class Limits
     public const int JournalBehindBytes = 2 * 1024 * 1024;
 
     /// <summary>
-    /// Bytes of it that may not have reached the disk before appends wait for them. Bounds what a flush after a burst has to write: 100 ms on a disk of 160
+    /// Bytes of it that may not have reached the disk before appends wait for them. Bounds what a flush after a burst has to write: 100 ms on a disk of 85
     /// MB/s.
     /// </summary>
-    public const int JournalBehindBytesMax = 16 * 1024 * 1024;
+    public const int JournalBehindBytesMax = 8 * 1024 * 1024;
 
     /// <summary>Bytes that wait in the stage before they are copied to the journal file: beyond it a system call's fixed cost no longer shows.</summary>
     public const int JournalDrainBytes = 256 * 1024;
