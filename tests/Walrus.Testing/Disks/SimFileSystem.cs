@@ -18,7 +18,7 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
     /// <summary>Files that are open now: a test of closing compares it with zero. Guarded by <see cref="Gate"/>.</summary>
     public int OpenFiles { get; internal set; }
 
-    /// <summary>Paths of the files whose pages it was advised to drop, in that order.</summary>
+    /// <summary>Paths of the files that the engine has dropped from the page cache, in that order.</summary>
     public ConcurrentQueue<string> LeftCache { get; } = new();
 
     /// <summary>Whether its journal files link a flush behind a write, as an io_uring does: the engine then takes that path.</summary>
