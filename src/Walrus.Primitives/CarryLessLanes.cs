@@ -34,6 +34,8 @@ internal static class CarryLessLanes
     /// <summary>
     /// The state after 3 * <paramref name="words"/> words from <paramref name="at"/> on; <paramref name="words"/> is from 1 to <see cref="WordsMax"/>.
     /// </summary>
+    /// <remarks>Optimized at its first call, because the tier that profiles hot code calls a counter for each turn of the loop.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static uint Append(uint state, ref byte at, int words)
     {
         int laneBytes = words * sizeof(ulong);
