@@ -75,7 +75,11 @@ internal sealed class PackOutput : IDisposable
         Span<byte> end = stackalloc byte[PackTrailer.Bytes];
         trailer.Write(end);
         Add(end);
-        if (_buffered > 0)
+        if (_written == 0)
+        {
+            _file.Write(0, _filling.Span[.._buffered]); // One piece is not worth the thread that writes behind the caller.
+        }
+        else if (_buffered > 0)
         {
             WriteBuffered();
         }
