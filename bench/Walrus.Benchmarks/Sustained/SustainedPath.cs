@@ -5,7 +5,7 @@ namespace Walrus.Benchmarks.Sustained;
 
 /// <summary>
 /// A stream written as fast as it goes, by one writer and by four, without flushes but one at the end, whose time counts. Beside each rate stands what was written to the disk for each byte of an entry, by the kernel's
-/// count for this process, from the start until it has written nothing for a while. Contenders take turns.
+/// count for this process, from the start until it has written nothing for a while. Contenders take turns, and another one begins each round.
 /// </summary>
 internal static class SustainedPath
 {
@@ -25,6 +25,10 @@ internal static class SustainedPath
     private const string Mode = "[no fsync until the end]";
     private const int EntryBytesMin = 500;
     private const int Sizes = 4_096;
+
+    /// <summary>The disk rests for this share of a run's time before each: the host of a virtual disk goes on writing what the run before left.</summary>
+    private const int RestShare = 3;
+
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -52,8 +56,11 @@ internal static class SustainedPath
             var results = contenders.Select(static _ => new List<SustainedResult>()).ToArray();
             for (int run = 0; run < options.Runs; run++)
             {
-                for (int i = 0; i < contenders.Length; i++)
+                for (int turn = 0; turn < contenders.Length; turn++)
                 {
+                    int i = (run + turn) % contenders.Length;
+                    Thread.Sleep(options.Time / RestShare);
+
                     // The floor has one writer.
                     results[i].Add(Run(options, i == 0 ? 1 : writers, contenders[i]));
                 }
@@ -65,7 +72,7 @@ internal static class SustainedPath
                 double payload = Median(each, static result => result.PayloadPerSecond);
                 Console.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{writers} writers  {each[0].Name,-28} {Median(each, static result => result.EntriesPerSecond),11:N0} entries/s {payload / 1e6,7:N0} MB/s {payload / floor,6:P0} of the first line  {Median(each, static result => result.WrittenPerByte),5:N2} written for each byte  {Median(each, static result => result.ProcessorPerGigabyte),5:N2} s of processor for a GB"));
+                    $"{writers} writers  {each[0].Name,-28} {Median(each, static result => result.EntriesPerSecond),11:N0} entries/s {payload / 1e6,7:N0} MB/s {payload / floor,6:P0} of the first line  {Median(each, static result => result.WrittenPerByte),5:N2} written for each byte  {Median(each, static result => result.ProcessorPerGigabyte),5:N2} s of processor for a GB  runs: {Rates(each)} MB/s"));
             }
         }
     }
@@ -148,6 +155,9 @@ internal static class SustainedPath
             ? long.Parse(File.ReadLines("/proc/self/io").First(static line => line.StartsWith(Field, StringComparison.Ordinal))[Field.Length..], CultureInfo.InvariantCulture)
             : 0;
     }
+
+    private static string Rates(List<SustainedResult> results) =>
+        string.Join(' ', results.Select(static result => (result.PayloadPerSecond / 1e6).ToString("0", CultureInfo.InvariantCulture)));
 
     private static double Median(List<SustainedResult> results, Func<SustainedResult, double> figure)
     {
