@@ -7,6 +7,7 @@ using Walrus.Testing.Processes;
 namespace Walrus.Benchmarks.Broker;
 
 /// <summary>Nodes of this build against those of an earlier one (<c>--older</c>). Both run all the time, and take turns under the same load.</summary>
+/// <remarks>Each kind of load is a part of its own, so that it can have the many runs that a small difference needs.</remarks>
 internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCluster newer, BenchCluster older)
 {
     private const int ManyTopics = 1_000;
@@ -17,12 +18,19 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
         if (HasOlder(options, table))
         {
             await StartAsync(options, table);
-            await WithAsync(options, table, 1, "each", static both => both.DurableAsync());
-            await WithAsync(options, table, 3, "each", static both => both.ForwardedAsync());
+            await WithAsync(options, table, 1, "each", static both => both.ReadsAsync());
         }
     }
 
-    /// <summary>A part of its own, because it writes little and so can have the many runs that a small difference needs.</summary>
+    public static Task MeasureDurableAsync(BenchOptions options, GoalTable table) =>
+        HasOlder(options, table) ? WithAsync(options, table, 1, "each", static both => both.DurableAsync()) : Task.CompletedTask;
+
+    public static Task MeasureAfterBurstAsync(BenchOptions options, GoalTable table) =>
+        HasOlder(options, table) ? WithAsync(options, table, 1, "each", static both => both.AfterBurstAsync()) : Task.CompletedTask;
+
+    public static Task MeasureForwardedAsync(BenchOptions options, GoalTable table) =>
+        HasOlder(options, table) ? WithAsync(options, table, 3, "each", static both => both.ForwardedAsync()) : Task.CompletedTask;
+
     public static Task MeasureTopicsAsync(BenchOptions options, GoalTable table) =>
         HasOlder(options, table) ? WithAsync(options, table, 1, "none", static both => both.ManyTopicsAsync()) : Task.CompletedTask;
 
@@ -38,6 +46,7 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
 
         return options.OlderProgram is not null;
     }
+
     private static async Task WithAsync(BenchOptions options, GoalTable table, int nodes, string fsync, Func<BesideOlder, Task> measure)
     {
         string directory = Path.Combine(options.Directory, "beside");
@@ -70,11 +79,16 @@ internal sealed class BesideOlder(BenchOptions options, GoalTable table, BenchCl
         await CompareAsync("fsync each, PUT, 64 x 1", cluster => PutAsync(cluster, 1, "single", depth: 1));
         await CompareAsync("fsync each, PUT, 64 x 64", cluster => PutAsync(cluster, 1, "deep", PutRate.Deep));
         await CompareAsync($"fsync each, PUT, {ManyTopics:N0} topics, 64 x 16", cluster => PutAsync(cluster, 1, "many", depth: 16, ManyTopics));
-        await CompareAsync("fsync each, PUT, 64 x 1, right after a burst", async cluster =>
-        {
-            _ = await CliProgram.ProduceAsync(cluster.Address(1), batch: 256, options.Time / 3);
-            return await PutAsync(cluster, 1, "single", depth: 1);
-        });
+    }
+
+    private Task AfterBurstAsync() => CompareAsync("fsync each, PUT, 64 x 1, right after a burst", async cluster =>
+    {
+        _ = await CliProgram.ProduceAsync(cluster.Address(1), batch: 256, options.Time / 3);
+        return await PutAsync(cluster, 1, "single", depth: 1);
+    });
+
+    private async Task ReadsAsync()
+    {
         LoadLine Read(BenchCluster cluster, LoadVerb verb) => new(cluster[1].Client, verb, "read") { Bytes = ReadBytes, Time = options.Time / 3, WarmUp = TimeSpan.Zero };
         foreach (BenchCluster cluster in new[] { newer, older })
         {

@@ -16,9 +16,13 @@ internal static class BrokerBench
         ["broker-steady"] = SteadyState.MeasureAsync,
         ["broker-grants"] = GrantsCost.MeasureAsync,
         ["broker-older"] = BesideOlder.MeasureAsync,
+        ["broker-older-durable"] = BesideOlder.MeasureDurableAsync,
+        ["broker-older-burst"] = BesideOlder.MeasureAfterBurstAsync,
+        ["broker-older-forwarded"] = BesideOlder.MeasureForwardedAsync,
         ["broker-older-topics"] = BesideOlder.MeasureTopicsAsync,
         ["broker-older-produce"] = BesideOlder.MeasureProduceAsync,
-        ["broker-older-engine"] = EngineBesideOlder.MeasureAsync,
+        ["broker-older-engine"] = static (options, table) => EngineBesideOlder.MeasureAsync(options, table, flushes: false),
+        ["broker-older-engine-durable"] = static (options, table) => EngineBesideOlder.MeasureAsync(options, table, flushes: true),
     };
 
     public static IReadOnlyList<string> Parts { get; } = [All, .. Measures.Keys];

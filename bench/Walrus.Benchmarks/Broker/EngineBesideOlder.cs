@@ -13,7 +13,7 @@ internal static class EngineBesideOlder
         ("fsync each, 512 writers over 128 topics", true, 512, 128, 1),
     ];
 
-    public static async Task MeasureAsync(BenchOptions options, GoalTable table)
+    public static async Task MeasureAsync(BenchOptions options, GoalTable table, bool flushes)
     {
         if (Path.GetDirectoryName(options.OlderProgram) is not { } olderDirectory)
         {
@@ -23,7 +23,7 @@ internal static class EngineBesideOlder
 
         (EngineBuild newer, EngineBuild older) = (new(AppContext.BaseDirectory), new(olderDirectory));
         string store = Path.Combine(options.Directory, "engine");
-        foreach ((string what, bool flushes, int writers, int topics, int batch) in Loads)
+        foreach ((string what, _, int writers, int topics, int batch) in Loads.Where(load => load.Flushes == flushes))
         {
             await Turns.CompareAsync(table, options.Runs, $"engine, {what}", newer, older, build => build.RateAsync(store, flushes, writers, topics, batch, options.EntryBytes, options.Time / 3));
         }
