@@ -33,13 +33,19 @@ public static partial class Limits
     /// <summary>Bytes of the record that single appends in a row share: its headers are under 1 % of it, and reading one entry of it stays cheap.</summary>
     public const int JournalOpenBatchBytesMax = 16 * 1024;
 
-    /// <summary>Bytes of a journal file that the kernel is told to write to the disk at a time, where no flush follows each append.</summary>
-    public const int JournalBehindBytes = 2 * 1024 * 1024;
-
     /// <summary>
-    /// Bytes of it that may not have reached the disk before appends wait for them. Bounds what a flush after a burst has to write: 100 ms on a disk of 85
-    /// MB/s.
+    /// Where no flush follows each append: the disk's time for the journal bytes that may be on their way to it before appends wait. As much again may wait in
+    /// the queue, so a flush behind a burst waits about twice this time, and three times while the journal changes its file.
     /// </summary>
+    public static readonly TimeSpan JournalBehindTime = TimeSpan.FromMilliseconds(25);
+
+    /// <summary>The fewest bytes that this time stands for: with fewer, the disk would idle between the requests.</summary>
+    public const int JournalBehindBytesMin = 512 * 1024;
+
+    /// <summary>The bytes that it stands for until the disk's rate is known: those of a disk of 84 MB/s.</summary>
+    public const int JournalBehindBytesAtFirst = 2 * 1024 * 1024;
+
+    /// <summary>The most bytes that are on their way, however fast the disk is.</summary>
     public const int JournalBehindBytesMax = 8 * 1024 * 1024;
 
     /// <summary>Bytes that wait in the stage before they are copied to the journal file: beyond it a system call's fixed cost no longer shows.</summary>

@@ -3,18 +3,87 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Has the kernel write the journal file to the disk on the thread pool, while appends go on: telling it takes as long as the disk needs to take the bytes.
-/// Only a help: a writer that is too far ahead does it itself.
+/// Keeps little of the current journal file on its way to the disk, so that a flush never has much to write. A thread of the pool has the kernel write the
+/// file piece by piece while appends go on. The holder of the committer's role waits for the oldest piece when it is a whole window ahead.
 /// </summary>
-internal sealed class BehindWriter : PoolJob
+/// <remarks>
+/// <code>
+/// 0 ........... awaited ........... begun ........... the next record
+///   on the disk         on its way        in the page cache or the stage
+/// </code>
+/// Only the role waits for the disk: with the pool's threads asleep here, a node would answer neither Raft nor its clients.
+/// </remarks>
+internal sealed class BehindWriter(TimeProvider time) : PoolJob
 {
-    private JournalFile? _file;
+    private const int PiecesOfWindow = 4;
 
-    /// <summary>Queues a look at <paramref name="file"/> unless one is queued already. Allocates nothing.</summary>
-    public void WriteSoon(JournalFile file)
+    /// <summary>Pieces are whole pages on every system.</summary>
+    private const int PageBytesMax = 64 * 1024;
+
+    /// <summary>A piece that has arrived already is confirmed in microseconds.</summary>
+    private static readonly TimeSpan NoticeableWait = TimeSpan.FromMilliseconds(1);
+
+    private readonly Lock _beginGate = new();
+    private readonly DiskPace _pace = new();
+    private readonly long _started = time.GetTimestamp();
+    private JournalFile? _file;
+    private int _begun;
+    private int _awaited;
+    private volatile bool _isDiskLate;
+
+    /// <summary>True when the role had to wait for the last piece, so the next write will probably wait, too.</summary>
+    public bool IsDiskLate => _isDiskLate;
+    /// <summary>Bytes that may wait for the committer before a server stops taking appends.</summary>
+    public int QueueBytes => _pace.Bytes;
+
+    /// <summary>Bytes of the journal that may be missing on the disk before appends wait.</summary>
+    public int WindowBytes => Math.Min(_pace.Bytes, Limits.JournalBehindBytesMax);
+
+    private int PieceBytes => (WindowBytes / PiecesOfWindow) & -PageBytesMax;
+
+    /// <summary><paramref name="file"/> becomes the current one. The rest of the one before is left to its flush. Under the committer's role.</summary>
+    public void Follow(JournalFile file)
     {
-        Volatile.Write(ref _file, file);
-        RunSoon();
+        lock (_beginGate)
+        {
+            (_file, _begun, _awaited) = (file, 0, 0);
+        }
+    }
+
+    /// <summary>The file holds the bytes below <paramref name="written"/> now. Never waits, and allocates nothing.</summary>
+    public void Notice(int written)
+    {
+        if (written - Volatile.Read(ref _begun) >= PieceBytes)
+        {
+            RunSoon();
+        }
+    }
+
+    /// <summary>
+    /// Waits until at most a window of the finished records below <paramref name="end"/> is missing on the disk. A second call with the same end does not wait.
+    /// Under the committer's role.
+    /// </summary>
+    /// <exception cref="StorageException">The file cannot be written.</exception>
+    public void AwaitWindow(int end)
+    {
+        while (end - _awaited > WindowBytes)
+        {
+            long since = time.GetTimestamp();
+            int piece = PieceBytes;
+            if (Volatile.Read(ref _begun) - _awaited < 2 * piece)
+            {
+                // The pool is late, and the disk would have nothing to do behind this piece.
+                _file!.Publish(end);
+                _file.DrainPages();
+                BeginPieces();
+            }
+
+            _file!.File.AwaitWriting(_awaited, piece);
+            _awaited += piece;
+            TimeSpan waited = time.GetElapsedTime(since);
+            _isDiskLate = waited > NoticeableWait;
+            _pace.Observe(piece, waited, time.GetElapsedTime(_started));
+        }
     }
 
     /// <inheritdoc/>
@@ -22,11 +91,23 @@ internal sealed class BehindWriter : PoolJob
     {
         try
         {
-            Volatile.Read(ref _file)?.WriteBehind();
+            BeginPieces();
         }
         catch (ObjectDisposedException)
         {
             // The file became history, or the engine was closed: it was flushed before.
+        }
+    }
+
+    private void BeginPieces()
+    {
+        lock (_beginGate)
+        {
+            while (PieceBytes is var piece && _file!.Written - _begun >= piece)
+            {
+                _file.File.BeginWriting(_begun, piece);
+                Volatile.Write(ref _begun, _begun + piece);
+            }
         }
     }
 }

@@ -42,11 +42,12 @@ internal sealed partial class Committer : IDisposable
         _writer = writer;
         _flusher = flusher;
         _health = health;
+        Budget = new StagingBudget(() => writer.QueueBytesMax);
         _worker = workers.Create("walrus-commit", Round);
     }
 
     /// <summary>Bounds what waits here.</summary>
-    public StagingBudget Budget { get; } = new();
+    public StagingBudget Budget { get; }
 
     /// <summary>Called under the role, after each group, with whether work had to stay for want of a file. Must not block.</summary>
     public Action<bool>? AfterGroup { get; set; }

@@ -17,12 +17,9 @@ namespace Walrus.Storage.Journal;
 internal sealed class JournalFile(IJournalFile file, Generation generation, int end, JournalStage? stage = null, PatientWrites? writes = null)
 {
     private readonly Lock _drainGate = new();
-    private readonly Lock _behindGate = new();
     private readonly PatientWrites _writes = writes ?? new PatientWrites();
     private int _written = end;
     private int _end = end;
-    private int _begun;
-    private int _awaited;
     private bool _isClosed;
     private bool _wasCut;
 
@@ -41,10 +38,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
     /// <summary><see cref="End"/> as a place in the whole journal.</summary>
     public JournalPosition EndPosition => new(Generation, End);
 
-    /// <summary>
-    /// Keeps little on its way to the disk (<see cref="Limits.JournalBehindBytesMax"/>), so that a flush never has much to write. Null leaves it to the kernel
-    /// and to flushes.
-    /// </summary>
+    /// <summary>Is told of each write. Null leaves writing back to the kernel and to flushes.</summary>
     public BehindWriter? WritesBehind { get; init; }
 
     /// <summary>Whether entries in it were taken back: it holds batches then that do not count.</summary>
@@ -83,7 +77,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
             _writes.Write(File, at + head.Length, rest);
             _writes.Write(File, at + length, zeroes[..(next - at - length)]);
             EndAt(next);
-            LookBehind();
+            WritesBehind?.Notice(_written);
         }
     }
 
@@ -118,7 +112,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
                 Interlocked.MemoryBarrier();
             }
 
-            LookBehind();
+            WritesBehind?.Notice(_written);
         }
     }
 
@@ -169,45 +163,6 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
             int at = _written;
             File.WriteAndFlush(at, records);
             EndAt(at + records.Length);
-        }
-    }
-
-    /// <summary>
-    /// Has the kernel write what is in the file, a piece at a time, and waits for the pieces before those. Thread-safe: one caller works at a time, and one
-    /// that arrives meanwhile does what is left.
-    /// </summary>
-    public void WriteBehind()
-    {
-        lock (_behindGate)
-        {
-            while (WritesBehind is not null && Written - _begun >= Limits.JournalBehindBytes)
-            {
-                File.BeginWriting(_begun, Limits.JournalBehindBytes);
-                Volatile.Write(ref _begun, _begun + Limits.JournalBehindBytes);
-                if (_begun - _awaited > Limits.JournalBehindBytesMax / 2)
-                {
-                    File.AwaitWriting(_awaited, Limits.JournalBehindBytes);
-                    Volatile.Write(ref _awaited, _awaited + Limits.JournalBehindBytes);
-                }
-            }
-        }
-    }
-
-    /// <summary>Called after a write. Another thread writes the bytes back; a writer that outruns the disk waits here.</summary>
-    private void LookBehind()
-    {
-        if (WritesBehind is not { } behind)
-        {
-            return;
-        }
-
-        if (_written - Volatile.Read(ref _awaited) > Limits.JournalBehindBytesMax)
-        {
-            WriteBehind();
-        }
-        else if (_written - Volatile.Read(ref _begun) >= Limits.JournalBehindBytes)
-        {
-            behind.WriteSoon(this);
         }
     }
 }

@@ -18,7 +18,7 @@ namespace Walrus.Storage.Journal;
 internal sealed class JournalWriter(
     StoreIdentity identity, JournalRing ring, JournalStage stage, Func<IEnumerable<CheckpointItem>> checkpoint, TimeProvider time, EngineEvents events)
 {
-    private readonly BehindWriter _behind = new();
+    private readonly BehindWriter _behind = new(time);
     private readonly OpenBatchNote _note = new(stage);
     private readonly int _reserveBytes = ReserveBytes(ring.FilesEverMax, ring.FileBytes);
     private readonly int _freeingReserveBytes = FreeingReserveBytes(ring.FileBytes);
@@ -78,6 +78,12 @@ internal sealed class JournalWriter(
     /// (<see cref="JournalFile.WritesBehind"/>).
     /// </summary>
     public long UnflushedBytesMax => WritesBehind && Current.File.CanWriteBehind ? long.MaxValue : Limits.UnflushedBytesMax;
+
+    /// <summary>Bytes that may wait for the committer before a server stops taking appends. A flush waits behind them, so they follow the disk's rate.</summary>
+    public long QueueBytesMax => Current.WritesBehind?.QueueBytes ?? Limits.StagedBytesMax;
+
+    /// <inheritdoc cref="BehindWriter.IsDiskLate"/>
+    public bool IsDiskLate => _behind.IsDiskLate;
 
     /// <summary>Where an open batch is kept; null when the stage does not survive a killed process, or the store's level does not allow one.</summary>
     public OpenBatchNote? Note => stage.IsKept && Level >= StoreLevels.OpenBatches ? _note : null;
@@ -141,9 +147,14 @@ internal sealed class JournalWriter(
         return at;
     }
 
-    /// <summary>Drains the stage if a record of at most <see cref="Limits.JournalStagedRecordBytesMax"/> bytes would not fit into it now.</summary>
+    /// <summary>
+    /// Waits for the disk if it is too far behind, and drains the stage if a record of at most <see cref="Limits.JournalStagedRecordBytesMax"/> bytes would not
+    /// fit into it now.
+    /// </summary>
     public void MakeStageRoom(int recordBytes)
     {
+        Current.WritesBehind?.AwaitWindow(_next);
+
         // A drain may have ended in the middle of a record. Recovery needs that one whole from the stage, so its drained beginning is not overwritten.
         if (_next + RecordFrame.PaddedBytes(recordBytes) - Current.Written > Limits.JournalStageBytes - Limits.JournalStagedRecordBytesMax)
         {
@@ -234,6 +245,7 @@ internal sealed class JournalWriter(
         Volatile.Write(ref _walk, new Walk(generation, oldestLive, _walk.Oldest));
 
         var next = new JournalFile(file, generation, JournalFileHeader.Bytes, stage, Writes) { WritesBehind = WritesBehind && file.CanWriteBehind ? _behind : null };
+        next.WritesBehind?.Follow(next);
         foreach (byte[] record in CheckpointWriter.Records([.. checkpoint().Where(item => item.Since <= Level)], generation, FlushedTo, identity.Salt))
         {
             next.Append(record);
@@ -278,6 +290,7 @@ internal sealed class JournalWriter(
     private void WriteLarge(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> body)
     {
         WriteOut();
+        Current.WritesBehind?.AwaitWindow(_next);
         Current.Append(frame, body);
         _next = Current.End;
         stage.Restart(_next);

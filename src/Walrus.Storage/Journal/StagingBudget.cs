@@ -6,13 +6,17 @@ namespace Walrus.Storage.Journal;
 /// Bounds the bytes that callers have handed over and the committer has not yet written. Above the bound, <see cref="Take"/> blocks its caller: order is kept
 /// and memory is bounded even when a caller starts appends without awaiting them. A caller that must not block awaits <see cref="WaitForRoomAsync"/> first.
 /// </summary>
-internal sealed class StagingBudget
+/// <param name="queueBytesMax">The bound of <see cref="WaitForRoomAsync"/>, which may be lower than that of <see cref="Take"/> and may change.</param>
+internal sealed class StagingBudget(Func<long> queueBytesMax)
 {
     private readonly ChangeSignal _room = new();
+    private Task _lastInLine = Task.CompletedTask;
     private long _bytes;
+
     /// <summary>Bytes staged and not yet written.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
+    private bool IsQueueFull => Bytes > queueBytesMax();
     public void Take(int bytes)
     {
         while (!TryTake(bytes))
@@ -36,15 +40,33 @@ internal sealed class StagingBudget
         }
     }
 
-    /// <summary>Completes when <see cref="Take"/> would most likely not block.</summary>
-    public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) =>
-        Bytes > Limits.StagedBytesMax && _room.Next() is var returned && Bytes > Limits.StagedBytesMax
-            ? new ValueTask(returned.WaitAsync(cancellationToken))
-            : ValueTask.CompletedTask;
+    /// <summary>Completes when the queue is short enough for another append; <see cref="Take"/> will most likely not block then.</summary>
+    public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => IsQueueFull ? WaitInLineAsync(cancellationToken) : ValueTask.CompletedTask;
 
     /// <summary>What is above the whole budget still goes when it is alone.</summary>
     private static bool Fits(long staged, int bytes) => staged + bytes <= Limits.StagedBytesMax || staged == 0;
 
     /// <summary>False, too, when another thread changed the count meanwhile.</summary>
     private bool TryTake(int bytes) => Bytes is var staged && Fits(staged, bytes) && Interlocked.CompareExchange(ref _bytes, staged + bytes, staged) == staged;
+
+    /// <summary>
+    /// Waiters look at the queue one after the other, because all at once would overfill it by a request each. The first in line goes on after the next group
+    /// without another look, so callers that never had to wait cannot starve it.
+    /// </summary>
+    private async ValueTask WaitInLineAsync(CancellationToken cancellationToken)
+    {
+        TaskCompletionSource passed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            await Interlocked.Exchange(ref _lastInLine, passed.Task).WaitAsync(cancellationToken);
+            if (IsQueueFull && _room.Next() is var returned && IsQueueFull)
+            {
+                await returned.WaitAsync(cancellationToken);
+            }
+        }
+        finally
+        {
+            passed.SetResult();
+        }
+    }
 }

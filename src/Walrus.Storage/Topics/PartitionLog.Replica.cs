@@ -39,7 +39,7 @@ public sealed partial class PartitionLog
         Offset expected, ReadOnlySpan<byte> recordBatches, ReplicaOrigin origin, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return Cancellable(HandOver(expected, recordBatches, origin, mayRunHere: !_context.FlushesEach), cancellationToken);
+        return Cancellable(HandOver(expected, recordBatches, origin, mayRunHere: _context.WritesAtOnce), cancellationToken);
     }
 
     /// <summary>As <see cref="AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/>, blocking.</summary>
@@ -96,7 +96,7 @@ public sealed partial class PartitionLog
         ReadyAppendWork work = _context.FreeReadyAppends.Take() ?? new ReadyAppendWork(_context);
         work.Take(this, batch, recordBytes);
         ValueTask<AppendResult> task = work.Task; // Before it is added, as below.
-        _context.Committer.Submit(work, mayRunHere: !_context.FlushesEach);
+        _context.Committer.Submit(work, mayRunHere: _context.WritesAtOnce);
         return task;
     }
 

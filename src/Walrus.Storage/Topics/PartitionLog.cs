@@ -294,7 +294,7 @@ public sealed partial class PartitionLog
 
     internal void Add(StagedWork work) => _context.Committer.Add(work);
 
-    internal void Kick() => Kick(mayRunHere: !_context.FlushesEach);
+    internal void Kick() => Kick(mayRunHere: _context.WritesAtOnce);
 
     internal void Kick(bool mayRunHere) => _context.Committer.Kick(mayRunHere);
 

@@ -125,7 +125,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
             // The caller that opened a batch kicks the committer, also for appends that join it, and also when its own entry was refused.
             if (isNew)
             {
-                context.Committer.Kick(mayRunHere: blocks || !context.FlushesEach);
+                context.Committer.Kick(mayRunHere: blocks || context.WritesAtOnce);
             }
         }
     }

@@ -1,46 +1,103 @@
 using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
+using Walrus.Testing;
 
 namespace Walrus.Storage.Tests.Journal;
 
 public sealed class WriteBehindTests
 {
-    /// <summary>So a flush that comes behind a burst has little to write, whatever the burst was.</summary>
-    [Fact]
-    public void JournalFile_WrittenAsFastAsItGoes_HasLittleOnItsWayToTheDisk()
+    private const int RecordBytes = 100_000;
+
+    private readonly ManualTime _time = new();
+
+    /// <summary>So a flush that comes behind a burst has little to write, whatever the burst and the disk are.</summary>
+    [Theory]
+    [InlineData(20)]
+    [InlineData(125)]
+    [InlineData(5_000)]
+    public void Journal_WrittenAsFastAsItGoes_HasUnder100MillisecondsOfTheDiskOnItsWay(int megabytesPerSecond)
     {
-        using RecordingFile file = new();
-        var journal = new JournalFile(file, new Generation(1), JournalFileHeader.Bytes) { WritesBehind = new BehindWriter() };
-        byte[] records = new byte[300_000];
-        for (int i = 0; i < 200; i++)
+        using SteadyFile file = new(_time, megabytesPerSecond);
+        (JournalFile journal, BehindWriter behind) = Open(file);
+        Burst(journal, behind, until: 10_000_000);
+        while (journal.End < 60_000_000)
         {
-            journal.Append(records);
-            (journal.Written - file.Awaited).ShouldBeLessThanOrEqualTo(Limits.JournalBehindBytesMax + records.Length);
+            Burst(journal, behind, until: journal.End + 1);
+            long missing = journal.End - file.Awaited;
+            missing.ShouldBeLessThanOrEqualTo(Limits.JournalBehindBytesMax + RecordBytes);
+            file.TimeFor(missing + behind.QueueBytes).ShouldBeLessThan(TimeSpan.FromMilliseconds(100));
         }
 
-        journal.WriteBehind();
-        (journal.Written - file.Begun).ShouldBeLessThan(Limits.JournalBehindBytes);
-        file.Awaited.ShouldBeGreaterThan(50_000_000);
+        behind.WindowBytes.ShouldBeGreaterThanOrEqualTo(Math.Min(megabytesPerSecond * 24_000, Limits.JournalBehindBytesMax), "the disk is kept busy");
+        behind.IsDiskLate.ShouldBe(megabytesPerSecond < 1_000);
+    }
+
+    /// <summary>Closing an open batch relies on it: readers wait for that.</summary>
+    [Fact]
+    public void AwaitWindow_AgainWithTheSameEnd_DoesNotWait()
+    {
+        using SteadyFile file = new(_time, megabytesPerSecond: 5);
+        (JournalFile journal, BehindWriter behind) = Open(file);
+        while (journal.End < 10_000_000)
+        {
+            journal.Append(new byte[RecordBytes]);
+            behind.AwaitWindow(journal.End);
+            long awaited = file.Awaited;
+            behind.AwaitWindow(journal.End);
+            file.Awaited.ShouldBe(awaited);
+        }
+
+        behind.WindowBytes.ShouldBe(Limits.JournalBehindBytesMin, "the window has shrunk on the way");
+    }
+
+    [Fact]
+    public void Execute_OnThePool_BeginsWhatIsWrittenAndNeverWaits()
+    {
+        using SteadyFile file = new(_time, megabytesPerSecond: 20);
+        (JournalFile journal, BehindWriter behind) = Open(file);
+        journal.Append(new byte[50_000_000]);
+        behind.Execute();
+        (journal.Written - file.Begun).ShouldBeLessThan(behind.WindowBytes / 4);
+        file.Awaited.ShouldBe(0);
     }
 
     [Fact]
     public void JournalFile_WhereEachAppendIsFlushed_LeavesTheDiskToTheFlushes()
     {
-        using RecordingFile file = new();
+        using SteadyFile file = new(_time, megabytesPerSecond: 20);
         var journal = new JournalFile(file, new Generation(1), JournalFileHeader.Bytes);
         journal.Append(new byte[50_000_000]);
         file.Begun.ShouldBe(0);
     }
 
-    private sealed class RecordingFile : IJournalFile
+    private static void Burst(JournalFile journal, BehindWriter behind, int until)
     {
-        private long _awaited;
+        byte[] record = new byte[RecordBytes];
+        while (journal.End < until)
+        {
+            behind.AwaitWindow(journal.End);
+            journal.Append(record);
+        }
+    }
 
-        public long Begun { get; private set; }
+    private (JournalFile Journal, BehindWriter Behind) Open(SteadyFile file)
+    {
+        BehindWriter behind = new(_time);
+        var journal = new JournalFile(file, new Generation(1), JournalFileHeader.Bytes) { WritesBehind = behind };
+        behind.Follow(journal);
+        return (journal, behind);
+    }
 
-        /// <summary>Read beside the thread that waits.</summary>
-        public long Awaited => Volatile.Read(ref _awaited);
+    /// <summary>A file on a disk of one speed. Only waiting for it takes time.</summary>
+    private sealed class SteadyFile(ManualTime time, int megabytesPerSecond) : IJournalFile
+    {
+        private long _begun;
+
+        /// <summary>Read beside the pool's thread.</summary>
+        public long Begun => Volatile.Read(ref _begun);
+
+        public long Awaited { get; private set; }
 
         public string Path => "journal";
 
@@ -48,16 +105,20 @@ public sealed class WriteBehindTests
 
         public bool CanWriteBehind => true;
 
+        public TimeSpan TimeFor(long bytes) => TimeSpan.FromSeconds(bytes / (megabytesPerSecond * 1e6));
+
         public void BeginWriting(long position, long bytes)
         {
             position.ShouldBe(Begun, "each byte once, in order");
-            Begun += bytes;
+            Volatile.Write(ref _begun, position + bytes);
         }
 
         public void AwaitWriting(long position, long bytes)
         {
             position.ShouldBe(Awaited);
-            Volatile.Write(ref _awaited, _awaited + bytes);
+            Awaited += bytes;
+            Awaited.ShouldBeLessThan(Begun, "the disk has the next piece meanwhile");
+            time.Advance(TimeFor(bytes));
         }
 
         public void Write(long position, ReadOnlySpan<byte> bytes)

@@ -10,7 +10,7 @@ public sealed class StagingBudgetTests
     [Fact]
     public async Task WaitForRoom_AboveTheBound_EndsWhenBytesAreReturned()
     {
-        StagingBudget budget = new();
+        StagingBudget budget = new(static () => Limits.StagedBytesMax);
         budget.Take((2 * Half) + 1);
         Task wait = budget.WaitForRoomAsync(CancellationToken.None).AsTask();
         using CancellationTokenSource cancel = new();
@@ -27,9 +27,40 @@ public sealed class StagingBudgetTests
     }
 
     [Fact]
+    public async Task WaitForRoom_ManyWaitAndTheQueueIsFullAgain_EachGroupLetsOnlyTheFirstGo()
+    {
+        StagingBudget budget = new(static () => 100);
+        budget.Take(101);
+        Task[] line = [.. Enumerable.Range(0, 20).Select(_ => budget.WaitForRoomAsync(CancellationToken.None).AsTask())];
+        budget.SignalRoom();
+        await line[0].Within();
+        line[1..].ShouldAllBe(wait => !wait.IsCompleted);
+
+        budget.Return(101);
+        budget.SignalRoom();
+        await Task.WhenAll(line).Within();
+    }
+
+    [Fact]
+    public async Task WaitForRoom_TheFirstInLineIsCancelled_TheOthersGoOnWithRoom()
+    {
+        StagingBudget budget = new(static () => 100);
+        budget.Take(101);
+        using CancellationTokenSource cancel = new();
+        Task first = budget.WaitForRoomAsync(cancel.Token).AsTask();
+        Task second = budget.WaitForRoomAsync(CancellationToken.None).AsTask();
+        await cancel.CancelAsync();
+        await Should.ThrowAsync<OperationCanceledException>(() => first.Within());
+        second.IsCompleted.ShouldBeFalse("the queue is still full");
+        budget.Return(101);
+        budget.SignalRoom();
+        await second.Within();
+    }
+
+    [Fact]
     public async Task Take_ManyAtOnce_AllGetThroughInTheEnd()
     {
-        StagingBudget budget = new();
+        StagingBudget budget = new(static () => Limits.StagedBytesMax);
         long most = 0;
         await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => Task.Run(() =>
         {

@@ -1,0 +1,70 @@
+using Walrus.Storage.Journal;
+
+namespace Walrus.Storage.Tests.Journal;
+
+public sealed class DiskPaceTests
+{
+    private const int Piece = 250_000;
+
+    private readonly DiskPace _pace = new();
+    private TimeSpan _now;
+
+    [Theory]
+    [InlineData(1, Limits.JournalBehindBytesMin)]
+    [InlineData(40, 1_000_000)]
+    [InlineData(125, 3_125_000)]
+    [InlineData(1_000, 25_000_000)]
+    [InlineData(10_000, (int)Limits.StagedBytesMax)]
+    public void Bytes_TheDiskIsTheLimit_AreWhatItTakesIn25Milliseconds(int megabytesPerSecond, int bytes)
+    {
+        Write(megabytesPerSecond, waitedShare: 1, seconds: 1);
+        _pace.Bytes.ShouldBeInRange(bytes - 10, bytes + 10);
+    }
+
+    [Fact]
+    public void Bytes_TheDiskSlowsDownAndRecovers_FollowWithinAQuarterOfASecond()
+    {
+        Write(1_000, waitedShare: 1, seconds: 1);
+        Write(40, waitedShare: 1, seconds: 0.25);
+        _pace.Bytes.ShouldBeInRange(999_990, 1_000_010);
+        Write(1_000, waitedShare: 1, seconds: 0.25);
+        _pace.Bytes.ShouldBeInRange(24_999_990, 25_000_010);
+    }
+
+    /// <summary>Otherwise the next burst would find a long queue before a slow disk, or a short one before a fast disk.</summary>
+    [Theory]
+    [InlineData(40)]
+    [InlineData(1_000)]
+    public void Bytes_ALightLoadOrAnIdleHour_StayAsTheLastBurstLeftThem(int megabytesPerSecond)
+    {
+        Write(megabytesPerSecond, waitedShare: 1, seconds: 1);
+        int before = _pace.Bytes;
+        _now += TimeSpan.FromHours(1);
+        Write(2, waitedShare: 0, seconds: 10);
+        _pace.Bytes.ShouldBeInRange(before - 10, before + 10);
+    }
+
+    [Fact]
+    public void Bytes_TheWriterIsTheLimit_RiseOnlyToWhatTheDiskHasShown()
+    {
+        Write(200, waitedShare: 0, seconds: 1);
+        _pace.Bytes.ShouldBeInRange(4_999_990, 5_000_010);
+    }
+
+    [Fact]
+    public void Bytes_TheClockStandsStill_RiseToTheirBound()
+    {
+        _pace.Observe(4 * Limits.JournalBehindBytesAtFirst, TimeSpan.Zero, TimeSpan.Zero);
+        _pace.Bytes.ShouldBe((int)Limits.StagedBytesMax);
+    }
+
+    private void Write(int megabytesPerSecond, double waitedShare, double seconds)
+    {
+        TimeSpan each = TimeSpan.FromSeconds(Piece / (megabytesPerSecond * 1e6));
+        for (TimeSpan until = _now + TimeSpan.FromSeconds(seconds); _now < until;)
+        {
+            _now += each;
+            _pace.Observe(Piece, each * waitedShare, _now);
+        }
+    }
+}
