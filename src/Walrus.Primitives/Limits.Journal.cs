@@ -46,7 +46,7 @@ public static partial class Limits
     public const int JournalBehindBytesAtFirst = 2 * 1024 * 1024;
 
     /// <summary>The most bytes that are on their way, however fast the disk is.</summary>
-    public const int JournalBehindBytesMax = 8 * 1024 * 1024;
+    public const int JournalBehindBytesMax = 10 * 1024 * 1024;
 
     /// <summary>Bytes that wait in the stage before they are copied to the journal file: beyond it a system call's fixed cost no longer shows.</summary>
     public const int JournalDrainBytes = 256 * 1024;

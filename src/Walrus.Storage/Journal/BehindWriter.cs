@@ -3,7 +3,7 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Keeps little of the current journal file on its way to the disk, so that a flush never has much to write. A thread of the pool has the kernel write the
+/// Keeps little of the current journal file on its way to the disk, so that a flush never has much to write. Threads of the pool have the kernel write the
 /// file piece by piece while appends go on. The holder of the committer's role waits for the oldest piece when it is a whole window ahead.
 /// </summary>
 /// <remarks>
@@ -15,7 +15,7 @@ namespace Walrus.Storage.Journal;
 /// </remarks>
 internal sealed class BehindWriter(TimeProvider time) : PoolJob
 {
-    private const int PiecesOfWindow = 4;
+    private const int PiecesOfWindow = 5;
 
     /// <summary>Pieces are whole pages on every system.</summary>
     private const int PageBytesMax = 64 * 1024;
@@ -59,6 +59,19 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
         }
     }
 
+    /// <summary>Has the kernel begin to write every whole piece that the file holds.</summary>
+    public void BeginPieces()
+    {
+        lock (_beginGate)
+        {
+            while (PieceBytes is var piece && _file!.Written - _begun >= piece)
+            {
+                _file.File.BeginWriting(_begun, piece);
+                Volatile.Write(ref _begun, _begun + piece);
+            }
+        }
+    }
+
     /// <summary>
     /// Waits until at most a window of the finished records below <paramref name="end"/> is missing on the disk. A second call with the same end does not wait.
     /// Under the committer's role.
@@ -75,7 +88,6 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
                 // The pool is late, and the disk would have nothing to do behind this piece.
                 _file!.Publish(end);
                 _file.DrainPages();
-                BeginPieces();
             }
 
             _file!.File.AwaitWriting(_awaited, piece);
@@ -96,18 +108,6 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
         catch (ObjectDisposedException)
         {
             // The file became history, or the engine was closed: it was flushed before.
-        }
-    }
-
-    private void BeginPieces()
-    {
-        lock (_beginGate)
-        {
-            while (PieceBytes is var piece && _file!.Written - _begun >= piece)
-            {
-                _file.File.BeginWriting(_begun, piece);
-                Volatile.Write(ref _begun, _begun + piece);
-            }
         }
     }
 }

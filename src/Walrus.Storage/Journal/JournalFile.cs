@@ -88,12 +88,18 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         if (Written != End)
         {
             DrainTo(pageBytes: 1);
+            WritesBehind?.Notice(Written);
         }
     }
 
     /// <summary>The same, except for the last partial page: for callers that only need room. A page that is written twice goes to the disk twice.</summary>
+    /// <remarks>It also sends the pages on their way to the disk. A second thread for that would wait for a core behind the appender and this one.</remarks>
     /// <exception cref="StorageException">The file cannot be written.</exception>
-    public void DrainPages() => DrainTo(Limits.DirectIoBlockBytes);
+    public void DrainPages()
+    {
+        DrainTo(Limits.DirectIoBlockBytes);
+        WritesBehind?.BeginPieces();
+    }
 
     private void DrainTo(int pageBytes)
     {
@@ -111,8 +117,6 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
                 // Before the room is used again: a reader that finds other bytes there must find this, too.
                 Interlocked.MemoryBarrier();
             }
-
-            WritesBehind?.Notice(_written);
         }
     }
 

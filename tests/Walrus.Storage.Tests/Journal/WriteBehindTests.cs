@@ -58,7 +58,7 @@ public sealed class WriteBehindTests
         (JournalFile journal, BehindWriter behind) = Open(file);
         journal.Append(new byte[50_000_000]);
         behind.Execute();
-        (journal.Written - file.Begun).ShouldBeLessThan(behind.WindowBytes / 4);
+        (journal.Written - file.Begun).ShouldBeLessThan(behind.WindowBytes / 5);
         file.Awaited.ShouldBe(0);
     }
 
