@@ -5,7 +5,7 @@ namespace Walrus.Benchmarks.Sustained;
 
 /// <summary>
 /// A stream written as fast as it goes, by one writer and by four, without flushes but one at the end, whose time counts. Beside each rate stands what was written to the disk for each byte of an entry, by the kernel's
-/// count for this process, from the start until it has written nothing for a while. Contenders take turns, and another one begins each round.
+/// count for this process, from the start until it has written nothing for a while. Contenders take turns (<see cref="ContenderAt"/>).
 /// </summary>
 internal static class SustainedPath
 {
@@ -58,7 +58,7 @@ internal static class SustainedPath
             {
                 for (int turn = 0; turn < contenders.Length; turn++)
                 {
-                    int i = (run + turn) % contenders.Length;
+                    int i = ContenderAt(run, turn, contenders.Length);
                     Thread.Sleep(options.Time / RestShare);
 
                     // The floor has one writer.
@@ -76,6 +76,12 @@ internal static class SustainedPath
             }
         }
     }
+
+    /// <summary>
+    /// Another contender begins each round, and each follows another one from round to round (0, 1, -1, 2 and so on from the first): a run meets the disk as
+    /// the run before left it.
+    /// </summary>
+    private static int ContenderAt(int run, int turn, int count) => (run + count + (turn % 2 == 0 ? -turn / 2 : (turn + 1) / 2)) % count;
 
     private static SustainedResult Run(BenchOptions options, int writers, Func<string, ILogUnderLoad> open)
     {
