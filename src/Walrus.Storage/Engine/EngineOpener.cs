@@ -132,7 +132,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         JournalStage stage = OpenStage(ring);
         var events = new EngineEvents(time);
         var writer = new JournalWriter(outcome.Identity, ring, stage, catalog.Checkpoint, time, events) { Level = LevelFor(outcome.Level), WritesBehind = !options.Fsync.IsEach };
-        var health = new EngineHealth(typeof(LogEngine));
+        var health = new EngineHealth(typeof(LogEngine), directoryLock as IHeldPlace);
         var meter = new StorageMeter(_folders.Root);
         var log = new StorageLog(options.Logging.CreateLogger<LogEngine>());
         var flusher = new Flusher(writer, health, meter, time, events);

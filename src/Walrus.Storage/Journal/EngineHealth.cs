@@ -1,10 +1,14 @@
+using Walrus.Storage.Files;
+
 namespace Walrus.Storage.Journal;
 
 /// <summary>
 /// Whether the engine may still write. The first failure wins and is final: after a failed flush the disk's contents are unknown, so only reopening, with its
 /// recovery, ends that state.
 /// </summary>
-internal sealed class EngineHealth(Type engine)
+/// <param name="engine">Named when it is used after its end.</param>
+/// <param name="place">The store's directory; null where its removal cannot be noticed.</param>
+internal sealed class EngineHealth(Type engine, IHeldPlace? place)
 {
     private readonly TaskCompletionSource<StorageException> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private StorageException? _failure;
@@ -22,8 +26,10 @@ internal sealed class EngineHealth(Type engine)
     public EngineState State => _isClosed ? EngineState.Closed
         : Failure is null ? EngineState.Open : EngineState.Failed;
 
-    public void Fail(StorageException cause)
+    /// <summary>A busy engine misses a file of a directory that is gone before <see cref="PlaceWatch"/> looks. The cause is the directory then.</summary>
+    public void Fail(StorageException fault)
     {
+        StorageException cause = fault is FileAccessException && place is { IsGone: true } ? new StoreGoneException(place.Directory) : fault;
         if (Interlocked.CompareExchange(ref _failure, cause, null) is null)
         {
             OnFailed?.Invoke(cause);

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Text;
+using Walrus.Storage.Journal;
+using Walrus.Storage.Tests.Engine.Merging;
 using Walrus.Testing;
 
 namespace Walrus.Storage.Tests.Engine.Volumes;
@@ -112,6 +114,8 @@ public sealed class VolumeTests
         }
         else
         {
+            // Deleting takes several steps, and a file that the engine makes between them would fail it. The spare is the last one that it makes.
+            await TendedStore.UntilAsync(() => Directory.GetFiles(Path.Combine(data, "journal"), "*" + JournalFileName.UnfinishedSuffix).Length > 0, "a spare file");
             Directory.Delete(data, recursive: true);
         }
 
@@ -123,6 +127,21 @@ public sealed class VolumeTests
         StorageException failure = await engine.Failed.WaitAsync(TimeSpan.FromSeconds(10));
         failure.ShouldBeOfType<StoreGoneException>().Path.ShouldBe(data);
         _ = await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync([1]));
+    }
+
+    [SkippableFact]
+    public async Task Directory_MovedUnderAnEngineThatNeedsANewFile_IsTheCauseOfItsFailure()
+    {
+        Skip.IfNot(OperatingSystem.IsLinux(), "only Linux says where an open file is");
+        using TempDirectory at = new();
+        string data = at.File("data");
+        await using LogEngine engine = await LogEngine.OpenAsync(Options(data));
+        PartitionLog log = (await engine.CreateTopicAsync(Logs)).Partitions[0];
+
+        Directory.Move(data, at.File("elsewhere"));
+
+        _ = await Should.ThrowAsync<EngineFailedException>(() => PutAsync(log, [], 1_000));
+        engine.Failure.ShouldBeOfType<StoreGoneException>().Path.ShouldBe(data);
     }
 
     private static LogOptions Options(string directory) => new() { Directory = directory, JournalFileBytes = 1024 * 1024, JournalFilesMax = 4 };
