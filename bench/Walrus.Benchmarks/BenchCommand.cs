@@ -60,7 +60,7 @@ internal static class BenchCommand
 
         if (options.Wants(SustainedPath.Name) || options.What is SustainedPath.OneWriter or SustainedPath.FourWriters or SustainedPath.Idle)
         {
-            SustainedPath.Measure(options);
+            await SustainedPath.MeasureAsync(options);
         }
 
         if (options.Wants(SustainedPath.Name) || options.What == DurableBeside.Name)

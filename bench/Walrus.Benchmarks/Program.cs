@@ -2,11 +2,13 @@ using Walrus.Benchmarks;
 using Walrus.Benchmarks.Broker.Floors;
 using Walrus.Benchmarks.Broker.Load;
 using Walrus.Benchmarks.Consensus;
+using Walrus.Benchmarks.Sustained;
 
 return args switch
 {
     [RaftNodeLine.Command, ..] => await RaftNodeProgram.RunAsync(RaftNodeLine.Parse(args)),
     [LoadLine.Command, ..] => LoadProgram.Run(LoadLine.Parse(args)),
+    [SustainedRun.Command, string run] => SustainedRun.RunHere(run),
     [EchoLine.Kestrel] => await KestrelEcho.RunAsync(),
     [EchoLine.Bulk] => BulkServer.Run(),
     _ => await BenchCommand.RunAsync(args),

@@ -11,11 +11,14 @@ namespace Walrus.Benchmarks.Broker;
 internal static class OwnProgram
 {
     /// <summary>Runs a load to its end.</summary>
-    public static async Task<LoadFigures> LoadAsync(LoadLine line)
+    public static async Task<LoadFigures> LoadAsync(LoadLine line) => LoadFigures.Parse(await RunAsync(line.Words(), line.Time + line.WarmUp + Patience.Step));
+
+    /// <summary>Runs a command to its end, and returns what it printed.</summary>
+    public static async Task<string> RunAsync(string[] words, TimeSpan patience)
     {
-        await using ChildProcess process = Start(line.Words());
-        Finished end = await process.FinishAsync(line.Time + line.WarmUp + Patience.Step);
-        return end.ExitCode == 0 ? LoadFigures.Parse(end.Output) : throw new InvalidOperationException($"A load generator failed.\n{end.Errors}");
+        await using ChildProcess process = Start(words);
+        Finished end = await process.FinishAsync(patience);
+        return end.ExitCode == 0 ? end.Output : throw new InvalidOperationException($"'{words[0]}' failed.\n{end.Errors}");
     }
 
     /// <summary>Starts a server, <see cref="EchoLine.Kestrel"/> or <see cref="EchoLine.Bulk"/>; the caller disposes it.</summary>

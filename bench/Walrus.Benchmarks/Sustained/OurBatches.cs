@@ -8,7 +8,7 @@ internal sealed class OurBatches : ILogUnderLoad
     private const int BatchEntries = 64;
 
     private readonly NewEntry[] _batch = new NewEntry[BatchEntries];
-    private readonly byte[] _values = new byte[BatchEntries * SustainedPath.EntryBytesMax];
+    private readonly byte[] _values = new byte[BatchEntries * SustainedRun.EntryBytesMax];
     private readonly LogEngine _engine;
     private readonly PartitionLog _log;
     private int _count;
@@ -23,7 +23,7 @@ internal sealed class OurBatches : ILogUnderLoad
 
     public void Append(int writer, ReadOnlySpan<byte> entry)
     {
-        Memory<byte> value = _values.AsMemory(_count * SustainedPath.EntryBytesMax, entry.Length);
+        Memory<byte> value = _values.AsMemory(_count * SustainedRun.EntryBytesMax, entry.Length);
         entry.CopyTo(value.Span);
         _batch[_count++] = new NewEntry(value);
         if (_count == BatchEntries)

@@ -1,0 +1,139 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using Walrus.Benchmarks.Broker;
+
+namespace Walrus.Benchmarks.Sustained;
+
+/// <summary>One run of one contender, in a process of its own: so it meets no heap, threads or open files of another.</summary>
+/// <param name="Contender">What is written to.</param>
+/// <param name="Writers">How many threads append.</param>
+/// <param name="Time">For how long.</param>
+/// <param name="Quiet">The run ends when the process has written nothing for so long.</param>
+/// <param name="Directory">An empty one.</param>
+internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan Time, TimeSpan Quiet, string Directory)
+{
+    public const string Command = "sustained-run";
+
+    public const int EntryBytesMin = 500;
+    public const int EntryBytesMax = 1_024;
+
+    private const int Sizes = 4_096;
+
+    /// <summary>How much longer than <see cref="Quiet"/> a run waits for a process that goes on writing.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    /// <summary>The last flush may have all of the page cache to write.</summary>
+    private static readonly TimeSpan FlushPatience = TimeSpan.FromMinutes(10);
+
+    /// <summary>Runs it in another process, which calls <see cref="RunHere"/>.</summary>
+    public async Task<SustainedResult> RunAsync() =>
+        JsonSerializer.Deserialize<SustainedResult>(await OwnProgram.RunAsync([Command, JsonSerializer.Serialize(this)], Time + FlushPatience + Quiet + Patience));
+
+    public static int RunHere(string run)
+    {
+        Console.WriteLine(JsonSerializer.Serialize(JsonSerializer.Deserialize<SustainedRun>(run)!.Measure()));
+        return 0;
+    }
+
+    private SustainedResult Measure()
+    {
+        long writtenBefore = WrittenBytes();
+        TimeSpan processorBefore = Environment.CpuUsage.TotalTime;
+        string name;
+        long entries;
+        long bytes;
+        TimeSpan took;
+        using (ILogUnderLoad log = Open())
+        {
+            name = log.Name;
+            long started = Stopwatch.GetTimestamp();
+            (entries, bytes) = Load(log, Writers, Time, started);
+            log.Flush();
+            took = Stopwatch.GetElapsedTime(started);
+            AwaitQuiet(Quiet);
+        }
+
+        double written = WrittenBytes() - writtenBefore;
+        TimeSpan processor = Environment.CpuUsage.TotalTime - processorBefore;
+        return new SustainedResult(name, entries / took.TotalSeconds, bytes / took.TotalSeconds, written / bytes, processor.TotalSeconds / (bytes / 1e9));
+    }
+
+    private ILogUnderLoad Open() => Contender switch
+    {
+        Contender.Floor => new BareFiles(Directory),
+        Contender.OneTopic => new OurLog(Directory, topics: 1),
+        Contender.OwnTopics => new OurLog(Directory, Writers),
+        Contender.Batches => new OurBatches(Directory),
+        Contender.FasterLog => new FasterPeer(Directory),
+        Contender.RocksDb => new RocksPeer(Directory, Writers),
+        _ => throw new UnreachableException(),
+    };
+
+    private static (long Entries, long Bytes) Load(ILogUnderLoad log, int writers, TimeSpan time, long started)
+    {
+        var counts = new (long Entries, long Bytes)[writers];
+        Thread[] threads = [.. Enumerable.Range(0, writers).Select(writer => new Thread(() => counts[writer] = Write(log, writer, time, started)))];
+        Array.ForEach(threads, static thread => thread.Start());
+        Array.ForEach(threads, static thread => thread.Join());
+        return (counts.Sum(static count => count.Entries), counts.Sum(static count => count.Bytes));
+    }
+
+    private static (long Entries, long Bytes) Write(ILogUnderLoad log, int writer, TimeSpan time, long started)
+    {
+        var random = new Random(writer);
+        byte[] source = new byte[EntryBytesMax];
+        random.NextBytes(source);
+        int[] sizes = [.. Enumerable.Range(0, Sizes).Select(_ => random.Next(EntryBytesMin, EntryBytesMax + 1))];
+        long entries = 0;
+        long bytes = 0;
+        while (Stopwatch.GetElapsedTime(started) < time)
+        {
+            for (int i = 0; i < 256; i++)
+            {
+                int size = sizes[entries++ % Sizes];
+                log.Append(writer, source.AsSpan(0, size));
+                bytes += size;
+            }
+        }
+
+        return (entries, bytes);
+    }
+
+    /// <summary>Waits until nothing more is written: packing and merging belong to what an entry costs.</summary>
+    private static void AwaitQuiet(TimeSpan quiet)
+    {
+        long began = Stopwatch.GetTimestamp();
+        long changed = began;
+        long written = WrittenBytes();
+        while (Stopwatch.GetElapsedTime(changed) < quiet && Stopwatch.GetElapsedTime(began) < quiet + Patience)
+        {
+            Thread.Sleep(100);
+            long now = WrittenBytes();
+            changed = now == written ? changed : Stopwatch.GetTimestamp();
+            written = now;
+        }
+    }
+
+    private static long WrittenBytes()
+    {
+        const string Field = "write_bytes: ";
+        return File.Exists("/proc/self/io")
+            ? long.Parse(File.ReadLines("/proc/self/io").First(static line => line.StartsWith(Field, StringComparison.Ordinal))[Field.Length..], CultureInfo.InvariantCulture)
+            : 0;
+    }
+}
+
+/// <summary>The logs that a <see cref="SustainedRun"/> can write to.</summary>
+internal enum Contender
+{
+    Floor,
+    OneTopic,
+    OwnTopics,
+    Batches,
+    FasterLog,
+    RocksDb,
+}
+
+/// <summary>What a <see cref="SustainedRun"/> has measured.</summary>
+internal readonly record struct SustainedResult(string Name, double EntriesPerSecond, double PayloadPerSecond, double WrittenPerByte, double ProcessorPerGigabyte);
