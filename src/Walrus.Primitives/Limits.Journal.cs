@@ -48,6 +48,12 @@ public static partial class Limits
     /// <summary>The most bytes that are on their way, however fast the disk is.</summary>
     public const int JournalBehindBytesMax = 10 * 1024 * 1024;
 
+    /// <summary>
+    /// While no next file is ready, appends leave this share of the current one (one part in so many) to Raft and durable values, which would otherwise wait
+    /// for a whole pack.
+    /// </summary>
+    public const int JournalHeadroomShareOfFile = 16;
+
     /// <summary>Bytes that wait in the stage before they are copied to the journal file: beyond it a system call's fixed cost no longer shows.</summary>
     public const int JournalDrainBytes = 256 * 1024;
 

@@ -15,6 +15,12 @@ public static partial class Limits
     /// </summary>
     public static readonly TimeSpan PackRest = TimeSpan.FromMilliseconds(30);
 
+    /// <summary>The longest that packing and merging pause for one awaited flush of the journal.</summary>
+    public static readonly TimeSpan FlushPriorityMax = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>They go on for so long after such a pause, so that flushes without a break cannot stop them.</summary>
+    public static readonly TimeSpan FlushPriorityBreak = TimeSpan.FromMilliseconds(25);
+
     /// <summary>
     /// Mean bytes of a partition's stretches in a journal file from which on the file is kept as it is: a read from a pack brings in about as much.
     /// </summary>
@@ -42,6 +48,7 @@ public static partial class Limits
 
     /// <summary>For so long after a read they stay. A reader that pauses longer behind a fast writer is more than those bytes behind anyway.</summary>
     public static readonly TimeSpan KeptCachedAfterRead = TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// Bytes to which address, position and length of a write past the page cache are multiples: the largest logical block of common disks.
     /// </summary>

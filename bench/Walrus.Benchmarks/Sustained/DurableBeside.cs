@@ -11,47 +11,55 @@ internal static class DurableBeside
 
     private const int Connections = 16;
     private const int BatchEntries = 256;
+    private const int ManyTopics = 1_000;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>The journal files of one topic are kept as they are; those of many are packed, and the packs share the disk.</summary>
     public static async Task MeasureAsync(BenchOptions options)
     {
         byte[] entry = new byte[options.EntryBytes];
-        await MeasureAsync(options, "1 writer", (_, log, watch) => Task.Factory.StartNew(
+        NewEntry[] batch = [.. Enumerable.Repeat(new NewEntry(entry), BatchEntries)];
+        await MeasureAsync(options, "1 writer", topics: 1, WriteAsync);
+        await MeasureAsync(options, $"{Connections} connections", topics: 1, (engine, logs, watch) => ServeAllAsync(engine, logs, watch, batch));
+        await MeasureAsync(options, $"1 writer to {ManyTopics} topics", ManyTopics, WriteAsync);
+        await MeasureAsync(options, $"{Connections} connections to {ManyTopics} topics", ManyTopics, (engine, logs, watch) => ServeAllAsync(engine, logs, watch, batch[..1]));
+
+        Task WriteAsync(LogEngine engine, PartitionLog[] logs, Stopwatch watch) => Task.Factory.StartNew(
             () =>
             {
-                while (watch.Elapsed < options.Time)
+                for (long i = 0; watch.Elapsed < options.Time; i++)
                 {
-                    log.Append(entry);
+                    logs[i % logs.Length].Append(entry);
                 }
             },
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-        NewEntry[] batch = [.. Enumerable.Repeat(new NewEntry(entry), BatchEntries)];
-        await MeasureAsync(options, $"{Connections} connections", (engine, log, watch) => Task.WhenAll(Enumerable.Range(0, Connections).Select(_ => ServeAsync(engine, log, watch))));
+        Task ServeAllAsync(LogEngine engine, PartitionLog[] logs, Stopwatch watch, NewEntry[] request) =>
+            Task.WhenAll(Enumerable.Range(0, Connections).Select(connection => ServeAsync(engine, logs, watch, request, connection)));
 
         // As a server does for a client that sends without waiting for answers.
-        async Task ServeAsync(LogEngine engine, PartitionLog log, Stopwatch watch)
+        async Task ServeAsync(LogEngine engine, PartitionLog[] logs, Stopwatch watch, NewEntry[] request, int connection)
         {
             Task last = Task.CompletedTask;
-            while (watch.Elapsed < options.Time)
+            for (long i = connection; watch.Elapsed < options.Time; i += Connections)
             {
                 await Task.Yield();
                 await engine.WaitForRoomAsync();
-                last = log.AppendAsync(batch).AsTask();
+                last = logs[i % logs.Length].AppendAsync(request).AsTask();
             }
 
             await last;
         }
     }
 
-    private static async Task MeasureAsync(BenchOptions options, string what, Func<LogEngine, PartitionLog, Stopwatch, Task> write)
+    private static async Task MeasureAsync(BenchOptions options, string what, int topics, Func<LogEngine, PartitionLog[], Stopwatch, Task> write)
     {
         string directory = Path.Combine(options.Directory, "beside");
         await using (LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = directory, Fsync = FsyncSchedule.NoFsync }))
         {
-            PartitionLog log = (await engine.CreateTopicAsync(new TopicName("burst"))).Partitions[0];
-            Task burst = write(engine, log, Stopwatch.StartNew());
+            PartitionLog[] logs = await Task.WhenAll(Enumerable.Range(0, topics).Select(async i => (await engine.CreateTopicAsync(new TopicName($"t{i}"))).Partitions[0]));
+            Task burst = write(engine, logs, Stopwatch.StartNew());
             List<double> waits = [];
             while (!burst.IsCompleted)
             {
@@ -65,7 +73,7 @@ internal static class DurableBeside
             waits.Sort();
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"a durable value beside {what}: median {waits[waits.Count / 2]:N1} ms, 99th percentile {waits[waits.Count * 99 / 100]:N1} ms, worst {waits[^1]:N1} ms, {waits.Count} of them; {log.End.Value / options.Time.TotalSeconds:N0} entries/s meanwhile"));
+                $"a durable value beside {what}: median {waits[waits.Count / 2]:N1} ms, 99th percentile {waits[waits.Count * 99 / 100]:N1} ms, worst {waits[^1]:N1} ms, {waits.Count} of them; {logs.Sum(static log => log.End.Value) / options.Time.TotalSeconds:N0} entries/s meanwhile"));
         }
 
         Directory.Delete(directory, recursive: true);

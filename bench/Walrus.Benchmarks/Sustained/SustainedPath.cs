@@ -20,10 +20,12 @@ internal static class SustainedPath
     public const string Idle = "sustained-idle";
 
     private const string Mode = "[no fsync until the end]";
+
     /// <summary>The disk rests for this share of a run's time before each: the host of a virtual disk goes on writing what the run before left.</summary>
     private const int RestShare = 3;
 
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(3);
+
     public static async Task MeasureAsync(BenchOptions options)
     {
         if (options.What == Idle)

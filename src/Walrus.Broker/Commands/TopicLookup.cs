@@ -29,6 +29,7 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
             : state.FindTopic(name) is { } topic ? found.ByName.GetOrAdd(name, topic)
             : null;
     }
+
     /// <summary>Looks for the topic in the whole cluster.</summary>
     public ValueTask<TopicSearch> FindAsync(TopicName name) =>
         Find(name) is { } known ? new ValueTask<TopicSearch>(new TopicSearch(name, known, IsCertain: true)) : CatchUpAndFindAsync(name);

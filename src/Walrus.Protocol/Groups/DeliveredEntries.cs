@@ -14,6 +14,7 @@ public static class DeliveredEntries
     private const byte LineEnd = (byte)'\n';
     private const byte Space = (byte)' ';
     private const int Words = 5;
+
     /// <summary>Bytes that <see cref="Write"/> writes.</summary>
     public static int Measure(IReadOnlyList<DeliveredEntry> entries)
     {

@@ -25,6 +25,7 @@ public sealed class TopicNameCache
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(places);
         _names = new TopicName[places];
     }
+
     /// <summary>False when the bytes are no topic name (internal names are names).</summary>
     public bool TryGet(ReadOnlySpan<byte> bytes, out TopicName name)
     {

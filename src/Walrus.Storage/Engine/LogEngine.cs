@@ -128,7 +128,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>
     /// Completes when an append would not have to wait for memory: queued appends are bounded, and above the bound the append call itself blocks. A server
     /// awaits this before it takes more from a connection. Unless each append is flushed, it also waits while more is queued than the disk takes in
-    /// <see cref="Limits.JournalBehindTime"/>, so that a flush has little before it.
+    /// <see cref="Limits.JournalBehindTime"/>, so that a flush has little before it. It waits, too, while packing is so late that the journal is nearly full.
     /// </summary>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken = default) =>
         _context.Budget.WaitForRoomAsync(cancellationToken);

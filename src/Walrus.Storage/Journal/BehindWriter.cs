@@ -33,6 +33,7 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
 
     /// <summary>True when the role had to wait for the last piece, so the next write will probably wait, too.</summary>
     public bool IsDiskLate => _isDiskLate;
+
     /// <summary>Bytes that may wait for the committer before a server stops taking appends.</summary>
     public int QueueBytes => _pace.Bytes;
 

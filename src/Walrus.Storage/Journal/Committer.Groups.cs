@@ -22,6 +22,7 @@ internal sealed partial class Committer
         }
 
         _group.Clear();
+        _isFlushTaken &= _pending.Count > 0;
         _lastTime = Stopwatch.GetElapsedTime(since);
         _isGroupRunning = false;
         Budget.SignalRoom();
@@ -48,6 +49,8 @@ internal sealed partial class Committer
         {
             _hasQueued = false;
             _hasUrgent = false;
+            _isFlushTaken |= _isFlushQueued;
+            _isFlushQueued = false;
             (_urgent, _urgentTaken) = (_urgentTaken, _urgent);
             foreach (StagedWork work in _queue)
             {
@@ -148,6 +151,7 @@ internal sealed partial class Committer
             work.Complete(needsFlush ? Durability.Disk : Durability.Kernel);
         }
 
+        _flushes += needsFlush ? 1 : 0;
         _lastWaiters = waiters;
         _lastBytes = needsFlush ? bytes : 0;
     }

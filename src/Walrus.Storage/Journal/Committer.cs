@@ -31,6 +31,9 @@ internal sealed partial class Committer : IDisposable
     private volatile bool _hasUrgent;
     private int _barriers;
     private volatile bool _hasQueued;
+    private volatile bool _isFlushQueued;
+    private volatile bool _isFlushTaken;
+    private volatile int _flushes;
     private volatile bool _isGroupRunning;
     private volatile bool _isStopped;
     private volatile bool _stopping;
@@ -42,7 +45,7 @@ internal sealed partial class Committer : IDisposable
         _writer = writer;
         _flusher = flusher;
         _health = health;
-        Budget = new StagingBudget(() => writer.QueueBytesMax);
+        Budget = new StagingBudget(() => writer.QueueBytesMax, () => IsRingShort);
         _worker = workers.Create("walrus-commit", Round);
     }
 
@@ -57,6 +60,12 @@ internal sealed partial class Committer : IDisposable
 
     /// <summary>True while work waits for room in the ring.</summary>
     public bool IsStarved => _isStarved;
+
+    /// <summary>True while appends should wait for the ring's next file. False when none will come: they fail then.</summary>
+    public bool IsRingShort => _writer.IsRingShort(Budget.Bytes) && !IsOutOfRoom && MayWrite;
+
+    /// <summary>The number of the next flush, while work waits for it and for nothing but the disk; else null.</summary>
+    public int? AwaitedFlush => (_isFlushQueued || _isFlushTaken) && !_isStarved ? _flushes : null;
 
     /// <summary>Counts the works handed over that are a barrier (<see cref="StagedWork.IsBarrier"/>).</summary>
     public int Barriers => Volatile.Read(ref _barriers);
@@ -81,6 +90,7 @@ internal sealed partial class Committer : IDisposable
             {
                 _hasQueued = true;
                 _hasUrgent |= isUrgent;
+                _isFlushQueued |= work.NeedsFlush;
                 _barriers += work.IsBarrier && !isUrgent ? 1 : 0;
                 (isUrgent ? _urgent : _queue).Add(work);
                 return;

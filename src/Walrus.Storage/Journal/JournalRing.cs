@@ -59,8 +59,8 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
     /// <summary>Full files that wait for packing.</summary>
     public int FullCount => _full.Count;
 
-    /// <summary>Whether appends wait for a file of the ring, or are about to.</summary>
-    public bool IsLate => FullCount >= filesMax - 1;
+    /// <summary>Whether every file of the ring is in use, so that appends wait for packing, or are about to.</summary>
+    public bool IsLate => FullCount + (IsNextReady ? 1 : 0) >= filesMax - 1;
 
     /// <summary>Takes the prepared file for use; null when there is none yet.</summary>
     public IJournalFile? TakePrepared() => Interlocked.Exchange(ref _prepared, null);

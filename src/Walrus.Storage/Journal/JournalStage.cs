@@ -75,6 +75,7 @@ internal sealed unsafe class JournalStage : IDisposable
             _file.Write(Index(position) + offset, Place(position, offset + bytes)[offset..]);
         }
     }
+
     /// <summary>
     /// The bytes of the journal file from a position on, up to the ring's end. The caller must keep the stage from being overwritten and closed.
     /// </summary>

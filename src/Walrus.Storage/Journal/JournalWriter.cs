@@ -121,6 +121,10 @@ internal sealed class JournalWriter(
     public bool Fits(int recordBytes, JournalReserve reserve = JournalReserve.None) =>
         NextPosition + RecordFrame.PaddedBytes(recordBytes) + KeptFrom(reserve) <= Current.File.Length;
 
+    /// <summary>True when no next file is ready, and <paramref name="queuedBytes"/> more would reach the current one's headroom. Any thread.</summary>
+    public bool IsRingShort(long queuedBytes) =>
+        !ring.IsNextReady && Current.End + queuedBytes + _reserveBytes > ring.FileBytes - (ring.FileBytes / Limits.JournalHeadroomShareOfFile);
+
     /// <summary>Takes a finished record that was reserved; others may be told of it after <see cref="WriteOut"/>.</summary>
     /// <returns>Where the record begins in the current file.</returns>
     public int Append(ReadOnlySpan<byte> record) => Append(record[..RecordFrame.Bytes], record[RecordFrame.Bytes..]);

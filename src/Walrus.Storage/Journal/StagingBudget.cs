@@ -7,7 +7,8 @@ namespace Walrus.Storage.Journal;
 /// and memory is bounded even when a caller starts appends without awaiting them. A caller that must not block awaits <see cref="WaitForRoomAsync"/> first.
 /// </summary>
 /// <param name="queueBytesMax">The bound of <see cref="WaitForRoomAsync"/>, which may be lower than that of <see cref="Take"/> and may change.</param>
-internal sealed class StagingBudget(Func<long> queueBytesMax)
+/// <param name="isRingShort">Whether appends should wait for the journal's next file. <see cref="SignalRoom"/> follows when that ends.</param>
+internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingShort)
 {
     private readonly ChangeSignal _room = new();
     private Task _lastInLine = Task.CompletedTask;
@@ -17,6 +18,7 @@ internal sealed class StagingBudget(Func<long> queueBytesMax)
     public long Bytes => Volatile.Read(ref _bytes);
 
     private bool IsQueueFull => Bytes > queueBytesMax();
+
     public void Take(int bytes)
     {
         while (!TryTake(bytes))
@@ -40,8 +42,21 @@ internal sealed class StagingBudget(Func<long> queueBytesMax)
         }
     }
 
-    /// <summary>Completes when the queue is short enough for another append; <see cref="Take"/> will most likely not block then.</summary>
-    public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => IsQueueFull ? WaitInLineAsync(cancellationToken) : ValueTask.CompletedTask;
+    /// <summary>Completes when the queue and the ring have room for another append; <see cref="Take"/> will most likely not block then.</summary>
+    public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) =>
+        IsQueueFull || isRingShort() ? WaitInLineAsync(cancellationToken) : ValueTask.CompletedTask;
+
+    /// <summary>Blocks while the ring is short.</summary>
+    public void WaitForRing()
+    {
+        while (isRingShort())
+        {
+            SyncWait.For(RingChange());
+        }
+    }
+
+    /// <summary>Completes when the ring may have room again. The signal is taken before the look, so that no change goes unnoticed.</summary>
+    private Task RingChange() => _room.Next() is var change && isRingShort() ? change : Task.CompletedTask;
 
     /// <summary>What is above the whole budget still goes when it is alone.</summary>
     private static bool Fits(long staged, int bytes) => staged + bytes <= Limits.StagedBytesMax || staged == 0;
@@ -62,6 +77,11 @@ internal sealed class StagingBudget(Func<long> queueBytesMax)
             if (IsQueueFull && _room.Next() is var returned && IsQueueFull)
             {
                 await returned.WaitAsync(cancellationToken);
+            }
+
+            while (isRingShort())
+            {
+                await RingChange().WaitAsync(cancellationToken);
             }
         }
         finally

@@ -13,6 +13,7 @@ internal sealed class JournalArchiver : IDisposable
     private readonly EngineContext _context;
     private readonly HistoryWriter _history;
     private readonly EngineWorker _worker;
+    private readonly FlushPriority _flushes;
     private readonly ITimer _retry;
     private volatile bool _stopping;
     private volatile bool _isPaused;
@@ -24,6 +25,7 @@ internal sealed class JournalArchiver : IDisposable
         _context = context;
         _history = history;
         _worker = context.Workers.Create("walrus-keeper", Round);
+        _flushes = FlushPriority.Over(_worker, context);
         _packedAt = context.Time.GetTimestamp();
         _retry = context.Time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -179,9 +181,20 @@ internal sealed class JournalArchiver : IDisposable
         }
     }
 
+    /// <summary>Between two pieces of a pack. Appends do not wait for its end while the ring has another file for them.</summary>
+    private void BetweenPieces()
+    {
+        if (_context.Committer.IsRingShort || _context.Committer.IsStarved)
+        {
+            _ = PrepareNext(); // What is in its way is met again after the pack.
+        }
+
+        _flushes.GiveWay();
+        Rest();
+    }
+
     /// <summary>
-    /// Between two pieces of a pack: leaves the disk to the flushes of the journal for a moment, which wait behind a pack that is written at once. Not when the
-    /// journal may need the file soon.
+    /// Leaves the disk to the flushes of the journal for a moment, which wait behind a pack that is written at once. Not when the journal may need the file soon.
     /// </summary>
     private void Rest()
     {
@@ -219,7 +232,7 @@ internal sealed class JournalArchiver : IDisposable
     private void Pack(JournalFile full)
     {
         _hasTime = HasTime();
-        WrittenPack? pack = _history.Write(full, Rest);
+        WrittenPack? pack = _history.Write(full, BetweenPieces);
         if (pack is not null)
         {
             Publish(pack);

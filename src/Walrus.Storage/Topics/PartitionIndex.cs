@@ -150,6 +150,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         _openIn = committer;
         Written.Raise();
     }
+
     /// <summary>A generation's entries have moved to a pack. Called by the keeper, beside appends.</summary>
     public void Repack(Generation generation, PackedRun packed) =>
         ImmutableInterlocked.Update(ref _layout, (present, added) => present.WithPacked(generation, added).From(Start), packed);

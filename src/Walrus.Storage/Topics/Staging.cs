@@ -76,6 +76,11 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     private ValueTask<AppendResult> Append(in AppendedEntries entries, int bytes, ProducerStamp? producer, bool blocks)
     {
         long started = StartMeasuring();
+        if (blocks && context.Committer.IsRingShort)
+        {
+            context.Budget.WaitForRing();
+        }
+
         if (producer is null && context.Direct is { } direct && direct.TryAppend(log.Index, Now(), entries, bytes, out AppendResult result))
         {
             Measured(started);

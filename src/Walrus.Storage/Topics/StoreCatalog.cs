@@ -23,6 +23,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     private long _checkpointBytes;
     private volatile ImmutableList<PackPublishedBody> _packs = [];
     private ulong _nextPack = 1;
+
     /// <summary>The clock by which entries age; null when ages are not needed.</summary>
     public StoreClock? Clock { get; init; }
 

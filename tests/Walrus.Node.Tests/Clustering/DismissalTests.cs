@@ -24,6 +24,7 @@ public sealed class DismissalTests
         dismissal.Refused(new NodeId(3), PeerLane.Urgent, refusal, isOurs: false, "you are old");
         dismissal.Told.IsCompleted.ShouldBeTrue();
     }
+
     /// <summary>Without its vote the others might never have a leader again; that it has none counts only when it is committed.</summary>
     [Fact]
     public void RemovedNode_ThatHasAVote_StaysUntilItIsCommittedThatItHasNone()

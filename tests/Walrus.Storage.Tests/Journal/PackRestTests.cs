@@ -21,12 +21,12 @@ public sealed class PackRestTests
     public async Task Close_WhileAPackRests_EndsTheRests()
     {
         ManualTime time = new();
-        PatientWorkers workers = new();
+        using SteppedWorkers workers = new();
         LogEngine engine = new EngineOpener(Options(time), new SimFileSystem(), TestStore.DrawIdentity, workers: workers).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Within()).Partitions[0];
         time.Advance(Limits.PackRest * (Pieces + 1));
         await FillFileAsync(log);
-        await workers.Resting.Within();
+        await workers.NextRestAsync();
         await engine.DisposeAsync().Within();
         engine.Failure.ShouldBeNull();
     }
@@ -80,41 +80,6 @@ public sealed class PackRestTests
             {
                 _ = time == Limits.PackRest ? Interlocked.Increment(ref all._rests) : 0;
                 return false;
-            }
-
-            public override void Dispose() => thread.Dispose();
-        }
-    }
-
-    /// <summary>Threads whose rests between the pieces of a pack last until they are stopped.</summary>
-    private sealed class PatientWorkers : EngineWorkers
-    {
-        private readonly ThreadWorkers _threads = new();
-        private readonly TaskCompletionSource _resting = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public Task Resting => _resting.Task;
-
-        public override EngineWorker Create(string name, Func<bool> round) => new Worker(this, _threads.Create(name, round));
-
-        private sealed class Worker(PatientWorkers all, EngineWorker thread) : EngineWorker
-        {
-            public override void Start() => thread.Start();
-
-            public override void Wake(bool isAwaited = false) => thread.Wake(isAwaited);
-
-            public override void Stop() => thread.Stop();
-
-            public override void Join() => thread.Join();
-
-            public override bool Pause(TimeSpan time)
-            {
-                if (time != Limits.PackRest)
-                {
-                    return thread.Pause(time);
-                }
-
-                _ = all._resting.TrySetResult();
-                return thread.Pause(TestStore.Patience * 2);
             }
 
             public override void Dispose() => thread.Dispose();

@@ -21,6 +21,7 @@ internal sealed class StoreMaintenance : IDisposable
     private readonly HolePuncher _puncher;
     private readonly RateLimiter _pace;
     private readonly EngineWorker _worker;
+    private readonly FlushPriority _flushes;
     private readonly ITimer _timer;
     private readonly HashSet<PackId> _setAside = [];
     private TimeSpan _mergesAgainAt;
@@ -36,6 +37,7 @@ internal sealed class StoreMaintenance : IDisposable
         _puncher = new HolePuncher(files, options.Bounds);
         _pace = new RateLimiter(options.BytesPerSecond);
         _worker = context.Workers.Create("walrus-tend", Round);
+        _flushes = FlushPriority.Over(_worker, context);
         _timer = context.Time.CreateTimer(_ => LookAtRetention(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -258,7 +260,7 @@ internal sealed class StoreMaintenance : IDisposable
 
     /// <summary>
     /// Between two pieces of work that takes room and the disk's time: stands back while packing is behind, gives up when packing itself finds
-    /// no room (what was written so far then goes), and keeps to the rate.
+    /// no room (what was written so far then goes), keeps to the rate, and lets an awaited flush go first.
     /// </summary>
     private void Breathe(long bytes)
     {
@@ -271,6 +273,7 @@ internal sealed class StoreMaintenance : IDisposable
         }
 
         Rest(bytes);
+        _flushes.GiveWay();
     }
 
     /// <summary>Keeps to the rate; gives up when the engine closes.</summary>

@@ -10,7 +10,7 @@ public sealed class StagingBudgetTests
     [Fact]
     public async Task WaitForRoom_AboveTheBound_EndsWhenBytesAreReturned()
     {
-        StagingBudget budget = new(static () => Limits.StagedBytesMax);
+        StagingBudget budget = new(static () => Limits.StagedBytesMax, static () => false);
         budget.Take((2 * Half) + 1);
         Task wait = budget.WaitForRoomAsync(CancellationToken.None).AsTask();
         using CancellationTokenSource cancel = new();
@@ -29,7 +29,7 @@ public sealed class StagingBudgetTests
     [Fact]
     public async Task WaitForRoom_ManyWaitAndTheQueueIsFullAgain_EachGroupLetsOnlyTheFirstGo()
     {
-        StagingBudget budget = new(static () => 100);
+        StagingBudget budget = new(static () => 100, static () => false);
         budget.Take(101);
         Task[] line = [.. Enumerable.Range(0, 20).Select(_ => budget.WaitForRoomAsync(CancellationToken.None).AsTask())];
         budget.SignalRoom();
@@ -44,7 +44,7 @@ public sealed class StagingBudgetTests
     [Fact]
     public async Task WaitForRoom_TheFirstInLineIsCancelled_TheOthersGoOnWithRoom()
     {
-        StagingBudget budget = new(static () => 100);
+        StagingBudget budget = new(static () => 100, static () => false);
         budget.Take(101);
         using CancellationTokenSource cancel = new();
         Task first = budget.WaitForRoomAsync(cancel.Token).AsTask();
@@ -58,9 +58,30 @@ public sealed class StagingBudgetTests
     }
 
     [Fact]
+    public async Task WaitForRoom_TheRingIsShort_OutlastsGroupsUntilItIsNot()
+    {
+        bool isRingShort = true;
+        using SemaphoreSlim looks = new(0);
+        StagingBudget budget = new(static () => 100, () => looks.Release() >= 0 && Volatile.Read(ref isRingShort));
+        Task wait = budget.WaitForRoomAsync(CancellationToken.None).AsTask();
+        while (await looks.WaitAsync(TimeSpan.Zero))
+        {
+            // Only the looks after the group count.
+        }
+
+        budget.SignalRoom();
+        (await looks.WaitAsync(TestStore.Patience)).ShouldBeTrue();
+        wait.IsCompleted.ShouldBeFalse();
+
+        Volatile.Write(ref isRingShort, false);
+        budget.SignalRoom();
+        await wait.Within();
+    }
+
+    [Fact]
     public async Task Take_ManyAtOnce_AllGetThroughInTheEnd()
     {
-        StagingBudget budget = new(static () => Limits.StagedBytesMax);
+        StagingBudget budget = new(static () => Limits.StagedBytesMax, static () => false);
         long most = 0;
         await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => Task.Run(() =>
         {
