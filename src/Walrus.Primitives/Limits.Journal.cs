@@ -37,12 +37,12 @@ public static partial class Limits
     /// Where no flush follows each append: the disk's time for the journal bytes that may be on their way to it before appends wait. As much again may wait in
     /// the queue, so a flush behind a burst waits about twice this time, and three times while the journal changes its file.
     /// </summary>
-    public static readonly TimeSpan JournalBehindTime = TimeSpan.FromMilliseconds(25);
+    public static readonly TimeSpan JournalBehindTime = TimeSpan.FromMilliseconds(20);
 
     /// <summary>The fewest bytes that this time stands for: with fewer, the disk would idle between the requests.</summary>
     public const int JournalBehindBytesMin = 512 * 1024;
 
-    /// <summary>The bytes that it stands for until the disk's rate is known: those of a disk of 84 MB/s.</summary>
+    /// <summary>The bytes that it stands for until the disk's rate is known: those of a disk of 105 MB/s.</summary>
     public const int JournalBehindBytesAtFirst = 2 * 1024 * 1024;
 
     /// <summary>The most bytes that are on their way, however fast the disk is.</summary>

@@ -11,11 +11,11 @@ public sealed class DiskPaceTests
 
     [Theory]
     [InlineData(1, Limits.JournalBehindBytesMin)]
-    [InlineData(40, 1_000_000)]
-    [InlineData(125, 3_125_000)]
-    [InlineData(1_000, 25_000_000)]
+    [InlineData(40, 800_000)]
+    [InlineData(125, 2_500_000)]
+    [InlineData(1_000, 20_000_000)]
     [InlineData(10_000, (int)Limits.StagedBytesMax)]
-    public void Bytes_TheDiskIsTheLimit_AreWhatItTakesIn25Milliseconds(int megabytesPerSecond, int bytes)
+    public void Bytes_TheDiskIsTheLimit_AreWhatItTakesIn20Milliseconds(int megabytesPerSecond, int bytes)
     {
         Write(megabytesPerSecond, waitedShare: 1, seconds: 1);
         _pace.Bytes.ShouldBeInRange(bytes - 10, bytes + 10);
@@ -26,9 +26,9 @@ public sealed class DiskPaceTests
     {
         Write(1_000, waitedShare: 1, seconds: 1);
         Write(40, waitedShare: 1, seconds: 0.25);
-        _pace.Bytes.ShouldBeInRange(999_990, 1_000_010);
+        _pace.Bytes.ShouldBeInRange(799_990, 800_010);
         Write(1_000, waitedShare: 1, seconds: 0.25);
-        _pace.Bytes.ShouldBeInRange(24_999_990, 25_000_010);
+        _pace.Bytes.ShouldBeInRange(19_999_990, 20_000_010);
     }
 
     /// <summary>Otherwise the next burst would find a long queue before a slow disk, or a short one before a fast disk.</summary>
@@ -48,7 +48,7 @@ public sealed class DiskPaceTests
     public void Bytes_TheWriterIsTheLimit_RiseOnlyToWhatTheDiskHasShown()
     {
         Write(200, waitedShare: 0, seconds: 1);
-        _pace.Bytes.ShouldBeInRange(4_999_990, 5_000_010);
+        _pace.Bytes.ShouldBeInRange(3_999_990, 4_000_010);
     }
 
     [Fact]
