@@ -42,6 +42,23 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
     /// <summary>As <see cref="PackReader.BytesBehind"/>.</summary>
     public long BytesBehind(in PackRun run, int row, Offset offset) => StretchesOf(run, row).Sum(item => item.Base >= offset ? item.Bytes : 0L);
 
+    /// <summary>As <see cref="PackReader.PositionAfter"/>.</summary>
+    public long PositionAfter(in PackRun run, int row, long position, long bytes)
+    {
+        foreach (ref readonly PackIndexItem stretch in StretchesFrom(run, row, position))
+        {
+            long from = Math.Max(position, stretch.Position);
+            if (bytes < stretch.End - from)
+            {
+                return from + bytes;
+            }
+
+            bytes -= stretch.End - from;
+        }
+
+        return run.End;
+    }
+
     /// <summary>As <see cref="PackReader.RangesOf"/>: stretches that touch are one range.</summary>
     public IEnumerable<(long Position, long Bytes)> RangesOf(PackRun run, int row)
     {
@@ -109,6 +126,13 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
 
         int needed = batches == 0 ? walk.PeekPaddedBytes(into) : 0;
         return new PackBatches(into[..used], batches, position, needed);
+    }
+
+    /// <summary>The stretch that holds <paramref name="position"/>, and all behind it; none for the run's end.</summary>
+    private ReadOnlySpan<PackIndexItem> StretchesFrom(in PackRun run, int row, long position)
+    {
+        PackIndexItem[] stretches = StretchesOf(run, row);
+        return position == run.End ? [] : stretches.AsSpan(FindStretch(stretches, position));
     }
 
     private int FindStretch(PackIndexItem[] stretches, long position)

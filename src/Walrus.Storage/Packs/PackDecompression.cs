@@ -38,7 +38,7 @@ internal static class PackDecompression
     public static PlainRecords Decompress(BatchDecompressor decompressor, in PackBatches read, in PackedPlace at, Offset from, int bytesMax)
     {
         using RecordBuffer records = new();
-        long position = at.Position;
+        int stored = 0;
         Offset next = from;
         foreach (ReadOnlySpan<byte> batch in read)
         {
@@ -51,7 +51,7 @@ internal static class PackDecompression
                 {
                     if (before == 0)
                     {
-                        throw Fault(fault, at with { Position = position }, header);
+                        throw Fault(fault, at with { Position = at.Position + stored }, header);
                     }
 
                     // Return the intact part; the next read fails at this batch.
@@ -62,11 +62,11 @@ internal static class PackDecompression
                 next = header.NextOffset;
             }
 
-            position += RecordFrame.PaddedBytes(RecordFrame.Bytes + batch.Length);
+            stored += RecordFrame.PaddedBytes(RecordFrame.Bytes + batch.Length);
         }
 
         int bytes = records.Bytes;
-        return new PlainRecords(records.Detach(), bytes, next, position);
+        return new PlainRecords(records.Detach(), bytes, next, stored);
     }
 
     /// <summary>An intact batch as a plain one: itself, or what it inflates to in <paramref name="room"/>, which is empty.</summary>
@@ -108,5 +108,5 @@ internal readonly record struct PackedPlace(string Path, long Position, TopicNam
 /// <param name="Buffer">The records stand at its start.</param>
 /// <param name="Bytes">How many bytes of it they are.</param>
 /// <param name="Next">The offset after the last entry.</param>
-/// <param name="Position">Where in the pack the next batch is.</param>
-internal readonly record struct PlainRecords(byte[] Buffer, int Bytes, Offset Next, long Position);
+/// <param name="StoredBytes">How many bytes of the stored records were used up. In a kept journal file these need not lie side by side.</param>
+internal readonly record struct PlainRecords(byte[] Buffer, int Bytes, Offset Next, int StoredBytes);

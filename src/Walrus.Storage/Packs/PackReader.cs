@@ -176,6 +176,10 @@ internal sealed class PackReader : IDisposable
     public long BytesBehind(in PackRun run, Offset offset) =>
         _kept?.BytesBehind(run, RowOf(run), offset) ?? run.End - SeekBehind(run, offset);
 
+    /// <summary>Where the run goes on after <paramref name="bytes"/> of its own from <paramref name="position"/>; its end when it has no more.</summary>
+    public long PositionAfter(in PackRun run, long position, long bytes) =>
+        _kept?.PositionAfter(run, RowOf(run), position, bytes) ?? Math.Min(position + bytes, run.End);
+
     /// <summary>Where the run's batches lie in the file at <see cref="BatchesPath"/>: side by side within each of these ranges.</summary>
     public IEnumerable<(long Position, long Bytes)> RangesOf(PackRun run) =>
         _kept?.RangesOf(run, RowOf(run)) ?? [(run.Position, run.Bytes)];

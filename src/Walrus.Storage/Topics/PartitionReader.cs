@@ -234,7 +234,7 @@ internal sealed partial class PartitionReader(
                 if (PackDecompression.IsNeeded(read, from, Offset.Min(packed.Next, end), mayBeCompressed))
                 {
                     PlainRecords plain = PackDecompression.Decompress(decompressor, read, new PackedPlace(packed.Pack.BatchesPath, position, topic), from, bytesMax);
-                    GoOn(packed, position, plain.Position, plain.Next);
+                    GoOn(packed, position, packed.Pack.PositionAfter(packed.Run, position, plain.StoredBytes), plain.Next);
                     return ReadResult.Of(plain.Buffer, plain.Bytes, from, Least(plain.Next, packed.Next, end), index.Start, end);
                 }
 

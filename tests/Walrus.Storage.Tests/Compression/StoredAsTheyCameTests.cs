@@ -136,5 +136,5 @@ public sealed class StoredAsTheyCameTests
     }
 
     /// <summary>The golden batch in that form, as a producer sends it.</summary>
-    private static byte[] Golden(string codec) => ReplicaTests.At(GoldenFile.Load($"compressed-{codec}.hex"), 0);
+    internal static byte[] Golden(string codec) => ReplicaTests.At(GoldenFile.Load($"compressed-{codec}.hex"), 0);
 }

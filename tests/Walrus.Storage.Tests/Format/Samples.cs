@@ -1,4 +1,5 @@
 using System.Buffers;
+using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Tests.Format;
@@ -45,6 +46,17 @@ internal static class Samples
     }
 
     public static byte[] Batch(Offset baseOffset, params NewEntry[] entries) => Record(entries, baseOffset, One)[RecordFrame.Bytes..];
+
+    /// <summary>The batch as a client that compresses would send it, whether that makes it smaller or not.</summary>
+    public static byte[] Gzipped(ReadOnlySpan<byte> plain)
+    {
+        byte[] room = new byte[BatchHeader.Bytes + CodecRoom.For(plain.Length)];
+        int bytes = new GzipCodec().Compress(plain[BatchHeader.Bytes..], room.AsSpan(BatchHeader.Bytes), level: 1);
+        byte[] batch = room[..(BatchHeader.Bytes + bytes)];
+        _ = BatchHeader.TryRead(plain, out BatchHeader header);
+        (header with { Attributes = (short)((ushort)header.PlainAttributes | (int)CompressionCode.Gzip) }).Seal(batch);
+        return batch;
+    }
 
     public static byte[] Batch(Offset baseOffset, long time, ReadOnlySpan<byte> value) =>
         Batch(baseOffset, new NewEntry(value.ToArray()) { Timestamp = new EntryTimestamp(time) });

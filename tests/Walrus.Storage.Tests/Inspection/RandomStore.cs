@@ -3,6 +3,7 @@ using Walrus.Storage.Inspection;
 using Walrus.Storage.Packing;
 using Walrus.Storage.Recovery;
 using Walrus.Storage.Tests.Engine;
+using Walrus.Storage.Tests.Format;
 using Walrus.Testing;
 using Walrus.Testing.Disks;
 
@@ -220,7 +221,9 @@ internal sealed class RandomStore
             values.Add(value);
         }
 
-        AppendResult result = await log.AppendAsync(batch).Within();
-        (result.First.Value + batch.Length).ShouldBe(values.Count);
+        Offset end = values.Count % 4 == 0
+            ? (await log.AppendReplicaAsync(log.End, Samples.Gzipped(Samples.Batch(log.End, batch))).Within()).End
+            : (await log.AppendAsync(batch).Within()).First + batch.Length;
+        end.Value.ShouldBe(values.Count);
     }
 }

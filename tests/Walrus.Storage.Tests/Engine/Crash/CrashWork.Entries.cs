@@ -50,10 +50,11 @@ internal sealed partial class CrashWork
         return task;
     }
 
-    /// <summary>The same entries as another node's log would hand them over.</summary>
+    /// <summary>The same entries as another node's log would hand them over, half of the time compressed.</summary>
     private Task<AppendResult> AppendReplica(PartitionLog log, PartitionModel partition, EntriesCall call)
     {
-        byte[] record = Samples.Record(call.Values!.Select(value => new NewEntry(value)), new Offset(call.At), Samples.One);
+        byte[] plain = Samples.Batch(new Offset(call.At), [.. call.Values!.Select(value => new NewEntry(value))]);
+        byte[] batch = call.At % 2 == 0 ? Samples.Gzipped(plain) : plain;
         Task<AppendResult> task = AppendAsync();
         _pending.Add(new Pending(task, () =>
         {
@@ -64,7 +65,7 @@ internal sealed partial class CrashWork
 
         async Task<AppendResult> AppendAsync()
         {
-            ReplicaAppendResult result = await log.AppendReplicaAsync(new Offset(call.At), record.AsSpan(RecordFrame.Bytes));
+            ReplicaAppendResult result = await log.AppendReplicaAsync(new Offset(call.At), batch);
             (result.Outcome, result.End.Value).ShouldBe((ReplicaAppendOutcome.Appended, call.At + call.Values!.Count));
             return new AppendResult(new Offset(call.At), call.Values.Count, result.Reached);
         }

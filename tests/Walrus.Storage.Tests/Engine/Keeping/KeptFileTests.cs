@@ -5,7 +5,9 @@ using Walrus.Storage.Packing;
 using Walrus.Storage.Packing.Merging;
 using Walrus.Storage.Packs;
 using Walrus.Storage.Repair;
+using Walrus.Storage.Tests.Compression;
 using Walrus.Storage.Tests.Engine.Merging;
+using Walrus.Storage.Tests.Format;
 using Walrus.Testing;
 using Walrus.Testing.Disks;
 
@@ -118,6 +120,29 @@ public sealed class KeptFileTests
         found.Opening.Refusal.ShouldBeNull();
         found.Journal.Count(file => file.State == JournalFileState.Kept).ShouldBe(Kept(store).Count);
         found.Packs.Sum(pack => pack.ValidEntries).ShouldBe(1_200);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(700)]
+    [InlineData(5_000)]
+    [InlineData(1_000_000)]
+    public async Task KeptFile_OfInterleavedCompressedBatches_IsReadToItsEnd(int bytesMax)
+    {
+        const int Batches = 400;
+        TendedStore store = Store();
+        await using LogEngine engine = store.Open();
+        IReadOnlyList<PartitionLog> logs = (await engine.CreateTopicAsync(TestStore.Topic, 3).Within()).Partitions;
+        using BatchIntake intake = new();
+        for (int i = 0; i < Batches * logs.Count; i++)
+        {
+            _ = await logs[i % logs.Count].AppendAsync(intake.Take(StoredAsTheyCameTests.Golden("gzip"), new IntakeRules()).Batch).Within();
+        }
+
+        await TendedStore.UntilAsync(() => Kept(store).Count >= 3, "full files are kept");
+
+        byte[][] expected = [.. Enumerable.Range(0, Batches).SelectMany(_ => Samples.GoldenEntries.Select(entry => entry.Value.ToArray()))];
+        logs[1].ReadAll(bytesMax: bytesMax).ShouldBe(expected);
     }
 
     [Fact]
