@@ -13,8 +13,12 @@ internal interface IReadOnlyFile : IDisposable
     int Read(long position, Span<byte> into);
 
     /// <summary>
-    /// Lets the system read these bytes into its cache if it can and they are not there. Does not wait for them, changes nothing, never fails.
+    /// Whether reading this byte would not wait for the disk; true also where that cannot be asked. Never fails. Measured: <see cref="WillNeed"/> for bytes that
+    /// are in the cache costs a third of reading them.
     /// </summary>
+    bool IsCached(long position) => true;
+
+    /// <summary>Lets the system read these bytes into its cache if it can. Does not wait for them, changes nothing, never fails.</summary>
     void WillNeed(long position, long bytes)
     {
     }

@@ -130,9 +130,12 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
     public void Flush() => FileFlush.Data(handle, Path);
 
     /// <inheritdoc/>
+    public bool IsCached(long position) => !OperatingSystem.IsLinux() || !Environment.Is64BitProcess || ProbeCache(position);
+
+    /// <inheritdoc/>
     public void WillNeed(long position, long bytes)
     {
-        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess || bytes <= 0 || IsCached(position + bytes - 1))
+        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
         {
             return;
         }
@@ -156,12 +159,8 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
     /// <inheritdoc/>
     public void Dispose() => handle.Dispose();
 
-    /// <summary>
-    /// Whether reading this byte would not wait for the disk; true also where that cannot be asked. Measured: asking for what is in the cache
-    /// anyway costs a third of reading it, and a disk whose own read-ahead is far enough needs nothing asked.
-    /// </summary>
     [SupportedOSPlatform("linux")]
-    private unsafe bool IsCached(long position)
+    private unsafe bool ProbeCache(long position)
     {
         if (_cannotProbe)
         {

@@ -12,6 +12,8 @@ namespace Walrus.Storage.Packs;
 /// <param name="rows">How many runs the pack has.</param>
 internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int rows)
 {
+    private const int PageBytes = 4096;
+
     private readonly WeakReference<PackIndexItem[]>?[] _stretches = new WeakReference<PackIndexItem[]>?[rows];
 
     /// <summary>The journal file.</summary>
@@ -42,10 +44,22 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
     /// <summary>As <see cref="PackReader.BytesBehind"/>.</summary>
     public long BytesBehind(in PackRun run, int row, Offset offset) => StretchesOf(run, row).Sum(item => item.Base >= offset ? item.Bytes : 0L);
 
+    /// <summary>As <see cref="PackReader.BytesBetween"/>.</summary>
+    public long BytesBetween(in PackRun run, int row, long from, long to)
+    {
+        long bytes = 0;
+        foreach (ref readonly PackIndexItem stretch in StretchesBetween(run, row, from, to))
+        {
+            bytes += Math.Min(stretch.End, to) - Math.Max(stretch.Position, from);
+        }
+
+        return bytes;
+    }
+
     /// <summary>As <see cref="PackReader.PositionAfter"/>.</summary>
     public long PositionAfter(in PackRun run, int row, long position, long bytes)
     {
-        foreach (ref readonly PackIndexItem stretch in StretchesFrom(run, row, position))
+        foreach (ref readonly PackIndexItem stretch in StretchesBetween(run, row, position, run.End))
         {
             long from = Math.Max(position, stretch.Position);
             if (bytes < stretch.End - from)
@@ -72,6 +86,27 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
             }
 
             yield return (items[first].Position, items[at - 1].End - items[first].Position);
+        }
+    }
+
+    /// <summary>Has the kernel read the run between two of its positions, but no whole page that only other partitions use.</summary>
+    public void WillNeed(in PackRun run, int row, long from, long to)
+    {
+        ReadOnlySpan<PackIndexItem> stretches = StretchesBetween(run, row, from, to);
+        if (kept.IsCached(MiddleOfLongest(stretches, from, to)))
+        {
+            return;
+        }
+
+        for (int at = 0; at < stretches.Length; at++)
+        {
+            long begin = Math.Max(from, stretches[at].Position);
+            while (at + 1 < stretches.Length && stretches[at + 1].Position - stretches[at].End < PageBytes)
+            {
+                at++;
+            }
+
+            kept.WillNeed(begin, Math.Min(to, stretches[at].End) - begin);
         }
     }
 
@@ -128,11 +163,31 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
         return new PackBatches(into[..used], batches, position, needed);
     }
 
-    /// <summary>The stretch that holds <paramref name="position"/>, and all behind it; none for the run's end.</summary>
-    private ReadOnlySpan<PackIndexItem> StretchesFrom(in PackRun run, int row, long position)
+    /// <summary>A byte that tells whether the run is in the page cache. The ends of a stretch do not, because readers of its neighbours bring them in.</summary>
+    private static long MiddleOfLongest(ReadOnlySpan<PackIndexItem> stretches, long from, long to)
     {
+        (long Begin, long Bytes) longest = (from, 0);
+        foreach (ref readonly PackIndexItem stretch in stretches)
+        {
+            long begin = Math.Max(from, stretch.Position);
+            long bytes = Math.Min(to, stretch.End) - begin;
+            longest = bytes > longest.Bytes ? (begin, bytes) : longest;
+        }
+
+        return longest.Begin + (longest.Bytes / 2);
+    }
+
+    /// <summary>The stretches that have bytes between two positions of the run.</summary>
+    private ReadOnlySpan<PackIndexItem> StretchesBetween(in PackRun run, int row, long from, long to)
+    {
+        if (from >= to)
+        {
+            return [];
+        }
+
         PackIndexItem[] stretches = StretchesOf(run, row);
-        return position == run.End ? [] : stretches.AsSpan(FindStretch(stretches, position));
+        int behind = Sorted.Find<PackIndexItem, long>(stretches, to, static (in stretch, at) => stretch.Position < at);
+        return stretches.AsSpan(FindStretch(stretches, from)..behind);
     }
 
     private int FindStretch(PackIndexItem[] stretches, long position)

@@ -81,6 +81,23 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
             }
         }
 
+        public bool IsCached(long position)
+        {
+            if (Rent(opens: false) is not { } file)
+            {
+                return true;
+            }
+
+            try
+            {
+                return file.IsCached(position);
+            }
+            finally
+            {
+                Return();
+            }
+        }
+
         public void WillNeed(long position, long bytes)
         {
             if (Rent(opens: false) is { } file)

@@ -176,6 +176,9 @@ internal sealed class PackReader : IDisposable
     public long BytesBehind(in PackRun run, Offset offset) =>
         _kept?.BytesBehind(run, RowOf(run), offset) ?? run.End - SeekBehind(run, offset);
 
+    /// <summary>The run's own bytes between two of its positions.</summary>
+    public long BytesBetween(in PackRun run, long from, long to) => _kept?.BytesBetween(run, RowOf(run), from, to) ?? to - from;
+
     /// <summary>Where the run goes on after <paramref name="bytes"/> of its own from <paramref name="position"/>; its end when it has no more.</summary>
     public long PositionAfter(in PackRun run, long position, long bytes) =>
         _kept?.PositionAfter(run, RowOf(run), position, bytes) ?? Math.Min(position + bytes, run.End);
@@ -236,8 +239,30 @@ internal sealed class PackReader : IDisposable
         return new PackBatches(read[..used], batches, position + used, needed);
     }
 
-    /// <summary>These bytes of the file will be read soon. Never fails.</summary>
-    public void WillNeed(long position, long bytes) => Batches.WillNeed(position, bytes);
+    /// <summary>
+    /// The run's own bytes <paramref name="from"/> to <paramref name="to"/>, counted from <paramref name="position"/>, will be read soon, as far as it has
+    /// them. Never fails.
+    /// </summary>
+    public void WillNeed(in PackRun run, long position, long from, long to)
+    {
+        try
+        {
+            long first = PositionAfter(run, position, from);
+            long end = PositionAfter(run, first, to - from);
+            if (first < end && _kept is not null)
+            {
+                _kept.WillNeed(run, RowOf(run), first, end);
+            }
+            else if (first < end && !_file.IsCached(end - 1))
+            {
+                _file.WillNeed(first, end - first);
+            }
+        }
+        catch (Exception fault) when (fault is StorageException or ObjectDisposedException)
+        {
+            // The run's index is damaged, or the pack is gone. The read that gets there deals with it.
+        }
+    }
 
     /// <summary>Closes the files.</summary>
     public void Dispose()

@@ -40,6 +40,9 @@ internal readonly record struct PackRun(
     /// <summary>In a kept journal file: bytes of other records between the run's first batch and its last.</summary>
     public uint Between { get; init; }
 
+    /// <summary>Whether other records take more than a third of the room from the run's first batch to its last.</summary>
+    public bool IsInterleaved => Between > Bytes / 2;
+
     /// <summary>The byte after the run.</summary>
     public long End => Position + Bytes + Between;
 

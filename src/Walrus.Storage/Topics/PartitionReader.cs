@@ -273,7 +273,8 @@ internal sealed partial class PartitionReader(
     private void GoOn(PackedRun packed, long position, long nextPosition, Offset next)
     {
         packed.LastPlace = new PackPlace(next, nextPosition);
-        PackedRun? following = packed.Run.End - nextPosition < Limits.ReadAheadBytes ? index.Layout.FindPacked(packed.Next) : null;
+        long bytesLeftMin = packed.Run.End - nextPosition - packed.Run.Between;
+        PackedRun? following = bytesLeftMin < Limits.ReadAheadBytes ? index.Layout.FindPacked(packed.Next) : null;
         ahead.Note(packed, position, nextPosition, following);
     }
 

@@ -215,6 +215,8 @@ public sealed class ReadAheadTests
 
         public int Read(long position, Span<byte> into) => file.Read(position, into);
 
+        public bool IsCached(long position) => false;
+
         public void WillNeed(long position, long bytes) => Asked.Add((position, position + bytes));
 
         public void Dispose() => file.Dispose();

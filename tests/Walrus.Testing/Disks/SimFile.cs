@@ -68,6 +68,12 @@ internal sealed class SimFile(SimFileSystem disk, SimInode inode, string path, b
 
     public void LeaveCache() => disk.LeftCache.Enqueue(Path);
 
+    /// <inheritdoc/>
+    public bool IsCached(long position) => false;
+
+    /// <inheritdoc/>
+    public void WillNeed(long position, long bytes) => disk.AskedAhead.Enqueue((Path, position, bytes));
+
     public void Flush()
     {
         lock (disk.Gate)

@@ -21,6 +21,9 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
     /// <summary>Paths of the files that the engine has dropped from the page cache, in that order.</summary>
     public ConcurrentQueue<string> LeftCache { get; } = new();
 
+    /// <summary>What readers have asked for ahead. Nothing counts as cached here.</summary>
+    public ConcurrentQueue<(string Path, long Position, long Bytes)> AskedAhead { get; } = new();
+
     /// <summary>Whether its journal files link a flush behind a write, as an io_uring does: the engine then takes that path.</summary>
     public bool LinksFlush { get; init; }
 

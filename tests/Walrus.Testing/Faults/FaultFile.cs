@@ -45,6 +45,12 @@ internal sealed class FaultFile(FaultFileSystem faults, IFile inner) : IFile
 
     public void LeaveCache() => inner.LeaveCache();
 
+    /// <inheritdoc/>
+    public bool IsCached(long position) => inner.IsCached(position);
+
+    /// <inheritdoc/>
+    public void WillNeed(long position, long bytes) => inner.WillNeed(position, bytes);
+
     public void Flush()
     {
         faults.Meet(IoKind.Flush, Path, "flush");

@@ -4,10 +4,13 @@ namespace Walrus.Storage.Topics.ReadAhead;
 
 /// <summary>
 /// Finds readers that go through packs in order, and has the kernel read on before they ask: packs are written past the page cache, so their
-/// first reader meets a cold file. Does nothing where the kernel reads far enough by itself: measured, that is better, as it brings in larger pages. What is in
-/// the page cache already costs one short system call for each half of a window. Remembers <see cref="Limits.ReadAheadStreams"/> readers, whatever the number
-/// of partitions; what it asks for lies in the page cache, which the kernel takes back when it wants to. Thread-safe.
+/// first reader meets a cold file. What is in the page cache already costs one short system call for each half of a window. Remembers
+/// <see cref="Limits.ReadAheadStreams"/> readers, whatever the number of partitions. Thread-safe.
 /// </summary>
+/// <param name="isWanted">
+/// False where the kernel reads far enough by itself, which brings in larger pages. The kernel cannot follow a run that is interleaved with others, so such a
+/// run is read ahead in any case.
+/// </param>
 internal sealed class PackReadAhead(bool isWanted)
 {
     private const int Ways = 4;
@@ -23,25 +26,28 @@ internal sealed class PackReadAhead(bool isWanted)
     /// <param name="following">The partition's next run in a pack, needed when the end of this one is near.</param>
     public void Note(PackedRun run, long from, long to, PackedRun? following)
     {
-        if (!isWanted)
+        if (!isWanted && !run.Run.IsInterleaved)
         {
             return;
         }
 
+        long bytes = run.Pack.BytesBetween(run.Run, from, to);
+        long left = run.Pack.BytesBetween(run.Run, to, run.Run.End);
         ReadAheadStep step;
         lock (_gate)
         {
             Span<Stream> set = _streams.AsSpan((int)(run.Run.Partition.Value % (Limits.ReadAheadStreams / Ways)) * Ways, Ways);
             int place = Find(set, run, from);
             bool isKnown = set[place].IsAt(run, from);
-            step = isKnown ? ReadAheadPolicy.Decide(set[place].AheadBytes, to - from) : default;
+            step = isKnown ? ReadAheadPolicy.Decide(set[place].AheadBytes, bytes).Within(left + (following?.Run.Bytes ?? 0)) : default;
             bool isAtEnd = to == run.Run.End && following is not null;
             set[place] = new Stream((isAtEnd ? following! : run).Pack.Id, isAtEnd ? following!.Run.Position : to, step.To, ++_clock);
         }
 
         if (step.To > step.From)
         {
-            Ask(run, to, step, following);
+            run.Pack.WillNeed(run.Run, to, step.From, step.To);
+            following?.Pack.WillNeed(following.Run, following.Run.Position, Math.Max(step.From - left, 0), Math.Max(step.To - left, 0));
         }
     }
 
@@ -62,25 +68,6 @@ internal sealed class PackReadAhead(bool isWanted)
         return oldest;
     }
 
-    private static void Ask(PackedRun run, long at, in ReadAheadStep step, PackedRun? following)
-    {
-        long left = run.Run.End - at;
-        if (step.From < left)
-        {
-            run.Pack.WillNeed(at + step.From, Math.Min(step.To, left) - step.From);
-        }
-
-        if (following is not null && step.To > left)
-        {
-            long first = Math.Max(step.From - left, 0);
-            long last = Math.Min(step.To - left, following.Run.Bytes);
-            if (last > first)
-            {
-                following.Pack.WillNeed(following.Run.Position + first, last - first);
-            }
-        }
-    }
-
     /// <summary>
     /// One reader: where it will go on, how much beyond was asked for, and when it was seen. Keyed by pack id, so that a removed pack and its table are not
     /// kept in memory.
@@ -94,7 +81,11 @@ internal sealed class PackReadAhead(bool isWanted)
 /// <summary>
 /// What to ask the kernel for: bytes <paramref name="From"/> to <paramref name="To"/> beyond the reader's place; nothing when they are equal.
 /// </summary>
-internal readonly record struct ReadAheadStep(long From, long To);
+internal readonly record struct ReadAheadStep(long From, long To)
+{
+    /// <summary>The step as far as the runs at hand reach. What lies beyond is left to a later step, so short runs are read ahead, too.</summary>
+    public ReadAheadStep Within(long bytes) => new(Math.Min(From, bytes), Math.Min(To, bytes));
+}
 
 /// <summary>How much of what a sequential reader will want next to ask for after each read. Pure.</summary>
 internal static class ReadAheadPolicy
