@@ -15,7 +15,7 @@ namespace Walrus.Benchmarks;
 /// </summary>
 internal static class BenchCommand
 {
-    private const string Usage = "PART of sustained-PART: one, four, idle, durable\nPART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older, older-topics, older-produce, older-engine\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench [append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
+    private const string Usage = "PART of sustained-PART: one, four, idle, durable, reads\nPART of cluster-PART: metadata, quarter, forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, grants, older, older-topics, older-produce, older-engine\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench [append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] [--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]";
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -68,7 +68,7 @@ internal static class BenchCommand
             await DurableBeside.MeasureAsync(options);
         }
 
-        if (options.Wants(SustainedPath.Name))
+        if (options.Wants(SustainedPath.Name) || options.What == InterleavedReads.Name)
         {
             await InterleavedReads.MeasureAsync(options);
         }
@@ -126,7 +126,7 @@ internal static class BenchCommand
             bool hasValue = i + 1 < args.Length;
             switch (args[i])
             {
-                case "append" or DurableBeside.Name or SustainedPath.Name or SustainedPath.OneWriter or SustainedPath.FourWriters or SustainedPath.Idle or "flush" or "read" or "stores" or "backends" or "raft" or "peers" or "cluster" or "kafka" or "all" or ClusterBench.Metadata or ClusterBench.Quarter or ClusterBench.Forwarding or ClusterBench.Replication or ClusterBench.Topics
+                case "append" or DurableBeside.Name or InterleavedReads.Name or SustainedPath.Name or SustainedPath.OneWriter or SustainedPath.FourWriters or SustainedPath.Idle or "flush" or "read" or "stores" or "backends" or "raft" or "peers" or "cluster" or "kafka" or "all" or ClusterBench.Metadata or ClusterBench.Quarter or ClusterBench.Forwarding or ClusterBench.Replication or ClusterBench.Topics
                     or ClusterBench.Outages or ClusterBench.Ready or ClusterBench.Idle or ChangingLeaders.Rollovers or ChangingLeaders.Kills or ChangingLeaders.Restarts:
                     options = options with { What = args[i] };
                     break;

@@ -22,9 +22,10 @@ public static partial class Limits
     public static readonly TimeSpan FlushPriorityBreak = TimeSpan.FromMilliseconds(25);
 
     /// <summary>
-    /// Mean bytes of a partition's stretches in a journal file from which on the file is kept as it is: a read from a pack brings in about as much.
+    /// Mean bytes of a partition's stretches in a journal file from which on the file is kept as it is. Measured: one partition is then read more than half as
+    /// fast as from a pack, from the disk and from the page cache.
     /// </summary>
-    public const int KeptStretchBytesMin = 64 * 1024;
+    public const int KeptStretchBytesMin = 16 * 1024;
 
     /// <summary>The same while appends wait for a file of the ring.</summary>
     public const int KeptLateStretchBytesMin = 4 * 1024;

@@ -1,57 +1,81 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 using Walrus.Storage;
 
 namespace Walrus.Benchmarks.Sustained;
 
 /// <summary>
-/// One partition of 16 that were written in turns by batches, read from its beginning: once from journal files that were kept as they are, once from packs. What is read lies in the page cache after a first round.
+/// One partition of 16 that were written in turns by batches, read from its beginning: out of journal files that were kept as they are, and out of packs. Both
+/// take turns, from the disk and then from the page cache.
 /// </summary>
-internal static class InterleavedReads
+internal static partial class InterleavedReads
 {
+    public const string Name = "sustained-reads";
+
     private const int Topics = 16;
-    private const int BatchEntries = 256;
+    private const int EntryBytes = 1_024;
     private const int ReadBytes = 256 * 1024;
     private const long StoredBytes = 2_000_000_000;
+    private const int AdviceNotNeeded = 4;
+
+    /// <summary>The shortest turn with which files are kept, and a long one.</summary>
+    private static readonly int[] TurnBytes = [Limits.KeptStretchBytesMin, 256 * 1024];
 
     public static async Task MeasureAsync(BenchOptions options)
     {
-        foreach ((FsyncSchedule schedule, string what) in ((FsyncSchedule, string)[])[(FsyncSchedule.NoFsync, "kept journal files"), (FsyncSchedule.SyncEach, "packs")])
+        foreach (int turnBytes in TurnBytes)
         {
-            var log = new LogOptions { Directory = Path.Combine(options.Directory, what), Fsync = schedule };
-            await FillAsync(log, options.EntryBytes);
-            await using LogEngine engine = await LogEngine.OpenAsync(log);
-            PartitionLog read = engine.Topics[Topics / 2].Partitions[0];
-            _ = ReadAll(read);
-            long started = Stopwatch.GetTimestamp();
-            long bytes = 0;
-            while (Stopwatch.GetElapsedTime(started) < options.Time)
-            {
-                bytes += ReadAll(read);
-            }
-
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"one of {Topics} partitions written in turns by {BatchEntries} entries, read from {what}: {bytes / 1e9 / Stopwatch.GetElapsedTime(started).TotalSeconds:N1} GB/s"));
+            string directory = Path.Combine(options.Directory, "interleaved");
+            await CompareAsync(directory, turnBytes, options.Runs);
+            Directory.Delete(directory, recursive: true);
         }
     }
 
-    private static async Task FillAsync(LogOptions log, int entryBytes)
+    private static async Task CompareAsync(string directory, int turnBytes, int runs)
     {
-        await using LogEngine engine = await LogEngine.OpenAsync(log);
-        List<PartitionLog> logs = [];
-        for (int i = 0; i < Topics; i++)
+        await using LogEngine kept = await FillAsync(new LogOptions { Directory = Path.Combine(directory, "kept"), Fsync = FsyncSchedule.NoFsync }, turnBytes);
+        await using LogEngine packed = await FillAsync(new LogOptions { Directory = Path.Combine(directory, "packed"), Fsync = FsyncSchedule.SyncEach }, turnBytes);
+        foreach (bool isCold in OperatingSystem.IsLinux() ? [true, false] : (bool[])[false])
         {
-            logs.Add((await engine.CreateTopicAsync(new TopicName($"t{i:d2}"))).Partitions[0]);
+            (double Kept, double Packed)[] rates = [.. Enumerable.Range(0, runs).Select(_ => (Rate(kept, isCold), Rate(packed, isCold)))];
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"one of {Topics} partitions in turns of {turnBytes / 1024,3} KiB, from the {(isCold ? "disk" : "page cache"),-10}  kept files {Median(rates.Select(static run => run.Kept)),6:N0} MB/s  packs {Median(rates.Select(static run => run.Packed)),6:N0} MB/s  ratio {Median(rates.Select(static run => run.Kept / run.Packed)):N2}"));
         }
 
-        NewEntry[] batch = [.. Enumerable.Repeat(new NewEntry(new byte[entryBytes]), BatchEntries)];
-        for (long bytes = 0; bytes < StoredBytes; bytes += (long)BatchEntries * entryBytes * Topics)
+        double Rate(LogEngine engine, bool isCold)
         {
-            foreach (PartitionLog each in logs)
+            PartitionLog log = engine.Topics[Topics / 2].Partitions[0];
+            if (isCold)
             {
-                _ = await each.AppendAsync(batch);
+                LeavePageCache(directory);
+            }
+            else
+            {
+                _ = ReadAll(log);
+            }
+
+            long started = Stopwatch.GetTimestamp();
+            return ReadAll(log) / 1e6 / Stopwatch.GetElapsedTime(started).TotalSeconds;
+        }
+    }
+
+    /// <summary>Returns the store opened anew, so that none of its files is still on its way into history.</summary>
+    private static async Task<LogEngine> FillAsync(LogOptions log, int turnBytes)
+    {
+        await using (LogEngine engine = await LogEngine.OpenAsync(log))
+        {
+            PartitionLog[] logs = [.. Enumerable.Range(0, Topics).Select(i => engine.CreateTopic(new TopicName($"t{i:d2}")).Partitions[0])];
+            NewEntry[] batch = [.. Enumerable.Repeat(new NewEntry(new byte[EntryBytes]), turnBytes / EntryBytes)];
+            for (long bytes = 0; bytes < StoredBytes; bytes += (long)turnBytes * Topics)
+            {
+                _ = await Task.WhenAll(logs.Select(each => each.AppendAsync(batch).AsTask()));
             }
         }
+
+        return await LogEngine.OpenAsync(log);
     }
 
     private static long ReadAll(PartitionLog log)
@@ -69,4 +93,22 @@ internal static class InterleavedReads
             at = read.Next;
         }
     }
+
+    private static void LeavePageCache(string directory)
+    {
+        foreach (string path in Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories).Where(static path => Path.GetExtension(path) is ".wal" or ".pack"))
+        {
+            using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite);
+            _ = Advise(file, position: 0, bytes: 0, AdviceNotNeeded); // No length means all of it.
+        }
+    }
+
+    private static double Median(IEnumerable<double> figures)
+    {
+        double[] sorted = [.. figures.Order()];
+        return sorted[sorted.Length / 2];
+    }
+
+    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
+    private static partial int Advise(SafeFileHandle file, long position, long bytes, int advice);
 }

@@ -16,7 +16,7 @@ internal static class SustainedPath
     /// <summary>The same for four.</summary>
     public const string FourWriters = "sustained-four";
 
-    /// <summary>One writer of this engine alone, which is then left idle for <c>--minutes</c>: whatever it writes later counts.</summary>
+    /// <summary>This engine alone, with one writer and with four that have a topic each. It is then left idle for <c>--minutes</c>: whatever it writes later counts.</summary>
     public const string Idle = "sustained-idle";
 
     private const string Mode = "[no fsync until the end]";
@@ -30,8 +30,14 @@ internal static class SustainedPath
     {
         if (options.What == Idle)
         {
-            SustainedResult idle = await RunAsync(options, Contender.OneTopic, writers: 1);
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{idle.WrittenPerByte:N3} written for each byte, until it had written nothing for {options.Steady.TotalMinutes} minutes"));
+            foreach (int writers in (int[])[1, 4])
+            {
+                SustainedResult idle = await RunAsync(options, Contender.OwnTopics, writers);
+                Console.WriteLine(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{writers} writers  {idle.Name,-28} {idle.WrittenPerByte:N3} written for each byte, until it had written nothing for {options.Steady.TotalMinutes} minutes"));
+            }
+
             return;
         }
 

@@ -19,7 +19,7 @@ internal readonly record struct HistoryFacts(long FileBytes, long LiveBytes, int
 }
 
 /// <summary>From which sizes on a journal file is good history as it is. Tests have small ones.</summary>
-/// <param name="StretchBytesMin">Mean length of a stretch from which on reading one partition costs no more than from a pack.</param>
+/// <param name="StretchBytesMin">Mean length of a stretch from which on reading one partition costs little more than from a pack.</param>
 /// <param name="BatchBytesMin">Mean size of a batch from which on little would be gained by joining them.</param>
 internal sealed record HistoryBounds(int StretchBytesMin = Limits.KeptStretchBytesMin, int BatchBytesMin = Limits.KeptBatchBytesMin)
 {
