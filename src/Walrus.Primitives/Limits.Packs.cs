@@ -22,19 +22,19 @@ public static partial class Limits
     public static readonly TimeSpan FlushPriorityBreak = TimeSpan.FromMilliseconds(25);
 
     /// <summary>
-    /// Mean bytes of a partition's stretches in a journal file from which on the file is kept as it is. Measured: one partition is then read more than half as
-    /// fast as from a pack, from the disk and from the page cache.
+    /// Mean bytes of a partition's stretches in a journal file from which on the file is kept as it is. Measured: one partition is then read from the disk
+    /// about three quarters as fast as from a pack.
     /// </summary>
     public const int KeptStretchBytesMin = 16 * 1024;
 
-    /// <summary>The same while appends wait for a file of the ring.</summary>
-    public const int KeptLateStretchBytesMin = 4 * 1024;
+    /// <summary>The same while appends wait for a file of the ring. Shorter stretches are read less than half as fast, so they are worth a merge.</summary>
+    public const int KeptLateStretchBytesMin = 8 * 1024;
 
     /// <summary>
-    /// Partitions in such a file up to which, while appends wait, their batches may take turns one by one: a reader of one of them still uses a fair part of
+    /// Partitions in such a file up to which, while appends wait, their batches may take turns one by one: a reader of one of them still uses a quarter of
     /// each page that it reads.
     /// </summary>
-    public const int KeptLatePartitionsMax = 16;
+    public const int KeptLatePartitionsMax = 4;
 
     /// <summary>Percent of such a file that its live entries take at least: the room of the rest is lost as long as it is kept.</summary>
     public const int KeptLivePercentMin = 50;

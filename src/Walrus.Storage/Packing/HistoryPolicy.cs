@@ -26,7 +26,7 @@ internal sealed record HistoryBounds(int StretchBytesMin = Limits.KeptStretchByt
     /// <summary>How much of the file its live entries must take, in percent.</summary>
     public int LivePercentMin { get; init; } = Limits.KeptLivePercentMin;
 
-    /// <summary>The same for a stretch while appends wait: what is kept then is written again when there is time.</summary>
+    /// <summary>The mean length of a stretch that is enough while appends wait.</summary>
     public int LateStretchBytesMin { get; init; } = Limits.KeptLateStretchBytesMin;
 }
 

@@ -54,5 +54,5 @@ internal readonly record struct PackFacts(PackId Id, long Bytes, long DeadBytes)
     }
 
     /// <summary>Whether a kept journal file has the run in many short stretches: reading it is dear until it is written again.</summary>
-    private static bool IsScattered(PackReader pack, in PackRun run) => pack.IsKept && run.Bytes / run.IndexItems < Limits.KeptStretchBytesMin / 2;
+    private static bool IsScattered(PackReader pack, in PackRun run) => pack.IsKept && run.Bytes / run.IndexItems < Limits.KeptLateStretchBytesMin;
 }
