@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -23,6 +24,11 @@ internal sealed class Telemetry : IDisposable
     /// <summary>The meter of scrubbing.</summary>
     public const string ScrubMeter = "Walrus.Cluster.Scrubbing";
 
+    /// <summary>The meter of the metadata group. Only <see cref="RaftPersists"/> is taken from it.</summary>
+    private const string RaftMeter = "Walrus.Consensus";
+
+    private const string RaftPersists = "walrus.raft.persist.duration";
+
     // 50 µs is a flush on a fast disk, a second one that hangs; between them a bucket per factor of about 2.
     private static readonly double[] Seconds =
         [0.000_05, 0.000_1, 0.000_2, 0.000_35, 0.000_5, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1];
@@ -40,11 +46,8 @@ internal sealed class Telemetry : IDisposable
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder()
             .ConfigureServices(static services => services.AddSingleton<IConfiguration>(Environment()))
             .ConfigureResource(resource => resource.AddService("walrus", serviceVersion: NodeVersion.Text, serviceInstanceId: nodeId).AddEnvironmentVariableDetector()) // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES win.
-            .AddMeter(StorageMeter, NodeMeter, RepairMeter, ScrubMeter, "System.Runtime")
-            .AddView(instrument => instrument.Unit == "s" && instrument.Meter.Name.StartsWith("Walrus.", StringComparison.Ordinal)
-                && instrument.GetType().Name.StartsWith("Histogram", StringComparison.Ordinal)
-                    ? new ExplicitBucketHistogramConfiguration { Boundaries = Seconds }
-                    : null)
+            .AddMeter(StorageMeter, NodeMeter, RepairMeter, ScrubMeter, RaftMeter, "System.Runtime")
+            .AddView(ViewOf)
             .AddReader(new BaseExportingMetricReader(exporter));
         if (otlp is not null)
         {
@@ -62,6 +65,14 @@ internal sealed class Telemetry : IDisposable
         _counters.Dispose();
         _failures?.Dispose();
     }
+
+    private static MetricStreamConfiguration? ViewOf(Instrument instrument) => instrument switch
+    {
+        { Meter.Name: RaftMeter, Name: not RaftPersists } => MetricStreamConfiguration.Drop,
+        Histogram<double> { Unit: "s" } when instrument.Meter.Name.StartsWith("Walrus.", StringComparison.Ordinal) =>
+            new ExplicitBucketHistogramConfiguration { Boundaries = Seconds },
+        _ => null,
+    };
 
     /// <summary>What the SDK goes by. OTEL_SDK_DISABLED is for what is sent elsewhere, not for <c>/metrics</c>, which is this node's own.</summary>
     private static IConfigurationRoot Environment() =>

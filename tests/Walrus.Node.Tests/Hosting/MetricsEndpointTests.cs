@@ -59,6 +59,7 @@ public sealed partial class MetricsEndpointTests
 
         body.ShouldContain("walrus_node_requests_total{command=\"PUT\",outcome=\"ok\"}");
         body.ShouldContain("walrus_storage_flush_duration_seconds_bucket{le=\"0.0001\"}");
+        body.ShouldContain("walrus_raft_persist_duration_seconds_bucket{le=\"0.1\"}");
     }
 
     [Fact]
