@@ -36,7 +36,7 @@ internal sealed class DataPlane : IAsyncDisposable
             Logging = parts.Logging,
         });
         _producers = new ProducerHost(parts.Engine, Segments, view, proposer, _calls, parts.Time, parts.Logging);
-        Router = new PartitionRouter(view, Segments, _calls, parts.Time, parts.Logging);
+        Router = new PartitionRouter(view, Segments, parts.Engine.WaitForRoomAsync, _calls, parts.Time, parts.Logging);
         _peers = new SegmentPeers(view, Segments, parts.Time, parts.Logging);
         Reader = new PartitionReader(view, _peers, Segments, _peers.Log, parts.Time);
         Ends = new CommittedEnds(view, _peers, parts.Time);

@@ -60,7 +60,6 @@ internal static class NodeServices
 
     private static ConnectionServices Shared(IServiceProvider provider)
     {
-        LogEngine engine = provider.GetRequiredService<NodeStore>().Engine!;
         NodeOptions options = provider.GetRequiredService<NodeOptions>();
         ClusterNode node = provider.GetRequiredService<NodeCluster>().Part!;
         AccessDoor door = provider.GetRequiredService<Lazy<AccessDoor>>().Value;
@@ -70,7 +69,7 @@ internal static class NodeServices
             options.FrameBytesMax,
             provider.GetRequiredService<ConnectionProbe>(),
             provider.GetRequiredService<TimeProvider>(),
-            () => engine.WaitForRoomAsync());
+            () => node.Data.Router.Room.WaitAsync(CancellationToken.None));
     }
 
     private static KafkaConnectionServices ForKafka(IServiceProvider provider)
@@ -78,7 +77,6 @@ internal static class NodeServices
         NodeStore store = provider.GetRequiredService<NodeStore>();
         NodeOptions options = provider.GetRequiredService<NodeOptions>();
         TimeProvider time = provider.GetRequiredService<TimeProvider>();
-        LogEngine engine = store.Engine!;
         KafkaOptions kafka = new()
         {
             CreatesTopics = options.CreatesTopics,
@@ -96,7 +94,7 @@ internal static class NodeServices
             departure,
             provider.GetRequiredService<ConnectionProbe>(),
             time,
-            () => engine.WaitForRoomAsync(),
+            () => node.Data.Router.Room.WaitAsync(CancellationToken.None),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger<KafkaConnection>());
     }
 }

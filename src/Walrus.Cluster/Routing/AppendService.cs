@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Takes appends that other nodes send to the leader, and never sends one on: the sender is told when it is wrong, and waits for newer metadata.
 /// </summary>
-internal sealed class AppendService(IClusterView view, IPartitionAppender appender, TimeProvider time, RoutingLog log) : IPeerRequestHandler
+internal sealed class AppendService(IClusterView view, IPartitionAppender appender, AppendRoom room, TimeProvider time, RoutingLog log) : IPeerRequestHandler
 {
     private readonly BrokenRuns _broken = new(time);
 
@@ -21,6 +21,9 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
 
     /// <summary>The request could not be read.</summary>
     public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
+
+    /// <inheritdoc/>
+    public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => room.WaitAsync(cancellationToken);
 
     /// <summary>The local append is called before the first wait, so entries of one sender keep their order.</summary>
     public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) =>

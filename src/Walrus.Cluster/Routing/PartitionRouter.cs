@@ -24,18 +24,23 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly AppendRuns _runs;
     private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends = new(static (outcome, _) => RoutedAppend.Of(outcome), Limits.PooledRequestsMax);
 
-    /// <summary>Reaches other nodes by <paramref name="calls"/>.</summary>
-    public PartitionRouter(IClusterView view, IPartitionAppender appender, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
+    /// <summary>Reaches other nodes by <paramref name="calls"/>; <paramref name="engineRoom"/> is that of this node's engine.</summary>
+    public PartitionRouter(
+        IClusterView view, IPartitionAppender appender, Func<CancellationToken, ValueTask> engineRoom, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
+        Room = new AppendRoom(engineRoom, time);
         _view = view;
         _appender = appender;
         _runs = new AppendRuns(time);
         _log = new RoutingLog(loggers.CreateLogger<PartitionRouter>(), view.Own.Node);
-        _gates = new RouteGates<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log);
-        _sequencedGates = new RouteGates<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log);
+        _gates = new RouteGates<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log, Room);
+        _sequencedGates = new RouteGates<PartitionId>(view, calls, ClusterChannels.Appends.Lane, time, _log, Room);
         _leaders = new LeaderRequests(calls, _log, _gates.Stopping);
-        Service = new AppendService(view, appender, time, _log);
+        Service = new AppendService(view, appender, Room, time, _log);
     }
+
+    /// <summary>A connection awaits this before each append.</summary>
+    public AppendRoom Room { get; }
 
     /// <summary>Batches of producers that are on their way.</summary>
     public ProducerOrder Producers { get; } = new();

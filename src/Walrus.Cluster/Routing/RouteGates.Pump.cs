@@ -47,12 +47,29 @@ internal sealed partial class RouteGates<TKey>
                 continue;
             }
 
-            // It got through, or is on its way: the others are sent as fast as they can be, until one of them comes back.
+            if (await ReleaseAsync(gate, last))
+            {
+                return;
+            }
+
+            round = 0;
+        }
+    }
+
+    /// <summary>
+    /// The first call got through, or is on its way: the others are sent as fast as there is room for them. False when one of them has come back; true when none
+    /// is left, and the gate is gone.
+    /// </summary>
+    private async ValueTask<bool> ReleaseAsync(RouteGate<TKey> gate, RetryReason? last)
+    {
+        TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
             while (!gate.IsBlocked)
             {
                 if (TakeNext(gate, last) is not { } next)
                 {
-                    return;
+                    return true;
                 }
 
                 Task watched = WatchAsync(gate.Key, next, next.TryAsync(next.AnswerTime(time)));
@@ -60,9 +77,15 @@ internal sealed partial class RouteGates<TKey>
                 {
                     await watched;
                 }
+
+                await (room?.PaceAsync(release.Task, Stopping) ?? ValueTask.CompletedTask);
             }
 
-            round = 0;
+            return false;
+        }
+        finally
+        {
+            release.SetResult();
         }
     }
 

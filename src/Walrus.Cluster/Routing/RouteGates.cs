@@ -9,7 +9,8 @@ namespace Walrus.Cluster;
 /// empty.
 /// </summary>
 /// <typeparam name="TKey">The place: within one, calls keep their order.</typeparam>
-internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls calls, PeerLane lane, TimeProvider time, RoutingLog log) : IAsyncDisposable
+internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls calls, PeerLane lane, TimeProvider time, RoutingLog log, AppendRoom? room = null)
+    : IAsyncDisposable
     where TKey : notnull
 {
     private const string Stops = "this node is stopping";

@@ -120,15 +120,18 @@ internal sealed class AcceptedConnection(IDuplexPipe transport, Introduction hel
         return inbox;
     }
 
-    private ValueTask HandleAsync(InboxItem item)
-    {
-        if (item.Call is not { } call)
-        {
-            return _handlers.TakeAsync(item, Closed);
-        }
+    private ValueTask HandleAsync(InboxItem item) => item.Call is { } call ? StartAsync(item, call) : _handlers.TakeAsync(item, Closed);
 
-        _ = RunAsync(call, item.Registration); // Owned by the table of calls, which the end of the connection waits for; it does not throw.
-        return ValueTask.CompletedTask;
+    private async ValueTask StartAsync(InboxItem item, RunningCall call)
+    {
+        if (await _handlers.WaitForRoomAsync(item, Closed))
+        {
+            _ = RunAsync(call, item.Registration); // Owned by the table of calls, which the end of the connection waits for; it does not throw.
+        }
+        else
+        {
+            Drop(item);
+        }
     }
 
     private async Task RunAsync(RunningCall call, Registration registration)

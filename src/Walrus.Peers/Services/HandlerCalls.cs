@@ -26,6 +26,25 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, PeerContext contex
         }
     }
 
+    /// <summary>Waits until a request's handler has room for it. False when the connection has ended meanwhile.</summary>
+    public async ValueTask<bool> WaitForRoomAsync(InboxItem item, CancellationToken closed)
+    {
+        try
+        {
+            await item.Registration.Request!.WaitForRoomAsync(closed);
+        }
+        catch (OperationCanceledException) when (closed.IsCancellationRequested)
+        {
+            return false;
+        }
+        catch (Exception defect)
+        {
+            Failed(item.Header, defect);
+        }
+
+        return true;
+    }
+
     /// <summary>Lets a call's handler answer.</summary>
     public async ValueTask<PeerReply> AnswerAsync(RunningCall call, Registration registration)
     {

@@ -92,6 +92,12 @@ public interface IPeerRequestHandler
     ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken);
 
     /// <summary>
+    /// Awaited before each <see cref="HandleAsync"/>; the later requests of the channel wait behind it, in their order. Throws only when it is cancelled.
+    /// </summary>
+    /// <param name="cancellationToken">Cancelled when the connection has ended. The request is not handled then.</param>
+    ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
+
+    /// <summary>
     /// A request was refused without being handled, because too many are open: for handlers that must not let a later one overtake it. Called before any later
     /// request of the connection is handled, perhaps beside earlier ones; must not wait.
     /// </summary>

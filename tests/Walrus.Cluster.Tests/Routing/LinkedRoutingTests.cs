@@ -24,7 +24,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         {
             FakeNode node = _cluster[id];
             PeerCalls calls = new();
-            PartitionRouter router = new(node.View, node.Appender, calls, TimeProvider.System, NullLoggerFactory.Instance);
+            PartitionRouter router = new(node.View, node.Appender, node.WaitForRoomAsync, calls, TimeProvider.System, NullLoggerFactory.Instance);
             SharedCursors cursors = new(node.View, node.Host, calls, TimeProvider.System, NullLoggerFactory.Instance);
             PeerServices services = new();
             router.RegisterWith(services);
@@ -63,6 +63,27 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         Task<CursorAnswer>[] reads = [.. Enumerable.Range(0, 20).Select(_ => _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
         (await Task.WhenAll(reads)).Select(read => (int)read.Entry!.Value.Span[0]).ShouldBe(Enumerable.Range(0, 20));
         (await _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorFate.Empty);
+    }
+
+    [Fact]
+    public async Task Appends_WhileTheLeadersEngineHasNoRoom_WaitThereInTheirOrder()
+    {
+        TaskCompletionSource asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource room = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _cluster[1].EngineRoom = () =>
+        {
+            asked.TrySetResult();
+            return room.Task;
+        };
+        Task<RoutedAppend>[] appends = [.. Enumerable.Range(0, 20).Select(i => _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
+        Connect();
+
+        await asked.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        _cluster.All(Logs).ShouldBeEmpty();
+        room.SetResult();
+
+        (await Task.WhenAll(appends)).ShouldAllBe(end => end.Fate == RouteFate.Acknowledged);
+        _cluster.All(Logs).Select(value => (int)value[0]).ShouldBe(Enumerable.Range(0, 20));
     }
 
     [Fact]

@@ -33,7 +33,7 @@ internal sealed class WorldNode : IAsyncDisposable
         _engine = new EngineOpener(options, disk, EngineOpener.DrawIdentity).Open();
         NullLoggerFactory logs = NullLoggerFactory.Instance;
         Segments = new SegmentHost(_engine, own, new SegmentHostOptions { Fsync = FsyncSchedule.SyncEach, BootId = $"boot-{own}", Time = Clock });
-        Router = new PartitionRouter(View, Segments, _calls, Clock, logs);
+        Router = new PartitionRouter(View, Segments, _engine.WaitForRoomAsync, _calls, Clock, logs);
         _peers = new SegmentPeers(View, Segments, Clock, logs);
         Reader = new PartitionReader(View, _peers, Segments, _peers.Log, Clock);
         _failover = new FailoverController(View, View, _peers, () => leads(own), Clock, logs);

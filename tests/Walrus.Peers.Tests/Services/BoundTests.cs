@@ -207,6 +207,43 @@ public sealed class BoundTests : IAsyncLifetime
         most.ShouldBeInRange(1, (Limits.PeerRequestBytesHandledMax / payload.Length) + 2);
     }
 
+    [Fact]
+    public async Task Request_ItsHandlerHasNoRoomAndTheConnectionEnds_IsNeverHandled()
+    {
+        FullHandler handler = new();
+        await using TestNode node = TestNode.OnSockets(TestNode.Options(3));
+        node.Services.OnRequest(Normal, Kind, handler);
+        node.Network.Start();
+        using (RawPeer peer = await RawPeer.WelcomedAsync(node))
+        {
+            await peer.SendAsync([.. Enumerable.Range(1, 3).Select(number => Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), new byte[1]))]);
+            await Wait.For(handler.Asked.Task);
+        }
+
+        await node.EmptyAsync();
+        handler.Handled.ShouldBe(0);
+    }
+
+    /// <summary>Never has room.</summary>
+    private sealed class FullHandler : IPeerRequestHandler
+    {
+        public TaskCompletionSource Asked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public int Handled { get; private set; }
+
+        public ValueTask WaitForRoomAsync(CancellationToken cancellationToken)
+        {
+            Asked.TrySetResult();
+            return new ValueTask(new TaskCompletionSource().Task.WaitAsync(cancellationToken));
+        }
+
+        public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
+        {
+            Handled++;
+            return ValueTask.FromResult(PeerReply.Answer(default));
+        }
+    }
+
     /// <summary>Answers nothing before the gate opens, and notes what it did not get.</summary>
     private sealed class ShutHandler(Task gate) : IPeerRequestHandler
     {

@@ -13,12 +13,15 @@ internal sealed class FakeNode : IAsyncDisposable
         Reader = new FakeReader(cluster, View);
         Calls = new FakeCalls(cluster, life);
         Proposer = new FakeProposer(cluster);
-        Router = new PartitionRouter(View, Appender, Calls, cluster.Time, NullLoggerFactory.Instance);
+        Router = new PartitionRouter(View, Appender, WaitForRoomAsync, Calls, cluster.Time, NullLoggerFactory.Instance);
         Host = new CursorHost(View, Appender, Reader, Proposer, cluster.Time, NullLoggerFactory.Instance);
         Cursors = new SharedCursors(View, Host, Calls, cluster.Time, NullLoggerFactory.Instance);
         Groups = new ConsumerGroups(View, Host, Calls, cluster.Time, NullLoggerFactory.Instance);
         Learn(cluster.Scene.State);
     }
+
+    /// <summary>Completes when the node's engine has room for an append.</summary>
+    public Func<Task> EngineRoom { get; set; } = () => Task.CompletedTask;
 
     public FakeView View { get; }
 
@@ -40,6 +43,8 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public IPeerRequestHandler ServiceOf(PeerChannel channel) =>
         channel == ClusterChannels.Appends ? Router.Service : channel == ClusterChannels.Groups ? Groups.Service : Cursors.Service;
+
+    public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => new(EngineRoom().WaitAsync(cancellationToken));
 
     public void Learn(ClusterMetadata state)
     {

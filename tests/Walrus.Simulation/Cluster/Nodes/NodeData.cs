@@ -39,7 +39,9 @@ internal sealed class NodeData
         });
         _producers = new ProducerHost(node.Engine, Segments, view, node.Proposer, _calls, time, logs);
         IPartitionAppender appender = mistake.Appender(Segments, setting);
-        Router = new PartitionRouter(view, setting.World.Plan.HasPipelining ? new BusyNowAndThen(appender, new Random(setting.Draw())) : appender, mistake.Calls(_calls), time, logs);
+        Router = setting.World.Plan.HasPipelining
+            ? new PartitionRouter(view, new BusyNowAndThen(appender, new Random(setting.Draw())), new FullNowAndThen(time).WaitForRoomAsync, mistake.Calls(_calls), time, logs)
+            : new PartitionRouter(view, appender, node.Engine.WaitForRoomAsync, mistake.Calls(_calls), time, logs);
         _peers = new SegmentPeers(view, mistake.SealedReplicas(Segments, setting), time, logs);
         ISegmentPeers others = mistake.Peers(_peers, setting);
         Reader = mistake.Reader(new PartitionReader(view, _peers, mistake.ReadReplicas(Segments, setting), _peers.Log, time), setting);
