@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
+using Walrus.Storage.Packing;
 using Walrus.Storage.Tests.Engine.Crash;
 using Walrus.Testing;
 using Walrus.Testing.Disks;
@@ -107,6 +108,7 @@ public sealed class LostHeaderTests
             Fsync = FsyncSchedule.NoFsync,
             JournalFileBytes = Limits.JournalFileBytesMin,
             JournalFilesMax = filesMax,
+            Keeping = new HistoryBounds { LivePercentMin = 101 }, // Keeping a file would flush it.
             Time = time ?? new ManualTime(),
         },
         files,
