@@ -19,7 +19,7 @@ internal sealed partial class PerformanceTool(string program)
 
     /// <summary>Produces to librdkafka's own mock cluster, in the process of the client.</summary>
     public Task<ToolFigures> ProduceToMockAsync(int nodes, int bytes, string acks, TimeSpan time) =>
-        RunAsync(["-P", "-t", "mock", "-b", "x:1", "-X", string.Create(CultureInfo.InvariantCulture, $"test.mock.num.brokers={nodes}"), .. Load(bytes, acks)], time);
+        RunAsync(["-P", "-t", "mock", "-b", "127.0.0.1:1", "-X", string.Create(CultureInfo.InvariantCulture, $"test.mock.num.brokers={nodes}"), .. Load(bytes, acks)], time);
 
     /// <summary>Produces to brokers, with further settings of librdkafka as <c>name=value</c>.</summary>
     public Task<ToolFigures> ProduceAsync(string brokers, string topic, int bytes, string acks, TimeSpan time, params IEnumerable<string> settings) =>

@@ -13,7 +13,8 @@ internal static class DurableBeside
     private const int BatchEntries = 256;
     private const int ManyTopics = 1_000;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    /// <summary>Frequent flushes keep the disk's own cache empty. A rare one meets all that the engine has left there.</summary>
+    private static readonly TimeSpan[] Pauses = [TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(250)];
 
     /// <summary>The journal files of one topic are kept as they are; those of many are packed, and the packs share the disk.</summary>
     public static async Task MeasureAsync(BenchOptions options)
@@ -55,6 +56,14 @@ internal static class DurableBeside
 
     private static async Task MeasureAsync(BenchOptions options, string what, int topics, Func<LogEngine, PartitionLog[], Stopwatch, Task> write)
     {
+        foreach (TimeSpan pause in Pauses)
+        {
+            await MeasureAsync(options, what, topics, pause, write);
+        }
+    }
+
+    private static async Task MeasureAsync(BenchOptions options, string what, int topics, TimeSpan pause, Func<LogEngine, PartitionLog[], Stopwatch, Task> write)
+    {
         string directory = Path.Combine(options.Directory, "beside");
         await using (LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = directory, Fsync = FsyncSchedule.NoFsync }))
         {
@@ -66,14 +75,14 @@ internal static class DurableBeside
                 long asked = Stopwatch.GetTimestamp();
                 await engine.SetValueAsync(new ValueName("state"), new byte[64]);
                 waits.Add(Stopwatch.GetElapsedTime(asked).TotalMilliseconds);
-                await Task.Delay(Pause);
+                await Task.Delay(pause);
             }
 
             await burst;
             waits.Sort();
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"a durable value beside {what}: median {waits[waits.Count / 2]:N1} ms, 99th percentile {waits[waits.Count * 99 / 100]:N1} ms, worst {waits[^1]:N1} ms, {waits.Count} of them; {logs.Sum(static log => log.End.Value) / options.Time.TotalSeconds:N0} entries/s meanwhile"));
+                $"a durable value every {pause.TotalMilliseconds} ms beside {what}: median {waits[waits.Count / 2]:N1} ms, 99th percentile {waits[waits.Count * 99 / 100]:N1} ms, worst {waits[^1]:N1} ms, {waits.Count} of them; {logs.Sum(static log => log.End.Value) / options.Time.TotalSeconds:N0} entries/s meanwhile"));
         }
 
         Directory.Delete(directory, recursive: true);
