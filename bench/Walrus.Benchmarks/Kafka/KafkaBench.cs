@@ -60,6 +60,8 @@ internal static class KafkaBench
         double time = runs.Select(run => run.ProducedTime).Median();
         string aim = load.TimeMax?.ToString("0.00", CultureInfo.InvariantCulture) ?? "1";
         Line(table, $"{what}: processor time", Time(time), $"{aim} us", time / (load.TimeMax ?? 1), load.TimeMax is null ? null : Goal.AtMost(1));
+        string floor = $"{Time(runs.Select(run => run.FloorTime).Median())}: receiving, checking, writing";
+        Line(table, $"{what}: processor time", Time(time), floor, runs.Select(run => run.ProducedTime / run.FloorTime).Median(), null);
         Line(table, $"{what}: consumed", Rate(runs, run => run.Consumed), $"{Rate(runs, run => run.Produced)}: produced", runs.Select(run => run.Consumed.PerSecond / run.Produced.PerSecond).Median(), Goal.AtLeast(1));
         double consumed = runs.Select(run => run.ConsumedTime).Median();
         Line(table, $"{what}: processor time, consumed", Time(consumed), "1 us", consumed, null);
@@ -77,7 +79,8 @@ internal static class KafkaBench
         ToolFigures consumed = await tool.ConsumeAsync(brokers, topic, options.Time);
         TimeSpan after = cluster.ProcessorTime;
         await client.DeleteAsync(topic);
-        return new Run(mock, produced, (between - before).TotalMicroseconds / produced.Messages, consumed, (after - between).TotalMicroseconds / consumed.Messages);
+        double floor = await BareIntake.MicrosecondsPerByteAsync(options.Directory, options.Time) * load.Bytes * load.Nodes;
+        return new Run(mock, produced, (between - before).TotalMicroseconds / produced.Messages, floor, consumed, (after - between).TotalMicroseconds / consumed.Messages);
     }
 
     private static void Line(GoalTable table, string what, string measured, string floor, double ratio, Goal? goal)
@@ -99,5 +102,5 @@ internal static class KafkaBench
     /// <summary>What is measured, and what it should come to.</summary>
     private sealed record Load(string Name, int Nodes, string Fsync, string Acks, int Bytes, double? RateMin, double? TimeMax);
 
-    private sealed record Run(ToolFigures Mock, ToolFigures Produced, double ProducedTime, ToolFigures Consumed, double ConsumedTime);
+    private sealed record Run(ToolFigures Mock, ToolFigures Produced, double ProducedTime, double FloorTime, ToolFigures Consumed, double ConsumedTime);
 }
