@@ -62,6 +62,9 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
     /// <summary>Whether every file of the ring is in use, so that appends wait for packing, or are about to.</summary>
     public bool IsLate => FullCount + (IsNextReady ? 1 : 0) >= filesMax - 1;
 
+    /// <summary>Whether <see cref="IsLate"/> would hold with a next file ready.</summary>
+    public bool IsLateWithNext => FullCount + 1 >= filesMax - 1;
+
     /// <summary>Takes the prepared file for use; null when there is none yet.</summary>
     public IJournalFile? TakePrepared() => Interlocked.Exchange(ref _prepared, null);
 

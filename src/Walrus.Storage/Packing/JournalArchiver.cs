@@ -18,6 +18,7 @@ internal sealed class JournalArchiver : IDisposable
     private volatile bool _stopping;
     private volatile bool _isPaused;
     private bool _hasTime;
+    private bool _keptLast;
     private long _packedAt;
 
     public JournalArchiver(EngineContext context, HistoryWriter history)
@@ -31,6 +32,12 @@ internal sealed class JournalArchiver : IDisposable
     }
 
     private JournalRing Ring => _context.Ring;
+
+    /// <summary>
+    /// While files are kept, none comes back to the ring, so the next is made before the full one is dealt with: a fast writer fills a file in the time that the
+    /// flushes of both steps take.
+    /// </summary>
+    private bool IsNextDue => _context.Writer.IsNextWanted || _context.Committer.IsStarved || (_keptLast && Ring.FullCount > 0 && !Ring.IsLateWithNext);
 
     public void Start()
     {
@@ -115,13 +122,19 @@ internal sealed class JournalArchiver : IDisposable
     {
         while (!_stopping)
         {
+            JournalFile? full = Ring.OldestFull;
             StorageException? noRoom = PrepareNext();
-            if (Ring.OldestFull is { } full)
+            if (full is not null)
             {
                 // Also when there was no room for a file more: packing may free one.
                 Pack(full);
                 LookForRoom();
                 continue;
+            }
+
+            if (Ring.FullCount > 0)
+            {
+                continue; // It became full meanwhile.
             }
 
             if (noRoom is not null)
@@ -168,7 +181,7 @@ internal sealed class JournalArchiver : IDisposable
     {
         try
         {
-            if ((_context.Writer.IsNextWanted || _context.Committer.IsStarved) && !Ring.IsNextReady && Ring.TryPrepare())
+            if (IsNextDue && !Ring.IsNextReady && Ring.TryPrepare())
             {
                 _context.Committer.RoomChanged(noRoomBecause: null);
             }
@@ -246,6 +259,7 @@ internal sealed class JournalArchiver : IDisposable
             _ = SyncWait.For(flush.Done);
         }
 
+        _keptLast = pack is { IsKept: true };
         _history.Retire(full, pack);
         _context.AfterHistoryChanged?.Invoke();
     }

@@ -35,6 +35,31 @@ public sealed class KeptFileTests
         again.Topics[0].Partitions[0].ShouldHold(Count, TendedStore.Length);
     }
 
+    /// <summary>In a ring of three, a file made so early would have packing count as late for ever.</summary>
+    [Theory]
+    [InlineData(4, 1)]
+    [InlineData(3, 0)]
+    public async Task NextFile_WhileFilesAreKept_IsMadeAsSoonAsTheCurrentOneIsBegun(int filesMax, int ahead)
+    {
+        TendedStore store = Store();
+        store.FilesMax = filesMax;
+        (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
+        await using LogEngine held = engine;
+        for (int kept = 1; kept <= 2; kept++)
+        {
+            await log.FillAsync(1, Limits.JournalOpenBatchBytesMax / 3);
+            Walrus.Storage.Journal.JournalFile filling = log.Index.Layout.Journaled[^1].File;
+            while (log.Index.Layout.Journaled[^1].File == filling)
+            {
+                await log.FillAsync(1, Limits.JournalOpenBatchBytesMax / 3);
+            }
+
+            await TendedStore.UntilAsync(() => Kept(store).Count == kept, "the full file is kept");
+        }
+
+        JournalFiles(store.Disk).ShouldBe(Kept(store).Count + 1 + ahead);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
