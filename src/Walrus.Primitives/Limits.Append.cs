@@ -17,6 +17,9 @@ public static partial class Limits
     /// <summary>Bytes that may be written and not flushed under the schedules that flush by the clock or not at all.</summary>
     public const long UnflushedBytesMax = 32L * 1024 * 1024;
 
+    /// <summary>On a slow disk that bound shrinks, down to this. With less, the fixed cost of each flush would take most of the disk's time.</summary>
+    public const long UnflushedBytesMin = 8L * 1024 * 1024;
+
     /// <summary>Finished append requests kept for reuse: more than callers that wait at once on a busy node.</summary>
     public const int PooledRequestsMax = 4_096;
 

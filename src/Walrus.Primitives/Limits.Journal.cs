@@ -35,7 +35,7 @@ public static partial class Limits
 
     /// <summary>
     /// Where no flush follows each append: the disk's time for the journal bytes that may be on their way to it before appends wait. As much again may wait in
-    /// the queue, so a flush behind a burst waits about twice this time, and three times while the journal changes its file.
+    /// the queue, so a flush behind a burst waits about twice this time, and three times where the disk has a cache of its own.
     /// </summary>
     public static readonly TimeSpan JournalBehindTime = TimeSpan.FromMilliseconds(20);
 

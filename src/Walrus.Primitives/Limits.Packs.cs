@@ -9,6 +9,9 @@ public static partial class Limits
     /// <summary>Bytes that a pack is written in: sequential writes of this size reach the disk's full rate (measured).</summary>
     public const int PackWriteBytes = 1024 * 1024;
 
+    /// <summary>A pack is flushed after every so many bytes. A disk empties its whole cache for a flush, so the journal's would otherwise wait for a whole pack.</summary>
+    public const int PackFlushBytes = 16 * PackWriteBytes;
+
     /// <summary>
     /// Pause between two such pieces while the journal has room: a default journal file is packed in two seconds then, and not in a burst behind which flushes
     /// wait.

@@ -18,7 +18,8 @@ public sealed record FsyncSchedule
     public static FsyncSchedule SyncEach { get; } = new(true, null);
 
     /// <summary>
-    /// No periodic flush: only at shutdown, on request, and when a journal file is full. An OS crash or a power cut may lose the unflushed tail.
+    /// No flush by the clock: only at shutdown, on request, and in the background before <see cref="Limits.UnflushedBytesMax"/> are unflushed. An OS crash or a
+    /// power cut may lose the unflushed tail.
     /// </summary>
     public static FsyncSchedule NoFsync { get; } = new(false, null);
 

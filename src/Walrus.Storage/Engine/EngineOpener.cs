@@ -131,7 +131,12 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         var catalog = new StoreCatalog(options.JournalFileBytes, JournalWriter.ReserveBytes(ring.FilesEverMax, ring.FileBytes)) { Clock = times.Clock };
         JournalStage stage = OpenStage(ring);
         var events = new EngineEvents(time);
-        var writer = new JournalWriter(outcome.Identity, ring, stage, catalog.Checkpoint, time, events) { Level = LevelFor(outcome.Level), WritesBehind = !options.Fsync.IsEach };
+        var writer = new JournalWriter(outcome.Identity, ring, stage, catalog.Checkpoint, time, events)
+        {
+            Level = LevelFor(outcome.Level),
+            WritesBehind = !options.Fsync.IsEach,
+            UnpacedBytesMax = options.UnflushedBytesMax,
+        };
         var health = new EngineHealth(typeof(LogEngine), directoryLock as IHeldPlace);
         var meter = new StorageMeter(_folders.Root);
         var log = new StorageLog(options.Logging.CreateLogger<LogEngine>());

@@ -15,7 +15,7 @@ internal sealed class EngineParts : IDisposable
     private readonly HistoryWriter _history;
     private readonly JournalArchiver _archiver;
     private readonly StoreMaintenance _maintenance;
-    private readonly IntervalFlusher _interval;
+    private readonly BackgroundFlusher? _background;
     private IDisposable? _placeWatch;
 
     public EngineParts(EngineContext context, LogOptions options, IFileSystem files, PackEncoding encoding)
@@ -28,7 +28,7 @@ internal sealed class EngineParts : IDisposable
         _history = new HistoryWriter(context, packer, keeper, options.Keeping, compresses);
         _maintenance = new StoreMaintenance(context, merger, files, new MaintenanceOptions(options.Merging, compresses, options.RetentionInterval, options.BackgroundBytesPerSecond));
         _archiver = new JournalArchiver(context, _history);
-        _interval = new IntervalFlusher(context.Flusher, context.Writer, context.Committer, options.Fsync.Interval, context.Time);
+        _background = context.FlushesEach ? null : new BackgroundFlusher(context.Flusher, context.Writer, context.Committer, context.Workers, options.Fsync.Interval, context.Time);
     }
 
     public EngineContext Context { get; }
@@ -45,8 +45,9 @@ internal sealed class EngineParts : IDisposable
         Context.Health.OnFailed = OnFailed;
         Context.AfterHistoryChanged = _maintenance.Notice;
         Context.AfterRetentionSet = _maintenance.RetentionChanged;
-        Context.Committer.AfterGroup = AfterGroup;
+        Context.Committer.AfterGroup = _archiver.Notice;
         Context.Committer.Start();
+        _background?.Start();
         Context.Writer.Writes.OnLacking = _archiver.RoomLacks;
         _archiver.Start();
         if (faults is not null)
@@ -65,7 +66,7 @@ internal sealed class EngineParts : IDisposable
         _placeWatch?.Dispose();
         Context.Committer.Dispose();
         _archiver.Dispose();
-        _interval.Dispose();
+        _background?.Dispose();
         _maintenance.Dispose();
         Context.Packs.Dispose();
         Codecs.Dispose();
@@ -117,16 +118,7 @@ internal sealed class EngineParts : IDisposable
         _archiver.Stop();
         Context.Committer.RoomChanged(new EngineClosedException());
         Context.Committer.Stop();
-        _interval.Dispose();
-    }
-
-    private void AfterGroup(bool isStarved)
-    {
-        _archiver.Notice(isStarved);
-        if (Context.Flusher.UnflushedBytes > Context.Writer.UnflushedBytesMax / 2)
-        {
-            _interval.RunSoon();
-        }
+        _background?.Stop();
     }
 
     /// <summary>All other writers have stopped: this thread has the committer's role.</summary>

@@ -69,6 +69,9 @@ public sealed partial record LogOptions
     /// <summary>From which sizes on journal files are kept as they are: tests have small ones.</summary>
     internal Packing.HistoryBounds Keeping { get; init; } = new();
 
+    /// <summary>Bytes that may be unflushed on a disk whose rate is not known, such as a simulated one: tests have few.</summary>
+    internal long UnflushedBytesMax { get; init; } = Limits.UnflushedBytesMax;
+
     /// <summary>Injects disk faults, for an application's tests; null for the real disk.</summary>
     public DiskFaults? Faults { get; init; }
 

@@ -23,6 +23,9 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
     /// <summary>A piece that has arrived already is confirmed in microseconds.</summary>
     private static readonly TimeSpan NoticeableWait = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>A caller behind a burst waits for up to three flushes, and for new blocks the file system makes two of each.</summary>
+    private static readonly TimeSpan QuickFlush = TimeSpan.FromMilliseconds(10);
+
     private readonly Lock _beginGate = new();
     private readonly DiskPace _pace = new();
     private readonly long _started = time.GetTimestamp();
@@ -30,6 +33,7 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
     private int _begun;
     private int _awaited;
     private volatile bool _isDiskLate;
+    private volatile bool _canFlushQuickly;
 
     /// <summary>True when the role had to wait for the last piece, so the next write will probably wait, too.</summary>
     public bool IsDiskLate => _isDiskLate;
@@ -39,6 +43,10 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
 
     /// <summary>Bytes of the journal that may be missing on the disk before appends wait.</summary>
     public int WindowBytes => Math.Min(_pace.Bytes, Limits.JournalBehindBytesMax);
+
+    /// <summary>Bytes that may be written and not durable before appends wait. The disk may hold them in its cache, which the next flush has to empty.</summary>
+    /// <remarks>Where even the smallest flush is slow, no bound makes a caller's wait short, and a low one would only cost the appends their rate.</remarks>
+    public long UnflushedBytes => _canFlushQuickly ? Math.Clamp(2L * _pace.Bytes, Limits.UnflushedBytesMin, Limits.UnflushedBytesMax) : Limits.UnflushedBytesMax;
 
     private int PieceBytes => (WindowBytes / PiecesOfWindow) & -PageBytesMax;
 
@@ -98,6 +106,12 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
             _pace.Observe(piece, waited, time.GetElapsedTime(_started));
         }
     }
+
+    /// <summary>Appends have waited for a flush. That time belongs to the disk's rate, which would otherwise be that of its cache. Under the committer's role.</summary>
+    public void CountWait(TimeSpan waited) => _pace.Observe(bytes: 0, waited, time.GetElapsedTime(_started));
+
+    /// <summary>A flush that had something to write is done. In the flusher's turn.</summary>
+    public void CountFlush(TimeSpan took) => _canFlushQuickly |= took <= QuickFlush;
 
     /// <inheritdoc/>
     protected override void Run()

@@ -97,7 +97,7 @@ internal sealed partial class Committer
             }
         }
 
-        return needsFlush || _flusher.UnflushedBytes > _writer.UnflushedBytesMax;
+        return needsFlush;
     }
 
     /// <summary>
@@ -166,7 +166,7 @@ internal sealed partial class Committer
 
         if (needsFlush)
         {
-            _flusher.Flush();
+            _flusher.FlushGroup();
         }
     }
 

@@ -19,25 +19,19 @@ internal sealed class DirtyFiles
     /// <summary>A file has become the current one.</summary>
     public void Add(JournalFile current) => ImmutableInterlocked.Update(ref _files, static (files, file) => files.Add(file), current);
 
-    /// <summary>Flushes them all, oldest first. Under the flusher's gate.</summary>
+    /// <summary>Flushes them all, oldest first. In the flusher's turn.</summary>
     /// <exception cref="StorageException">Final.</exception>
     public void FlushAll()
     {
         ImmutableList<JournalFile> files = Volatile.Read(ref _files);
         for (int i = 0; i < files.Count - 1; i++)
         {
-            FlushFull(files[i]);
+            // It takes no more records, so it never needs another flush.
+            Flush(files[i]);
+            _ = ImmutableInterlocked.Update(ref _files, static (all, full) => all.Remove(full), files[i]);
         }
 
         Flush(files[^1]);
-    }
-
-    /// <summary>Flushes a file that takes no more records, so that it never needs another flush.</summary>
-    /// <exception cref="StorageException">Final.</exception>
-    public void FlushFull(JournalFile full)
-    {
-        Flush(full);
-        _ = ImmutableInterlocked.Update(ref _files, static (files, file) => files.Remove(file), full);
     }
 
     /// <summary>Flushes one file. With <paramref name="records"/> they are written in the same step.</summary>

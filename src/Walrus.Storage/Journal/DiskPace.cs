@@ -13,6 +13,12 @@ internal sealed class DiskPace
     /// <summary>A stretch is so many times the bytes or the time of the estimate: a disk completes its requests in bunches, and a single wait says little.</summary>
     private const int StretchFactor = 4;
 
+    /// <summary>
+    /// The most that one stretch raises the estimate. A stretch can be far faster than the disk: its bytes went into the disk's cache, or arrived during the
+    /// wait before it.
+    /// </summary>
+    private const double RiseMax = 1.5;
+
     private int _bytes = Limits.JournalBehindBytesAtFirst;
     private long _stretchBytes;
     private TimeSpan _stretchWaited;
@@ -34,11 +40,11 @@ internal sealed class DiskPace
             return;
         }
 
-        double estimate = Math.Min(Math.Max(_bytes, BytesAt(lasted)), BytesAt(_stretchWaited));
+        double estimate = Math.Min(Math.Clamp(BytesAt(lasted), _bytes, _bytes * RiseMax), BytesAt(_stretchWaited));
         Volatile.Write(ref _bytes, (int)Math.Clamp(estimate, Limits.JournalBehindBytesMin, Limits.StagedBytesMax));
         (_stretchBytes, _stretchWaited, _stretchBegan) = (0, TimeSpan.Zero, now);
     }
 
     /// <summary>The estimate for a disk that needs <paramref name="time"/> for the stretch; infinite for no time.</summary>
-    private double BytesAt(TimeSpan time) => _stretchBytes * (Limits.JournalBehindTime / time);
+    private double BytesAt(TimeSpan time) => time > TimeSpan.Zero ? _stretchBytes * (Limits.JournalBehindTime / time) : double.PositiveInfinity;
 }

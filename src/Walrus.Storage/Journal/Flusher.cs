@@ -10,15 +10,28 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class Flusher(JournalWriter writer, EngineHealth health, StorageMeter meter, TimeProvider time, EngineEvents events)
 {
-    private readonly Lock _flushGate = new();
+    private readonly FlushTurns _turns = new();
     private readonly Lock _touchedGate = new();
     private List<FlushedLog> _touched = [];
     private List<FlushedLog> _publishing = [];
     private long _appendedBytes;
     private long _appendedBytesAtFlush;
+    private long _durableBytes;
 
     /// <summary>Bytes appended since the last flush began.</summary>
     public long UnflushedBytes => Volatile.Read(ref _appendedBytes) - Volatile.Read(ref _appendedBytesAtFlush);
+
+    /// <summary>True when a flush should begin: at half of the bound, so that appends go on in the other half while it runs.</summary>
+    public bool IsDue => UnflushedBytes > writer.UnflushedBytesMax / 2;
+
+    /// <summary>True while more than <see cref="JournalWriter.UnflushedBytesMax"/> is not durable.</summary>
+    public bool IsOverdue => VolatileBytes > writer.UnflushedBytesMax;
+
+    /// <summary>Called under the committer's role, for each batch while <see cref="IsDue"/>. Must not block.</summary>
+    public Action? OnDue { get; set; }
+
+    /// <summary>Bytes appended and not durable: <see cref="UnflushedBytes"/>, and those of a running flush.</summary>
+    private long VolatileBytes => Volatile.Read(ref _appendedBytes) - Volatile.Read(ref _durableBytes);
 
     /// <summary>
     /// Notes that <paramref name="index"/>, whose end has just been published, got entries that no flush has covered yet. An index that is on
@@ -42,14 +55,59 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     }
 
     /// <summary>Counts appended bytes, for the bound on what a flush has to write. Under the committer's role.</summary>
-    public void CountBytes(int bytes) => Volatile.Write(ref _appendedBytes, _appendedBytes + bytes);
+    public void CountBytes(int bytes)
+    {
+        Volatile.Write(ref _appendedBytes, _appendedBytes + bytes);
+        if (IsDue)
+        {
+            OnDue?.Invoke();
+        }
+    }
+
+    /// <summary>Waits while <see cref="IsOverdue"/>: for the running flush, and for one more if that was not enough. Under the committer's role.</summary>
+    /// <inheritdoc cref="Flush" path="/exception"/>
+    public void AwaitBound()
+    {
+        if (!IsOverdue)
+        {
+            return;
+        }
+
+        long since = time.GetTimestamp();
+        _turns.AwaitRunning();
+        if (IsOverdue)
+        {
+            writer.WriteOut();
+            Flush();
+        }
+
+        writer.Current.WritesBehind?.CountWait(time.GetElapsedTime(since));
+    }
+
+    /// <summary>
+    /// <see cref="Flush"/> under the committer's role, so appends wait meanwhile. The time counts for the disk's rate unless there was little to flush.
+    /// </summary>
+    /// <inheritdoc cref="Flush" path="/exception"/>
+    public void FlushGroup()
+    {
+        BehindWriter? paced = VolatileBytes >= Limits.JournalBehindBytesMin ? writer.Current.WritesBehind : null;
+        long since = time.GetTimestamp();
+        Flush();
+        paced?.CountWait(time.GetElapsedTime(since));
+    }
 
     /// <summary>On return all that was appended before the call is durable and published as such.</summary>
     /// <exception cref="FlushFailedException">This flush failed.</exception>
     /// <exception cref="EngineFailedException">An earlier one did.</exception>
     public void Flush()
     {
-        lock (_flushGate)
+        if (!_turns.TryBegin())
+        {
+            return;
+        }
+
+        bool hasSucceeded = false;
+        try
         {
             health.ThrowIfFailed();
             CaptureEnds();
@@ -62,6 +120,11 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
             Volatile.Write(ref _appendedBytesAtFlush, _appendedBytesAtFlush + bytes);
             FlushFiles(activity);
             PublishDurable(target, bytes, time.GetElapsedTime(started));
+            hasSucceeded = true;
+        }
+        finally
+        {
+            _turns.End(hasSucceeded);
         }
     }
 
@@ -73,7 +136,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         health.ThrowIfFailed();
         if (writer.FlushedTo.Generation <= full.Generation)
         {
-            Guard(() => writer.Dirty.FlushFull(full), full.File.Path, activity: null);
+            Flush();
         }
     }
 
@@ -84,12 +147,13 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     /// <exception cref="StorageException">The write or the flush failed, which is final.</exception>
     public bool TryWriteOutAndFlush(List<StagedWork> group)
     {
-        if (!writer.CanWriteOutAndFlush)
+        if (!writer.CanWriteOutAndFlush || !_turns.TryBegin())
         {
             return false;
         }
 
-        lock (_flushGate)
+        bool hasSucceeded = false;
+        try
         {
             health.ThrowIfFailed();
             long started = time.GetTimestamp();
@@ -101,14 +165,25 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
             group.ForEach(static work => work.Publish());
             CaptureEnds();
             PublishDurable(writer.End, bytes, took);
+            hasSucceeded = true;
             return true;
+        }
+        finally
+        {
+            _turns.End(hasSucceeded);
         }
     }
 
     private void PublishDurable(JournalPosition target, long bytes, TimeSpan took)
     {
         meter.Flushed(took);
+        if (target > writer.FlushedTo)
+        {
+            writer.Current.WritesBehind?.CountFlush(took);
+        }
+
         writer.FlushedTo = target;
+        Volatile.Write(ref _durableBytes, _durableBytes + bytes);
         foreach (FlushedLog index in _publishing)
         {
             index.PublishDurable();
@@ -151,18 +226,16 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         }
     }
 
-    private void FlushFiles(Activity? activity) => Guard(writer.Dirty.FlushAll, writer.Current.File.Path, activity);
-
     /// <summary>Whatever goes wrong with a flush is the engine's end.</summary>
-    private void Guard(Action flush, string path, Activity? activity)
+    private void FlushFiles(Activity? activity)
     {
         try
         {
-            flush();
+            writer.Dirty.FlushAll();
         }
         catch (Exception fault)
         {
-            FlushFailedException failure = fault as FlushFailedException ?? new FlushFailedException(path, fault.Message, fault);
+            FlushFailedException failure = fault as FlushFailedException ?? new FlushFailedException(writer.Current.File.Path, fault.Message, fault);
             _ = activity?.SetStatus(ActivityStatusCode.Error, failure.Message);
             health.Fail(failure);
             throw failure;

@@ -73,11 +73,11 @@ internal sealed class JournalWriter(
     /// <summary>False where a flush follows each append: then nothing else is to write to the disk.</summary>
     public bool WritesBehind { get; init; }
 
-    /// <summary>
-    /// Bytes that may be unflushed before a flush is forced: no bound where the disk gets everything soon without that
-    /// (<see cref="JournalFile.WritesBehind"/>).
-    /// </summary>
-    public long UnflushedBytesMax => WritesBehind && Current.File.CanWriteBehind ? long.MaxValue : Limits.UnflushedBytesMax;
+    /// <summary>Bytes of entries that may be written and not durable before appends wait. They follow the disk's rate where that is known.</summary>
+    public long UnflushedBytesMax => Current.WritesBehind?.UnflushedBytes ?? UnpacedBytesMax;
+
+    /// <summary>That bound where the disk's rate is not known.</summary>
+    public long UnpacedBytesMax { get; init; } = Limits.UnflushedBytesMax;
 
     /// <summary>Bytes that may wait for the committer before a server stops taking appends. A flush waits behind them, so they follow the disk's rate.</summary>
     public long QueueBytesMax => Current.WritesBehind?.QueueBytes ?? Limits.StagedBytesMax;
@@ -197,7 +197,7 @@ internal sealed class JournalWriter(
 
     /// <summary>
     /// Hands all staged records to the kernel and makes the journal durable in one step; only where <see cref="CanWriteOutAndFlush"/> says so.
-    /// Under the flusher's gate.
+    /// In the flusher's turn.
     /// </summary>
     /// <exception cref="StorageException">Final.</exception>
     public void WriteOutAndFlush()

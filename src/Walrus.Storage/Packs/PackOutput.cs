@@ -137,5 +137,10 @@ internal sealed class PackOutput : IDisposable
         (_filling, _writing) = (_writing, _filling);
         _written += _buffered;
         _buffered = 0;
+        if (_written % Limits.PackFlushBytes == 0)
+        {
+            _file.FinishWrites();
+            _file.Flush();
+        }
     }
 }

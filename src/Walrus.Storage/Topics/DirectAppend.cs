@@ -87,7 +87,7 @@ internal sealed class DirectAppend(
         ReferenceEquals(index, _index) && entries.Batch.IsEmpty && bytesMax > BatchBuilder.EntryBytesMax(0) && bytesMax <= SharedEntryBytesMax;
 
     private bool MayWrite(PartitionIndex index, int recordBytes) =>
-        !index.IsDeleted && committer.MayWrite && flusher.UnflushedBytes <= writer.UnflushedBytesMax && writer.Fits(TimeMarks.RecordBytes + recordBytes);
+        !index.IsDeleted && committer.MayWrite && !flusher.IsOverdue && writer.Fits(TimeMarks.RecordBytes + recordBytes);
 
     /// <summary>Makes what the builder has got since <paramref name="before"/> safe against a kill: in <paramref name="note"/>, or else as a record.</summary>
     private void Write(PartitionIndex index, EntryTimestamp now, OpenBatchNote? note, in BatchBuilder.Mark before)
@@ -165,10 +165,7 @@ internal sealed class DirectAppend(
         flusher.Touch(index);
         flusher.CountBytes(bytes);
 
-        long unflushed = flusher.UnflushedBytes;
-        long flushedFrom = writer.UnflushedBytesMax / 2;
-        bool isFlushDue = unflushed > flushedFrom && unflushed - bytes <= flushedFrom;
-        if (isFlushDue || (file.End > writer.NextWantedFrom && _began <= writer.NextWantedFrom))
+        if (file.End > writer.NextWantedFrom && _began <= writer.NextWantedFrom)
         {
             committer.AfterGroup?.Invoke(false);
         }

@@ -77,7 +77,7 @@ internal sealed class EngineContext
     /// Whether a write will probably not wait for the disk, so an asynchronous caller may do it on its own thread. That caller may hold a lock of its own, and
     /// then the whole thread pool would wait with it.
     /// </summary>
-    public bool WritesAtOnce => !FlushesEach && !Writer.IsDiskLate;
+    public bool WritesAtOnce => !FlushesEach && !Writer.IsDiskLate && !Flusher.IsOverdue;
 
     /// <summary>What cursors see: only durable entries when every append is made durable.</summary>
     public Visibility CursorVisibility => FlushesEach ? Visibility.Durable : Visibility.Written;

@@ -64,6 +64,7 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
     {
         Invariant.Holds(BatchHeader.TryRead(batches, out BatchHeader header), "a queued batch has a header");
         ReadOnlySpan<byte> batch = batches[..header.TotalBytes];
+        context.Flusher.AwaitBound();
         JournalFile file = writer.Current;
         Span<byte> frame = stackalloc byte[RecordFrame.Bytes];
         RecordFrame.Write(frame, batch, RecordKind.Batch, Log.Id, file.Generation, writer.FlushedTo, writer.SaltHere);

@@ -54,8 +54,36 @@ public sealed class DiskPaceTests
     [Fact]
     public void Bytes_TheClockStandsStill_RiseToTheirBound()
     {
-        _pace.Observe(4 * Limits.JournalBehindBytesAtFirst, TimeSpan.Zero, TimeSpan.Zero);
+        for (int stretch = 0; stretch < 16; stretch++)
+        {
+            _pace.Observe(4 * _pace.Bytes, TimeSpan.Zero, TimeSpan.Zero);
+        }
+
         _pace.Bytes.ShouldBe((int)Limits.StagedBytesMax);
+    }
+
+    /// <summary>The window shrinks after a stall, so the engine asks at once for all pieces that have arrived meanwhile.</summary>
+    [Fact]
+    public void Bytes_AWholeWindowIsConfirmedAtOnceAfterAStall_StayBelowTheRateOfTheDisk()
+    {
+        Write(500, waitedShare: 1, seconds: 2);
+        int steady = _pace.Bytes;
+        _now += TimeSpan.FromSeconds(1);
+        _pace.Observe(Piece, TimeSpan.FromSeconds(1), _now);
+        for (int confirmed = 0; confirmed < steady; confirmed += Piece)
+        {
+            _now += TimeSpan.FromMicroseconds(5);
+            _pace.Observe(Piece, TimeSpan.FromMicroseconds(5), _now);
+        }
+
+        _pace.Bytes.ShouldBeLessThan(steady);
+    }
+
+    [Fact]
+    public void Bytes_AStretchHasNeitherBytesNorAWait_StayAsTheyAre()
+    {
+        _pace.Observe(bytes: 0, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+        _pace.Bytes.ShouldBe(Limits.JournalBehindBytesAtFirst);
     }
 
     private void Write(int megabytesPerSecond, double waitedShare, double seconds)

@@ -21,7 +21,7 @@ public sealed class WriteBehindTests
         using SteadyFile file = new(_time, megabytesPerSecond);
         (JournalFile journal, BehindWriter behind) = Open(file);
         Burst(journal, behind, until: 10_000_000);
-        while (journal.End < 60_000_000)
+        while (journal.End < 200_000_000)
         {
             Burst(journal, behind, until: journal.End + 1);
             long missing = journal.End - file.Awaited;
@@ -31,6 +31,39 @@ public sealed class WriteBehindTests
 
         behind.WindowBytes.ShouldBeGreaterThanOrEqualTo(Math.Min(megabytesPerSecond * 19_200, Limits.JournalBehindBytesMax), "the disk is kept busy");
         behind.IsDiskLate.ShouldBe(megabytesPerSecond < 1_000);
+    }
+
+    /// <summary>Writes into the disk's cache take next to no time, and say nothing of what a flush will take.</summary>
+    [Theory]
+    [InlineData(50, Limits.UnflushedBytesMin)]
+    [InlineData(400, 16_000_000)]
+    [InlineData(5_000, Limits.UnflushedBytesMax)]
+    public void UnflushedBytes_OnADiskWithAFastCache_FollowTheRateOfItsFlushes(int megabytesPerSecond, long expected)
+    {
+        const int FlushedBytes = 2_000_000;
+        using SteadyFile file = new(_time, megabytesPerSecond: 100_000);
+        (JournalFile journal, BehindWriter behind) = Open(file);
+        behind.CountFlush(TimeSpan.FromMilliseconds(1));
+        TimeSpan flush = TimeSpan.FromSeconds(FlushedBytes / (megabytesPerSecond * 1e6));
+        while (journal.End < 400_000_000)
+        {
+            Burst(journal, behind, until: journal.End + FlushedBytes);
+            _time.Advance(flush);
+            behind.CountWait(flush);
+        }
+
+        ((double)behind.UnflushedBytes).ShouldBe(expected, tolerance: expected * 0.15);
+    }
+
+    [Fact]
+    public void UnflushedBytes_UntilOneFlushWasQuick_DoNotShrink()
+    {
+        BehindWriter behind = new(_time);
+        behind.CountFlush(TimeSpan.FromMilliseconds(15));
+        behind.UnflushedBytes.ShouldBe(Limits.UnflushedBytesMax);
+        behind.CountFlush(TimeSpan.FromMilliseconds(3));
+        behind.CountFlush(TimeSpan.FromMilliseconds(15));
+        behind.UnflushedBytes.ShouldBe(Limits.UnflushedBytesMin);
     }
 
     /// <summary>Closing an open batch relies on it: readers wait for that.</summary>

@@ -274,10 +274,9 @@ public sealed class DirectAppendTests
         Task writing = Task.Factory.StartNew(Write, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         await gate.WaitForFlushAsync();
 
-        // What was written before the flush that now hangs began is not counted any more. When a busy thread pool has begun none, the append that crosses the bound
-        // flushes, and is not done.
+        // The bytes of the flush that hangs count, too.
         SpinWait.SpinUntil(() => Volatile.Read(ref done) >= bound - 1 && writer!.ThreadState.HasFlag(ThreadState.WaitSleepJoin), TestStore.Patience).ShouldBeTrue();
-        Volatile.Read(ref done).ShouldBeLessThanOrEqualTo(2 * bound);
+        Volatile.Read(ref done).ShouldBeLessThanOrEqualTo(bound);
         gate.Release();
         await writing.Within();
         done.ShouldBe(4 * bound);

@@ -1,0 +1,102 @@
+using Walrus.Storage.Workers;
+
+namespace Walrus.Storage.Journal;
+
+/// <summary>
+/// Flushes beside the appends: by the clock, and whenever <see cref="Flusher.IsDue"/>. It has a thread of its own, because during a burst it nearly always
+/// waits for the disk.
+/// </summary>
+internal sealed class BackgroundFlusher : IDisposable
+{
+    private readonly Flusher _flusher;
+    private readonly JournalWriter _writer;
+    private readonly Committer _committer;
+    private readonly EngineWorker _worker;
+    private readonly ITimer? _timer;
+    private bool _hasTicked;
+    private volatile bool _stopping;
+
+    /// <summary>With a null <paramref name="interval"/> the clock asks for no flush.</summary>
+    public BackgroundFlusher(Flusher flusher, JournalWriter writer, Committer committer, EngineWorkers workers, TimeSpan? interval, TimeProvider time)
+    {
+        _flusher = flusher;
+        _writer = writer;
+        _committer = committer;
+        _worker = workers.Create("walrus-flush", Round);
+        if (interval is { } period)
+        {
+            _timer = time.CreateTimer(_ => Tick(), null, period, period);
+        }
+    }
+
+    public void Start()
+    {
+        _flusher.OnDue = () => _worker.Wake();
+        _worker.Start();
+    }
+
+    /// <summary>Returns once no flush of this object runs or will run.</summary>
+    public void Stop()
+    {
+        _stopping = true;
+        _worker.Stop();
+        _worker.Join();
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _timer?.Dispose();
+        _worker.Dispose();
+    }
+
+    private void Tick()
+    {
+        Volatile.Write(ref _hasTicked, true);
+        _worker.Wake();
+    }
+
+    private bool Round()
+    {
+        if (_stopping)
+        {
+            return false;
+        }
+
+        if (IsDueByClock() || _flusher.IsDue)
+        {
+            Flush();
+        }
+
+        return true;
+    }
+
+    private bool IsDueByClock()
+    {
+        if (!Interlocked.Exchange(ref _hasTicked, false))
+        {
+            return false;
+        }
+
+        _committer.AwaitClosedBatch();
+        return _writer.End > _writer.FlushedTo;
+    }
+
+    private void Flush()
+    {
+        try
+        {
+            // Only when entries were covered: a mark is a record too, and would ask for the next flush for ever.
+            bool coversEntries = _flusher.UnflushedBytes > 0;
+            _flusher.Flush();
+            if (coversEntries)
+            {
+                _committer.Submit(JournalCommand.FlushMark(), mayRunHere: false);
+            }
+        }
+        catch (StorageException)
+        {
+            // Recorded in EngineHealth by the flusher: from there it reaches every later caller.
+        }
+    }
+}
