@@ -135,7 +135,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         {
             Level = LevelFor(outcome.Level),
             WritesBehind = !options.Fsync.IsEach,
-            UnpacedBytesMax = options.UnflushedBytesMax,
+            UnpacedBytesMax = options.UnpacedBytesMax,
         };
         var health = new EngineHealth(typeof(LogEngine), directoryLock as IHeldPlace);
         var meter = new StorageMeter(_folders.Root);

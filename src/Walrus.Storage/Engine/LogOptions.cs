@@ -69,8 +69,8 @@ public sealed partial record LogOptions
     /// <summary>From which sizes on journal files are kept as they are: tests have small ones.</summary>
     internal Packing.HistoryBounds Keeping { get; init; } = new();
 
-    /// <summary>Bytes that may be unflushed on a disk whose rate is not known, such as a simulated one: tests have few.</summary>
-    internal long UnflushedBytesMax { get; init; } = Limits.UnflushedBytesMax;
+    /// <summary>The bound on unflushed bytes where the engine cannot measure the disk, as on a simulated one. Tests set a small bound.</summary>
+    internal long UnpacedBytesMax { get; init; } = Limits.UnflushedBytesMax;
 
     /// <summary>Injects disk faults, for an application's tests; null for the real disk.</summary>
     public DiskFaults? Faults { get; init; }

@@ -46,7 +46,7 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
 
     /// <summary>Bytes that may be written and not durable before appends wait. The disk may hold them in its cache, which the next flush has to empty.</summary>
     /// <remarks>Where even the smallest flush is slow, no bound makes a caller's wait short, and a low one would only cost the appends their rate.</remarks>
-    public long UnflushedBytes => _canFlushQuickly ? Math.Clamp(2L * _pace.Bytes, Limits.UnflushedBytesMin, Limits.UnflushedBytesMax) : Limits.UnflushedBytesMax;
+    public long UnflushedBytesMax => _canFlushQuickly ? Math.Clamp(2L * _pace.Bytes, Limits.UnflushedBytesMin, Limits.UnflushedBytesMax) : Limits.UnflushedBytesMax;
 
     private int PieceBytes => (WindowBytes / PiecesOfWindow) & -PageBytesMax;
 

@@ -74,7 +74,7 @@ internal sealed class JournalWriter(
     public bool WritesBehind { get; init; }
 
     /// <summary>Bytes of entries that may be written and not durable before appends wait. They follow the disk's rate where that is known.</summary>
-    public long UnflushedBytesMax => Current.WritesBehind?.UnflushedBytes ?? UnpacedBytesMax;
+    public long UnflushedBytesMax => Current.WritesBehind?.UnflushedBytesMax ?? UnpacedBytesMax;
 
     /// <summary>That bound where the disk's rate is not known.</summary>
     public long UnpacedBytesMax { get; init; } = Limits.UnflushedBytesMax;

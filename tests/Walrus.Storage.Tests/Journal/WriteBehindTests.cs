@@ -38,7 +38,7 @@ public sealed class WriteBehindTests
     [InlineData(50, Limits.UnflushedBytesMin)]
     [InlineData(400, 16_000_000)]
     [InlineData(5_000, Limits.UnflushedBytesMax)]
-    public void UnflushedBytes_OnADiskWithAFastCache_FollowTheRateOfItsFlushes(int megabytesPerSecond, long expected)
+    public void UnflushedBytesMax_OnADiskWithAFastCache_FollowsTheRateOfItsFlushes(int megabytesPerSecond, long expected)
     {
         const int FlushedBytes = 2_000_000;
         using SteadyFile file = new(_time, megabytesPerSecond: 100_000);
@@ -52,18 +52,18 @@ public sealed class WriteBehindTests
             behind.CountWait(flush);
         }
 
-        ((double)behind.UnflushedBytes).ShouldBe(expected, tolerance: expected * 0.15);
+        ((double)behind.UnflushedBytesMax).ShouldBe(expected, tolerance: expected * 0.15);
     }
 
     [Fact]
-    public void UnflushedBytes_UntilOneFlushWasQuick_DoNotShrink()
+    public void UnflushedBytesMax_UntilOneFlushWasQuick_DoesNotShrink()
     {
         BehindWriter behind = new(_time);
         behind.CountFlush(TimeSpan.FromMilliseconds(15));
-        behind.UnflushedBytes.ShouldBe(Limits.UnflushedBytesMax);
+        behind.UnflushedBytesMax.ShouldBe(Limits.UnflushedBytesMax);
         behind.CountFlush(TimeSpan.FromMilliseconds(3));
         behind.CountFlush(TimeSpan.FromMilliseconds(15));
-        behind.UnflushedBytes.ShouldBe(Limits.UnflushedBytesMin);
+        behind.UnflushedBytesMax.ShouldBe(Limits.UnflushedBytesMin);
     }
 
     /// <summary>Closing an open batch relies on it: readers wait for that.</summary>

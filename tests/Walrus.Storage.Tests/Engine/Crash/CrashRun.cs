@@ -107,7 +107,7 @@ internal sealed class CrashRun
         },
         RetentionInterval = Limits.RetentionIntervalMin,
         Keeping = _random.Next(3) == 0 ? new HistoryBounds() : new HistoryBounds(StretchBytesMin: _random.Next(1, 4_096), BatchBytesMin: 1) { LateStretchBytesMin = _random.Next(1, 1_024), LivePercentMin = _random.Next(60) },
-        UnflushedBytesMax = _random.Next(2) == 0 ? Limits.UnflushedBytesMax : _random.Next(1_024, 65_536),
+        UnpacedBytesMax = _random.Next(2) == 0 ? Limits.UnflushedBytesMax : _random.Next(1_024, 65_536),
         Merging = new MergeBounds(PacksMin: _random.Next(2, 4), HoleBytesMin: _random.Next(1, 8_192)),
         Time = new ManualTime(),
     };
