@@ -58,6 +58,7 @@ internal static class DurableBeside
     {
         foreach (TimeSpan pause in Pauses)
         {
+            await CalmDisk.AwaitAsync(options.Directory);
             await MeasureAsync(options, what, topics, pause, write);
         }
     }

@@ -21,9 +21,6 @@ internal static class SustainedPath
 
     private const string Mode = "[no fsync until the end]";
 
-    /// <summary>The disk rests for this share of a run's time before each: the host of a virtual disk goes on writing what the run before left.</summary>
-    private const int RestShare = 3;
-
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(3);
 
     public static async Task MeasureAsync(BenchOptions options)
@@ -53,7 +50,7 @@ internal static class SustainedPath
                 for (int turn = 0; turn < contenders.Length; turn++)
                 {
                     int i = ContenderAt(run, turn, contenders.Length);
-                    await Task.Delay(options.Time / RestShare);
+                    await CalmDisk.AwaitAsync(options.Directory);
 
                     // The floor has one writer.
                     results[i].Add(await RunAsync(options, contenders[i], i == 0 ? 1 : writers));
