@@ -37,6 +37,10 @@ internal static partial class InterleavedReads
     {
         await using LogEngine kept = await FillAsync(new LogOptions { Directory = Path.Combine(directory, "kept"), Fsync = FsyncSchedule.NoFsync }, turnBytes);
         await using LogEngine packed = await FillAsync(new LogOptions { Directory = Path.Combine(directory, "packed"), Fsync = FsyncSchedule.SyncEach }, turnBytes);
+
+        // An opened store goes on packing its full journal files, and deletes some of them.
+        ProcessWrites.AwaitQuiet(ProcessWrites.Quiet);
+        await CalmDisk.AwaitAsync(directory);
         foreach (bool isCold in OperatingSystem.IsLinux() ? [true, false] : (bool[])[false])
         {
             (double Kept, double Packed)[] rates = [.. Enumerable.Range(0, runs).Select(_ => (Rate(kept, isCold), Rate(packed, isCold)))];
@@ -62,7 +66,7 @@ internal static partial class InterleavedReads
         }
     }
 
-    /// <summary>Returns the store opened anew, so that none of its files is still on its way into history.</summary>
+    /// <summary>Returns the store opened anew, as a node finds it after a restart.</summary>
     private static async Task<LogEngine> FillAsync(LogOptions log, int turnBytes)
     {
         await using (LogEngine engine = await LogEngine.OpenAsync(log))

@@ -21,8 +21,6 @@ internal static class SustainedPath
 
     private const string Mode = "[no fsync until the end]";
 
-    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(3);
-
     public static async Task MeasureAsync(BenchOptions options)
     {
         if (options.What == Idle)
@@ -77,7 +75,8 @@ internal static class SustainedPath
     private static async Task<SustainedResult> RunAsync(BenchOptions options, Contender contender, int writers)
     {
         DirectoryInfo directory = Directory.CreateDirectory(Path.Combine(options.Directory, Guid.NewGuid().ToString("N")));
-        SustainedResult result = await new SustainedRun(contender, writers, options.Time, options.What == Idle ? options.Steady : Quiet, directory.FullName).RunAsync();
+        TimeSpan quiet = options.What == Idle ? options.Steady : ProcessWrites.Quiet;
+        SustainedResult result = await new SustainedRun(contender, writers, options.Time, quiet, directory.FullName).RunAsync();
         directory.Delete(recursive: true);
         return result;
     }

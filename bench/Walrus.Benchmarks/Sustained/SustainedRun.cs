@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Text.Json;
 using Walrus.Benchmarks.Broker;
 
@@ -20,15 +19,12 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
 
     private const int Sizes = 4_096;
 
-    /// <summary>How much longer than <see cref="Quiet"/> a run waits for a process that goes on writing.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     /// <summary>The last flush may have all of the page cache to write.</summary>
     private static readonly TimeSpan FlushPatience = TimeSpan.FromMinutes(10);
 
     /// <summary>Runs it in another process, which calls <see cref="RunHere"/>.</summary>
     public async Task<SustainedResult> RunAsync() =>
-        JsonSerializer.Deserialize<SustainedResult>(await OwnProgram.RunAsync([Command, JsonSerializer.Serialize(this)], Time + FlushPatience + Quiet + Patience));
+        JsonSerializer.Deserialize<SustainedResult>(await OwnProgram.RunAsync([Command, JsonSerializer.Serialize(this)], Time + FlushPatience + Quiet + ProcessWrites.Patience));
 
     public static int RunHere(string run)
     {
@@ -38,7 +34,7 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
 
     private SustainedResult Measure()
     {
-        long writtenBefore = WrittenBytes();
+        long writtenBefore = ProcessWrites.Bytes();
         TimeSpan processorBefore = Environment.CpuUsage.TotalTime;
         string name;
         long entries;
@@ -51,10 +47,12 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
             (entries, bytes) = Load(log, Writers, Time, started);
             log.Flush();
             took = Stopwatch.GetElapsedTime(started);
-            AwaitQuiet(Quiet);
+
+            // Packing and merging belong to what an entry costs.
+            ProcessWrites.AwaitQuiet(Quiet);
         }
 
-        double written = WrittenBytes() - writtenBefore;
+        double written = ProcessWrites.Bytes() - writtenBefore;
         TimeSpan processor = Environment.CpuUsage.TotalTime - processorBefore;
         return new SustainedResult(name, entries / took.TotalSeconds, bytes / took.TotalSeconds, written / bytes, processor.TotalSeconds / (bytes / 1e9));
     }
@@ -98,29 +96,6 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
         }
 
         return (entries, bytes);
-    }
-
-    /// <summary>Waits until nothing more is written: packing and merging belong to what an entry costs.</summary>
-    private static void AwaitQuiet(TimeSpan quiet)
-    {
-        long began = Stopwatch.GetTimestamp();
-        long changed = began;
-        long written = WrittenBytes();
-        while (Stopwatch.GetElapsedTime(changed) < quiet && Stopwatch.GetElapsedTime(began) < quiet + Patience)
-        {
-            Thread.Sleep(100);
-            long now = WrittenBytes();
-            changed = now == written ? changed : Stopwatch.GetTimestamp();
-            written = now;
-        }
-    }
-
-    private static long WrittenBytes()
-    {
-        const string Field = "write_bytes: ";
-        return File.Exists("/proc/self/io")
-            ? long.Parse(File.ReadLines("/proc/self/io").First(static line => line.StartsWith(Field, StringComparison.Ordinal))[Field.Length..], CultureInfo.InvariantCulture)
-            : 0;
     }
 }
 
