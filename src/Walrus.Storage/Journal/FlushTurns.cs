@@ -9,6 +9,7 @@ internal sealed class FlushTurns
     private readonly object _gate = new();
     private long _begun;
     private long _succeeded;
+    private int _waiters;
     private bool _isRunning;
 
     /// <summary>True when the caller is to flush now; <see cref="End"/> follows. False when a flush that began after this call has succeeded.</summary>
@@ -26,7 +27,7 @@ internal sealed class FlushTurns
                     return true;
                 }
 
-                _ = Monitor.Wait(_gate);
+                AwaitEnd();
             }
 
             return false;
@@ -40,7 +41,12 @@ internal sealed class FlushTurns
         {
             _isRunning = false;
             _succeeded = hasSucceeded ? _begun : _succeeded;
-            Monitor.PulseAll(_gate);
+
+            // A pulse calls into the runtime, and a lone durable append would wait for that.
+            if (_waiters > 0)
+            {
+                Monitor.PulseAll(_gate);
+            }
         }
     }
 
@@ -52,8 +58,15 @@ internal sealed class FlushTurns
             long running = _begun;
             while (_isRunning && _begun == running)
             {
-                _ = Monitor.Wait(_gate);
+                AwaitEnd();
             }
         }
+    }
+
+    private void AwaitEnd()
+    {
+        _waiters++;
+        _ = Monitor.Wait(_gate);
+        _waiters--;
     }
 }
