@@ -61,7 +61,7 @@ internal static class SustainedPath
                 double payload = Median(each, static result => result.PayloadPerSecond);
                 Console.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{writers} writers  {each[0].Name,-28} {Median(each, static result => result.EntriesPerSecond),11:N0} entries/s {payload / 1e6,7:N0} MB/s {payload / floor,6:P0} of the first line  {Median(each, static result => result.WrittenPerByte),5:N2} written for each byte  {Median(each, static result => result.ProcessorPerGigabyte),5:N2} s of processor for a GB  runs: {Rates(each)} MB/s"));
+                    $"{writers} writers  {each[0].Name,-28} {Median(each, static result => result.EntriesPerSecond),11:N0} entries/s {payload / 1e6,7:N0} MB/s {payload / floor,6:P0} of the first line  {Median(each, static result => result.WrittenPerByte),5:N2} written for each byte  {Median(each, static result => result.ProcessorPerGigabyte),5:N2} s of processor for a GB  {Median(each, static result => result.LastFlush.TotalMilliseconds),6:N0} ms for the last flush  runs: {Rates(each)} MB/s"));
             }
         }
     }

@@ -39,12 +39,14 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
         string name;
         long entries;
         long bytes;
+        TimeSpan loaded;
         TimeSpan took;
         using (ILogUnderLoad log = Open())
         {
             name = log.Name;
             long started = Stopwatch.GetTimestamp();
             (entries, bytes) = Load(log, Writers, Time, started);
+            loaded = Stopwatch.GetElapsedTime(started);
             log.Flush();
             took = Stopwatch.GetElapsedTime(started);
 
@@ -54,7 +56,7 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
 
         double written = ProcessWrites.Bytes() - writtenBefore;
         TimeSpan processor = Environment.CpuUsage.TotalTime - processorBefore;
-        return new SustainedResult(name, entries / took.TotalSeconds, bytes / took.TotalSeconds, written / bytes, processor.TotalSeconds / (bytes / 1e9));
+        return new SustainedResult(name, entries / took.TotalSeconds, bytes / took.TotalSeconds, written / bytes, processor.TotalSeconds / (bytes / 1e9), took - loaded);
     }
 
     private ILogUnderLoad Open() => Contender switch
@@ -111,4 +113,5 @@ internal enum Contender
 }
 
 /// <summary>What a <see cref="SustainedRun"/> has measured.</summary>
-internal readonly record struct SustainedResult(string Name, double EntriesPerSecond, double PayloadPerSecond, double WrittenPerByte, double ProcessorPerGigabyte);
+internal readonly record struct SustainedResult(
+    string Name, double EntriesPerSecond, double PayloadPerSecond, double WrittenPerByte, double ProcessorPerGigabyte, TimeSpan LastFlush);
