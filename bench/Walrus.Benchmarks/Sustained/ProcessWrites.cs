@@ -21,7 +21,8 @@ internal static class ProcessWrites
             ? long.Parse(File.ReadLines(Counts).First(static line => line.StartsWith(Field, StringComparison.Ordinal))[Field.Length..], CultureInfo.InvariantCulture)
             : 0;
 
-    /// <summary>Waits until nothing has been written for <paramref name="quiet"/>.</summary>
+    /// <summary>Waits until nothing has been written for <paramref name="quiet"/>, or gives up <see cref="Patience"/> later.</summary>
+    /// <remarks>It polls, because the kernel signals no change of its count.</remarks>
     public static void AwaitQuiet(TimeSpan quiet)
     {
         long began = Stopwatch.GetTimestamp();
