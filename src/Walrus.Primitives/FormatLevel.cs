@@ -11,8 +11,14 @@ public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
     /// <summary>The formats of commit 5ac2a0a, whose nodes do not tell their level.</summary>
     public static FormatLevel First => default;
 
+    /// <summary>The formats of commit 20a7ae65.</summary>
+    public static FormatLevel One => new(1);
+
+    /// <summary>The formats that follow those of commit 20a7ae65.</summary>
+    public static FormatLevel Two => new(2);
+
     /// <summary>The newest that this build knows. New stores and new clusters begin here.</summary>
-    public static FormatLevel Newest => new(1);
+    public static FormatLevel Newest => Two;
 
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator <(FormatLevel left, FormatLevel right) => left.Value < right.Value;

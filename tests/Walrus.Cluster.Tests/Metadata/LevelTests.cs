@@ -54,6 +54,22 @@ public sealed class LevelTests
         scene.Chain(1).Last.Serial.ShouldBe(new SegmentSerial(5));
     }
 
+    [Fact]
+    public void RaiseLevel_FromOneToTwo_KeepsTopicIdsSegmentSerialsAndProducerIds()
+    {
+        Scene scene = Scene.Of(2, level: 1);
+        scene.Does(Create("a", On(1, 2), On(2)));
+        scene.Does(Complete(Partition(1), 1, 1, Life(1), 300, On(2, 1)));
+        ClusterMetadata before = scene.State;
+
+        scene.Does(new RaiseLevel(FormatLevel.Two, Home.Value));
+
+        ClusterMetadata after = SnapshotCodec.Read(scene.Snapshot()).ShouldNotBeNull();
+        (after.Level, after.Seed, after.NextProducer).ShouldBe((FormatLevel.Two, before.Seed, before.NextProducer));
+        after.Topics.Values.Select(topic => topic.Uuid).ShouldBe(before.Topics.Values.Select(topic => topic.Uuid));
+        after.Partitions().SelectMany(item => item.Partition.Segments).Select(segment => segment.Serial.Value).ShouldBe([1, 3, 2]);
+    }
+
     /// <summary>A proposer that has not heard of the level yet gives none.</summary>
     [Fact]
     public void CreateTopic_AtLevel1_HasTheIdThatCameWithItOrOneOfTheSeed()

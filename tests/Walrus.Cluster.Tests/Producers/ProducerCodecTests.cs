@@ -128,7 +128,7 @@ public sealed class ProducerCodecTests
     [Fact]
     public void Messages_WrittenAndRead_AreTheSame()
     {
-        foreach (FormatLevel level in new[] { FormatLevel.First, FormatLevel.Newest })
+        foreach (FormatLevel level in new[] { FormatLevel.First, FormatLevel.One })
         {
             ProducerAsk ask = new(Segment, new Offset(77)) { Level = level };
             ProducerAsk.TryDecode(ask.Encode(), out ProducerAsk asked).ShouldBeTrue();

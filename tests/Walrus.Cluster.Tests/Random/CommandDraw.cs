@@ -29,7 +29,7 @@ internal sealed class CommandDraw(System.Random random)
         22 or 23 => Advance(state),
         24 => AddPartitions(state),
         25 => ChangeAccess(state),
-        21 => new RaiseLevel(new FormatLevel(1), new Guid(random.Next(), 0, 0, new byte[8])),
+        21 => new RaiseLevel(new FormatLevel(random.Next(1, FormatLevel.Newest.Value + 1)), new Guid(random.Next(), 0, 0, new byte[8])),
         _ => new TrimSegments(AnyPartition(state), AnySegment(state, AnyPartition(state))),
     };
 

@@ -20,9 +20,10 @@ internal static class GoldenFrames
         (new FrameHeader(FrameKind.Cancel, Correlation: 3), []),
     ];
 
-    public static Introduction Hello => new(
-        new VersionRange(1, 1), PeerLane.Normal, new PeerIdentity(Cluster, new NodeId(1), new Incarnation(5), new PeerAddress("a.example", 6001)), new NodeId(2));
+    public static Introduction Hello => new(new VersionRange(1, 1), PeerLane.Normal, Identity(1, 5, "a.example", 6001), new NodeId(2));
 
-    public static Introduction Welcome => new(
-        new VersionRange(1, 1), PeerLane.Normal, new PeerIdentity(Cluster, new NodeId(2), new Incarnation(9), new PeerAddress("10.0.0.2", 6002)), new NodeId(1));
+    public static Introduction Welcome => new(new VersionRange(1, 1), PeerLane.Normal, Identity(2, 9, "10.0.0.2", 6002), new NodeId(1));
+
+    private static PeerIdentity Identity(long node, long incarnation, string host, int port) =>
+        new(Cluster, new NodeId(node), new Incarnation(incarnation), new PeerAddress(host, port)) { Level = FormatLevel.One };
 }

@@ -5,12 +5,14 @@ namespace Walrus.Cluster;
 /// </summary>
 public static class CommandLevels
 {
-    private static readonly FormatLevel One = new(1);
-
     /// <summary>The level from which all nodes read <paramref name="command"/>.</summary>
-    public static FormatLevel LevelOf(MetadataCommand command) => command is AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment or CompleteSeal { Holes: > 0 } or CompleteSeal { Spare: not null } or CreateTopic { Starts.IsEmpty: false } || Keeps(command) || HasNewName(command) || WithoutFacts(command) is not null
-        ? One
-        : FormatLevel.First;
+    public static FormatLevel LevelOf(MetadataCommand command) => command switch
+    {
+        AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment => FormatLevel.One,
+        CompleteSeal { Holes: > 0 } or CompleteSeal { Spare: not null } or CreateTopic { Starts.IsEmpty: false } => FormatLevel.One,
+        _ when Keeps(command) || HasNewName(command) || WithoutFacts(command) is not null => FormatLevel.One,
+        _ => FormatLevel.First,
+    };
 
     /// <summary>
     /// <paramref name="command"/> as a cluster at <paramref name="level"/> may have it: without facts that the level does not keep. Null when nothing is left

@@ -13,11 +13,15 @@ internal static class LevelTransition
             : MetadataTransition.Done(Raise(state, command.Level, command.Seed), answer with { Outcome = MetadataOutcome.Done }, new LevelRaised(command.Level));
     }
 
+    /// <summary>Runs the migration of each level that <paramref name="state"/> has not reached yet, exactly once.</summary>
+    public static ClusterMetadata Raise(ClusterMetadata state, FormatLevel level, Guid seed) =>
+        (state.Level < FormatLevel.One ? AssignIds(state, seed) : state) with { Level = level };
+
     /// <summary>
     /// From level 1 on topics have an id among those of all clusters, and segments one of their own: those that are there get them in order. What else their
     /// records lack stays unknown. Producer ids go on at a random place, above all that were given out.
     /// </summary>
-    public static ClusterMetadata Raise(ClusterMetadata state, FormatLevel level, Guid seed)
+    private static ClusterMetadata AssignIds(ClusterMetadata state, Guid seed)
     {
         SegmentSerial next = SegmentSerial.First;
         ImmutableSortedDictionary<TopicId, TopicMetadata>.Builder topics = state.Topics.ToBuilder();
@@ -37,7 +41,6 @@ internal static class LevelTransition
         ProducerId producer = ClusterSeed.FirstProducer(seed);
         return state with
         {
-            Level = level,
             Seed = seed,
             Topics = topics.ToImmutable(),
             NextSerial = next,
