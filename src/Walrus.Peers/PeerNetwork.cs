@@ -160,6 +160,9 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         _context.Live.Close(LinkEndReason.BelowLevel, connection => below.Contains(connection.Peer.Node));
     }
 
+    /// <summary>Uses the cluster secret in later handshakes. If it is required, closes the connections that were opened without it.</summary>
+    public void Authenticate(PeerAuthentication authentication) => _context.Authenticate(authentication);
+
     /// <summary>
     /// Serves a connection that a listener accepted (<see cref="PeerListener"/>). The task ends when the connection may be
     /// disposed, and never fails.

@@ -13,6 +13,10 @@ namespace Walrus.Peers;
 /// <param name="context">What it shares with the others.</param>
 internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer, PeerLane lane, PeerContext context) : IDisposable
 {
+    /// <summary>Guests are not authenticated, so they cannot make this node buffer a full-size frame.</summary>
+    private const int GuestFrameBytesMax = 16 * 1024;
+
+    private readonly int _frameBytesMax = Math.Min(context.Options.FrameBytesMax, peer.Node.IsNone ? GuestFrameBytesMax : int.MaxValue);
     private readonly Liveness _liveness = Liveness.Of(context.Options, lane);
     private readonly CancellationTokenSource _closed = new();
     private readonly TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,6 +30,9 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     public PeerIdentity Peer => peer;
 
     public PeerLane Lane => lane;
+
+    /// <summary>True if both sides proved the cluster secret in the handshake.</summary>
+    public bool IsAuthenticated { get; init; }
 
     /// <summary>What is to be sent.</summary>
     public SendQueue Queue { get; } = new(Limits.PeerSendQueueFramesMax, context.Options.SendQueueBytes);
@@ -209,7 +216,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         int frames = 0;
         long bytes = buffer.Length;
         FrameStatus status;
-        while ((status = FrameCodec.TryRead(ref buffer, context.Options.FrameBytesMax, out Frame frame)) == FrameStatus.Frame)
+        while ((status = FrameCodec.TryRead(ref buffer, _frameBytesMax, out Frame frame)) == FrameStatus.Frame)
         {
             frames++;
             LinkEndReason end = frame.Header.Kind == FrameKind.Ping ? LinkEndReason.None : await TakeAsync(frame);

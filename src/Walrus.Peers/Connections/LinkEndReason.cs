@@ -59,6 +59,9 @@ public enum LinkEndReason
 
     /// <summary>The cluster was raised to a level that the peer's build does not know.</summary>
     BelowLevel,
+
+    /// <summary>The cluster secret became required, and the connection was opened without it.</summary>
+    Unauthenticated,
 }
 
 /// <summary>Which ends of a connection mean that the other side broke the protocol.</summary>

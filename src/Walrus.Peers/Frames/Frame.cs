@@ -32,6 +32,12 @@ internal enum FrameKind : byte
     /// <summary>Still there; no answer.</summary>
     Ping = 4,
 
+    /// <summary>The server's response to a hello with a nonce: its own nonce and its proof of the cluster secret.</summary>
+    Challenge = 5,
+
+    /// <summary>The client's proof of the cluster secret.</summary>
+    Proof = 6,
+
     /// <summary>A one-way message.</summary>
     Message = 16,
 

@@ -129,5 +129,5 @@ internal static class FrameCodec
     }
 
     private static bool IsKnown(FrameKind kind) =>
-        kind is (>= FrameKind.Hello and <= FrameKind.Ping) or (>= FrameKind.Message and <= FrameKind.Refusal);
+        kind is (>= FrameKind.Hello and <= FrameKind.Proof) or (>= FrameKind.Message and <= FrameKind.Refusal);
 }

@@ -33,15 +33,16 @@ internal sealed partial class CallerHandshake(ConnectionContext connection, Peer
         {
             await open.WaitAsync(either.Token);
             Transport = await PeerTls.AcceptAsync(context.Options.Tls, connection, either.Token);
-            Verdict received = await HandshakeIo.ReceiveAsync(Transport.Pipes.Input, FrameKind.Hello, either.Token);
-            Verdict verdict = received.Other is null ? received : Judge(received.Other);
+            HandshakeFrame first = await HandshakeIo.ReceiveAsync(Transport.Pipes.Input, either.Token);
+            Verdict received = first.ReadIntroduction(FrameKind.Hello);
+            Verdict verdict = received.Other is null ? received : await AdmitAsync(received.Other, first.Payload, either.Token);
             if (verdict.Other is not { } hello)
             {
                 return await RejectAsync(verdict, either.Token);
             }
 
             Introduction welcome = new(new VersionRange(verdict.Version, verdict.Version), hello.Lane, context.Options.Identity, hello.Identity.Node);
-            await HandshakeIo.IntroduceAsync(Transport.Pipes.Output, FrameKind.Welcome, welcome, either.Token);
+            await HandshakeIo.SendAsync(Transport.Pipes.Output, FrameKind.Welcome, IntroductionCodec.Write(welcome), either.Token);
             return verdict;
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
@@ -56,16 +57,36 @@ internal sealed partial class CallerHandshake(ConnectionContext connection, Peer
 
     public ValueTask DisposeAsync() => Transport.DisposeAsync();
 
-    private Verdict Judge(Introduction hello)
+    /// <summary>Authenticates first: the roster must not record an incarnation or address that a stranger claims.</summary>
+    private async ValueTask<Verdict> AdmitAsync(Introduction hello, byte[] payload, CancellationToken cancellationToken)
     {
         if (context.Options.TakesOnlyGuests && !hello.IsGuest)
         {
             return Verdict.Refuse(HandshakeRefusal.Stopping, "the node is not in a cluster yet");
         }
 
-        return PeerTls.Names(context.Options.Tls, Transport.Certificate, hello.Identity.Node)
-            ? context.Roster.Admit(hello, context.Live.IsConnected)
-            : Verdict.Refuse(HandshakeRefusal.Certificate, $"the certificate '{Transport.Certificate?.Subject}' is not for {PeerTls.NameOf(hello.Identity.Node)}");
+        NodeId node = hello.Identity.Node;
+        if (!PeerTls.Names(context.Options.Tls, Transport.Certificate, node))
+        {
+            return Verdict.Refuse(
+                HandshakeRefusal.Certificate, $"the certificate '{Transport.Certificate?.Subject}' is not for {PeerTls.NameOf(node)}");
+        }
+
+        PeerAuthentication? authentication = hello.IsGuest ? null : context.Authentication;
+        if (authentication is null || hello.Nonce is null || hello.Identity.Cluster != context.Options.Identity.Cluster)
+        {
+            return authentication is { IsRequired: true }
+                ? context.Roster.RejectUnauthenticated(hello)
+                : context.Roster.Admit(hello, context.Live.IsConnected);
+        }
+
+        MembershipProof proof = new(authentication.Secret, payload);
+        byte[] challenge = proof.Challenge(MembershipProof.NewNonce());
+        await HandshakeIo.SendAsync(Transport.Pipes.Output, FrameKind.Challenge, challenge, cancellationToken);
+        HandshakeFrame response = await HandshakeIo.ReceiveAsync(Transport.Pipes.Input, cancellationToken);
+        return response.Header.Kind == FrameKind.Proof && proof.Verify(challenge, response.Payload)
+            ? context.Roster.Admit(hello, context.Live.IsConnected) with { IsAuthenticated = true }
+            : response.Failure ?? Verdict.Unauthenticated(node);
     }
 
     /// <summary>Refuses. A caller that is silent or speaks another protocol would not understand the reason, so its connection is only closed.</summary>

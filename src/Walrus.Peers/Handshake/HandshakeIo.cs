@@ -3,23 +3,18 @@ using System.IO.Pipelines;
 
 namespace Walrus.Peers;
 
-/// <summary>
-/// Carries introductions over a connection. What they mean is judged elsewhere (<see cref="PeerRoster"/>); nothing here waits longer than its token allows.
-/// </summary>
+/// <summary>Sends and receives the frames of a handshake.</summary>
 internal static class HandshakeIo
 {
-    /// <summary>Sends a hello or a welcome.</summary>
-    public static ValueTask<FlushResult> IntroduceAsync(PipeWriter output, FrameKind kind, Introduction introduction, CancellationToken cancellationToken) =>
-        SendAsync(output, new FrameHeader(kind), IntroductionCodec.Write(introduction), cancellationToken);
+    public static ValueTask<FlushResult> SendAsync(PipeWriter output, FrameKind kind, byte[] payload, CancellationToken cancellationToken) =>
+        SendAsync(output, new FrameHeader(kind), payload, cancellationToken);
 
-    /// <summary>Sends a rejection.</summary>
     public static ValueTask<FlushResult> RejectAsync(PipeWriter output, Verdict verdict, CancellationToken cancellationToken) =>
         SendAsync(output, new FrameHeader(FrameKind.Reject, Code: (ushort)verdict.Refusal), RefusalText.Write(verdict.Text), cancellationToken);
 
-    /// <summary>Receives the other side's <paramref name="expected"/> frame, or what came instead. What follows it stays in the pipe.</summary>
-    /// <exception cref="OperationCanceledException">It took too long.</exception>
+    /// <summary>Receives one frame. Bytes after it stay in the pipe.</summary>
     /// <exception cref="IOException">The connection broke.</exception>
-    public static async ValueTask<Verdict> ReceiveAsync(PipeReader input, FrameKind expected, CancellationToken cancellationToken)
+    public static async ValueTask<HandshakeFrame> ReceiveAsync(PipeReader input, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -32,39 +27,52 @@ internal static class HandshakeIo
                 continue;
             }
 
-            Verdict result = status switch
+            Verdict? failure = status switch
             {
-                FrameStatus.Frame => Read(frame, expected),
+                FrameStatus.Frame => null,
                 FrameStatus.NeedMore when buffer.IsEmpty => new Verdict(HandshakeRefusal.Unreachable, "the other side closed the connection"),
                 _ => Verdict.Refuse(HandshakeRefusal.NoPeer, $"the other side does not speak the peer protocol ({status})"),
             };
+            HandshakeFrame result = failure is null ? new(frame.Header, frame.Payload.ToArray(), null) : new(default, [], failure);
             input.AdvanceTo(buffer.Start);
             return result;
         }
     }
 
-    private static Verdict Read(Frame frame, FrameKind expected)
-    {
-        if (frame.Header.Kind == FrameKind.Reject && expected == FrameKind.Welcome && frame.Header.Code != 0)
-        {
-            return new Verdict((HandshakeRefusal)frame.Header.Code, RefusalText.Read(frame.Payload));
-        }
-
-        if (frame.Header.Kind != expected)
-        {
-            return Verdict.Refuse(HandshakeRefusal.NoPeer, $"{frame.Header.Kind} came instead of {expected}");
-        }
-
-        return IntroductionCodec.TryRead(frame.Payload, out Introduction? introduction)
-            ? new Verdict(HandshakeRefusal.None, "", Other: introduction)
-            : Verdict.Refuse(HandshakeRefusal.Malformed, "the introduction is invalid");
-    }
-
-    private static ValueTask<FlushResult> SendAsync(PipeWriter output, FrameHeader header, PeerPayload payload, CancellationToken cancellationToken)
+    private static ValueTask<FlushResult> SendAsync(
+        PipeWriter output, FrameHeader header, PeerPayload payload, CancellationToken cancellationToken)
     {
         int bytes = FrameCodec.HeaderBytes + payload.Length;
         FrameCodec.Write(output.GetSpan(bytes), header, payload);
         output.Advance(bytes);
         return output.FlushAsync(cancellationToken);
+    }
+}
+
+/// <summary>A received handshake frame, or the reason why none arrived.</summary>
+internal readonly record struct HandshakeFrame(FrameHeader Header, byte[] Payload, Verdict? Failure)
+{
+    /// <summary>Decodes the frame as a hello or a welcome. A server may send a rejection instead of its welcome.</summary>
+    public Verdict ReadIntroduction(FrameKind expected)
+    {
+        if (Failure is { } failure)
+        {
+            return failure;
+        }
+
+        ReadOnlySequence<byte> payload = new(Payload);
+        if (Header.Kind == FrameKind.Reject && expected == FrameKind.Welcome && Header.Code != 0)
+        {
+            return new Verdict((HandshakeRefusal)Header.Code, RefusalText.Read(payload));
+        }
+
+        if (Header.Kind != expected)
+        {
+            return Verdict.Refuse(HandshakeRefusal.NoPeer, $"{Header.Kind} came instead of {expected}");
+        }
+
+        return IntroductionCodec.TryRead(payload, out Introduction? introduction)
+            ? new Verdict(HandshakeRefusal.None, "", Other: introduction)
+            : Verdict.Refuse(HandshakeRefusal.Malformed, "the introduction is invalid");
     }
 }

@@ -45,6 +45,9 @@ public enum HandshakeRefusal
     /// <summary>Its build does not know the level that the cluster has been raised to.</summary>
     Level = 13,
 
+    /// <summary>The peer did not prove that it has the cluster secret.</summary>
+    Unauthenticated = 14,
+
     /// <summary>The handshake took too long. Not sent.</summary>
     TimedOut = 100,
 

@@ -9,6 +9,9 @@ internal sealed record Introduction(VersionRange Versions, PeerLane Lane, PeerId
 {
     /// <summary>A node without an id, which wants to become a member.</summary>
     public bool IsGuest => Identity.Node.IsNone;
+
+    /// <summary>Set in the hello of a node that has the cluster secret. It starts a <see cref="MembershipProof"/>.</summary>
+    public Guid? Nonce { get; init; }
 }
 
 /// <summary>The protocol versions that a node speaks, both ends included. Two nodes talk in the highest that both speak.</summary>

@@ -7,6 +7,7 @@ namespace Walrus.Peers;
 /// An introduction as the payload of a hello or welcome frame; little-endian:
 /// <code>
 /// u16 version min | u16 version max | u8 lane | u8 0 | 16 cluster id | i64 node | i64 incarnation | i64 expected node | u16 port | u8 n | n host (ASCII) | u16 level
+/// | 16 nonce (optional)
 /// </code>
 /// What follows is ignored: later versions add there, and are still understood well enough to be refused by name. Commit 5ac2a0a ends before the level, which
 /// then is the first.
@@ -20,7 +21,7 @@ internal static class IntroductionCodec
     {
         PeerIdentity identity = introduction.Identity;
         byte[] host = Encoding.ASCII.GetBytes(identity.Advertised.Host);
-        byte[] bytes = new byte[HostAt + host.Length + sizeof(ushort)];
+        byte[] bytes = new byte[HostAt + host.Length + sizeof(ushort) + (introduction.Nonce is null ? 0 : MembershipProof.NonceBytes)];
         SpanWriter writer = new(bytes);
         writer.UInt16(introduction.Versions.Min);
         writer.UInt16(introduction.Versions.Max);
@@ -34,6 +35,11 @@ internal static class IntroductionCodec
         writer.Byte((byte)host.Length);
         writer.Bytes(host);
         writer.UInt16((ushort)identity.Level.Value);
+        if (introduction.Nonce is { } nonce)
+        {
+            writer.Guid(nonce);
+        }
+
         return bytes;
     }
 
@@ -52,6 +58,7 @@ internal static class IntroductionCodec
         int port = reader.UInt16();
         string host = Encoding.Latin1.GetString(reader.Bytes(reader.Byte()));
         FormatLevel level = reader.Remaining == 0 ? FormatLevel.First : new FormatLevel(reader.UInt16());
+        Guid? nonce = reader.Remaining >= MembershipProof.NonceBytes ? reader.Guid() : null;
         bool isNamed = node.Value > 0 && incarnation.Value > 0;
         bool isGuest = node.IsNone && incarnation.Value == 0;
         if (reader.IsFailed || lane > PeerLane.Bulk || reserved != 0 || !(isNamed || isGuest) || expected.Value < 0 || versions.Min > versions.Max
@@ -60,7 +67,8 @@ internal static class IntroductionCodec
             return false;
         }
 
-        introduction = new Introduction(versions, lane, new PeerIdentity(cluster, node, incarnation, advertised) { Level = level }, expected);
+        PeerIdentity identity = new(cluster, node, incarnation, advertised) { Level = level };
+        introduction = new Introduction(versions, lane, identity, expected) { Nonce = nonce };
         return true;
     }
 }

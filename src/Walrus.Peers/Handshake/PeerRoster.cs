@@ -23,6 +23,17 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
+    /// <summary>Rejects a hello without the cluster secret, naming the most likely cause. Records nothing about the sender.</summary>
+    public Verdict RejectUnauthenticated(Introduction hello)
+    {
+        lock (_gate)
+        {
+            return JudgeHello(hello, static _ => false) is { Refusal: HandshakeRefusal.Level or HandshakeRefusal.WrongCluster } cause
+                ? cause
+                : Verdict.Unauthenticated(hello.Identity.Node);
+        }
+    }
+
     /// <summary>Judges a welcome, as <see cref="Admit"/> does.</summary>
     public Verdict AdmitWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
     {
@@ -201,6 +212,13 @@ internal readonly record struct Verdict(HandshakeRefusal Refusal, string Text, b
 {
     /// <summary>The connection may be used.</summary>
     public bool IsAccepted => Refusal == HandshakeRefusal.None;
+
+    /// <summary>True if both sides proved the cluster secret.</summary>
+    public bool IsAuthenticated { get; init; }
+
+    public static Verdict Unauthenticated(NodeId node) => Refuse(
+        HandshakeRefusal.Unauthenticated,
+        $"node {node} did not prove the cluster secret; to replace that node, start it with an empty data directory and --join");
 
     public static Verdict Accept(ushort version) => new(HandshakeRefusal.None, "", Version: version);
 

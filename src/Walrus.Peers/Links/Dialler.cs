@@ -39,7 +39,10 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
             using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             transport = await PeerTls.DialAsync(context.Options.Tls, socket, expected, either.Token);
             verdict = await ShakeHandsAsync(transport.Pipes, expected, lane, either.Token);
-            return (verdict.Other is { } welcome ? new DialledConnection(socket, transport, welcome.Identity, lane, context) : null, verdict);
+            DialledConnection? connection = verdict.Other is { } welcome
+                ? new DialledConnection(socket, transport, welcome.Identity, lane, context) { IsAuthenticated = verdict.IsAuthenticated }
+                : null;
+            return (connection, verdict);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -65,20 +68,44 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
 
     private async Task<Verdict> ShakeHandsAsync(IDuplexPipe pipes, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
     {
-        Introduction hello = new(VersionRange.Ours, lane, context.Options.Identity, expected);
-        await HandshakeIo.IntroduceAsync(pipes.Output, FrameKind.Hello, hello, cancellationToken);
-        Verdict received = await HandshakeIo.ReceiveAsync(pipes.Input, FrameKind.Welcome, cancellationToken);
-        if (received.Other is not { } welcome)
-        {
-            return received;
-        }
-
-        Verdict verdict = context.Roster.AdmitWelcome(welcome, expected, context.Live.IsConnected);
-        if (!verdict.IsAccepted)
+        Verdict received = await ExchangeAsync(pipes, expected, lane, cancellationToken);
+        Verdict verdict = received.Other is { } welcome
+            ? context.Roster.AdmitWelcome(welcome, expected, context.Live.IsConnected) with { IsAuthenticated = received.IsAuthenticated }
+            : received;
+        if ((received.IsAccepted && !verdict.IsAccepted) || verdict is { IsOurs: true, Refusal: HandshakeRefusal.Unauthenticated })
         {
             await HandshakeIo.RejectAsync(pipes.Output, verdict, cancellationToken);
         }
 
         return verdict;
+    }
+
+    /// <summary>Sends the hello, responds to a challenge if there is one, and returns the server's welcome or rejection.</summary>
+    private async Task<Verdict> ExchangeAsync(IDuplexPipe pipes, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
+    {
+        PeerAuthentication? authentication = context.Authentication;
+        byte[] hello = IntroductionCodec.Write(new Introduction(VersionRange.Ours, lane, context.Options.Identity, expected)
+        {
+            Nonce = authentication is null ? null : MembershipProof.NewNonce(),
+        });
+        await HandshakeIo.SendAsync(pipes.Output, FrameKind.Hello, hello, cancellationToken);
+        HandshakeFrame frame = await HandshakeIo.ReceiveAsync(pipes.Input, cancellationToken);
+        if (authentication is null || frame.Header.Kind != FrameKind.Challenge)
+        {
+            // The three rejections make this node shut down, so they need the same trust as a welcome.
+            Verdict received = frame.ReadIntroduction(FrameKind.Welcome);
+            bool needsTrust = received.IsAccepted
+                || received.Refusal is HandshakeRefusal.Removed or HandshakeRefusal.StaleIncarnation or HandshakeRefusal.NodeTwice;
+            return needsTrust && authentication is { IsRequired: true } ? Verdict.Unauthenticated(expected) : received;
+        }
+
+        if (new MembershipProof(authentication.Secret, hello).Respond(frame.Payload) is not { } proof)
+        {
+            return Verdict.Unauthenticated(expected);
+        }
+
+        await HandshakeIo.SendAsync(pipes.Output, FrameKind.Proof, proof, cancellationToken);
+        frame = await HandshakeIo.ReceiveAsync(pipes.Input, cancellationToken);
+        return frame.ReadIntroduction(FrameKind.Welcome) with { IsAuthenticated = true };
     }
 }

@@ -153,7 +153,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
 
     private async Task ServeAsync(DialledConnection connection, PeerAddress address, bool isNewer)
     {
-        context.Live.Add(connection);
+        context.Register(connection);
         if (isNewer)
         {
             context.Live.Outdate(connection.Peer);

@@ -1,11 +1,10 @@
-using System.IO.Pipelines;
-
 namespace Walrus.Peers;
 
 /// <summary>The side that was called: gives what comes to the registered handlers, within bounds, and sends their answers back.</summary>
-internal sealed class AcceptedConnection(IDuplexPipe transport, Introduction hello, PeerContext context) : FrameConnection(transport, hello.Identity, hello.Lane, context)
+internal sealed class AcceptedConnection(SecuredTransport transport, Introduction hello, PeerContext context)
+    : FrameConnection(transport.Pipes, hello.Identity, hello.Lane, context)
 {
-    private readonly HandlerCalls _handlers = new(hello.Identity, context);
+    private readonly HandlerCalls _handlers = new(hello.Identity, transport.Certificate, context);
     private readonly Dictionary<ushort, ChannelInbox> _inboxes = []; // Only the reader uses it, and what comes after the reader.
     private readonly List<Task> _loops = [];
     private readonly CallTable _calls = new();

@@ -1,9 +1,10 @@
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
 /// <summary>Calls handlers, whose exceptions are counted, logged and turned into answers: no call of this class throws.</summary>
-internal sealed partial class HandlerCalls(PeerIdentity peer, PeerContext context)
+internal sealed partial class HandlerCalls(PeerIdentity peer, X509Certificate2? certificate, PeerContext context)
 {
     /// <summary>Gives a message to its handler.</summary>
     public async ValueTask TakeAsync(InboxItem item, CancellationToken closed)
@@ -92,7 +93,7 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, PeerContext contex
     }
 
     private PeerMessage Message(in FrameHeader header, PooledPayload payload) =>
-        new(peer, header.Channel, new MessageKind(header.Code), payload.Memory);
+        new(peer, header.Channel, new MessageKind(header.Code), payload.Memory) { Certificate = certificate };
 
     private void Failed(in FrameHeader header, Exception defect)
     {

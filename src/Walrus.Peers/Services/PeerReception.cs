@@ -38,7 +38,7 @@ internal sealed partial class PeerReception(PeerContext context, Action<PeerIden
             await using CallerHandshake handshake = new(connection, context);
             Verdict verdict = await (hasPlace ? handshake.ShakeHandsAsync(_open.Task, _closing.Token) : handshake.TurnAwayAsync(Places.IsClosed));
             isOrderly = verdict.Other is { } hello
-                ? ConnectionEnding.IsOrderly(await ServeAsync(handshake.Transport, hello, verdict.IsNewer))
+                ? ConnectionEnding.IsOrderly(await ServeAsync(handshake.Transport, hello, verdict))
                 : verdict.Refusal is not (HandshakeRefusal.TimedOut or HandshakeRefusal.Tls);
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
@@ -63,15 +63,15 @@ internal sealed partial class PeerReception(PeerContext context, Action<PeerIden
         }
     }
 
-    private async Task<LinkEndReason> ServeAsync(SecuredTransport transport, Introduction hello, bool isNewer)
+    private async Task<LinkEndReason> ServeAsync(SecuredTransport transport, Introduction hello, Verdict verdict)
     {
         if (!hello.IsGuest)
         {
-            onCaller(hello.Identity, isNewer);
+            onCaller(hello.Identity, verdict.IsNewer);
         }
 
-        using AcceptedConnection connection = new(transport.Pipes, hello, context);
-        context.Live.Add(connection); // Before the checks: a stop or a removal that they miss finds it here.
+        using AcceptedConnection connection = new(transport, hello, context) { IsAuthenticated = verdict.IsAuthenticated };
+        context.Register(connection); // Before the checks: a stop or a removal that they miss finds it here.
         context.Meter.Opened(isDialled: false, hello.Lane);
         LinkEndReason reason = LinkEndReason.Defect;
         try

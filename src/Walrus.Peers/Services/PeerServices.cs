@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Walrus.Peers;
 
@@ -112,4 +113,12 @@ public interface IPeerRequestHandler
 /// <param name="Channel">The number of the channel.</param>
 /// <param name="Kind">What it is about.</param>
 /// <param name="Payload">Its bytes.</param>
-public readonly record struct PeerMessage(PeerIdentity From, ushort Channel, MessageKind Kind, ReadOnlyMemory<byte> Payload);
+public readonly record struct PeerMessage(PeerIdentity From, ushort Channel, MessageKind Kind, ReadOnlyMemory<byte> Payload)
+{
+    /// <summary>The sender's trusted TLS certificate, or null without TLS. A guest's certificate may have any name.</summary>
+    public X509Certificate2? Certificate { get; init; }
+
+    /// <summary>True if <see cref="Certificate"/> was issued for <paramref name="node"/>.</summary>
+    public bool HasCertificateOf(NodeId node) =>
+        Certificate?.MatchesHostname(PeerTls.NameOf(node), allowWildcards: false, allowCommonName: false) == true;
+}

@@ -103,7 +103,7 @@ public sealed class FrameCodecTests
 
     [Theory]
     [InlineData(4, 0)]
-    [InlineData(4, 6)]
+    [InlineData(4, 7)]
     [InlineData(4, 37)]
     [InlineData(5, 1)]
     [InlineData(10, 1)]

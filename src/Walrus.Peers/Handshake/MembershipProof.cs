@@ -1,0 +1,35 @@
+using System.Security.Cryptography;
+
+namespace Walrus.Peers;
+
+/// <summary>
+/// Mutual challenge-response with the cluster secret (docs/formats/peer-frames.md). Both signatures cover the hello and a nonce of each
+/// side, so a recorded handshake cannot be replayed. Their labels differ, so one cannot be reflected as the other.
+/// </summary>
+/// <param name="secret">This node's secret.</param>
+/// <param name="hello">The payload of the hello frame as it was sent, including the client's nonce.</param>
+internal readonly struct MembershipProof(ClusterSecret secret, byte[] hello)
+{
+    public const int NonceBytes = 16;
+
+    public static Guid NewNonce() => new(RandomNumberGenerator.GetBytes(NonceBytes));
+
+    /// <summary>The payload of a challenge frame: the server's nonce, then its signature.</summary>
+    public byte[] Challenge(Guid nonce)
+    {
+        byte[] bytes = nonce.ToByteArray(bigEndian: true);
+        return [.. bytes, .. secret.Sign(ServerMessage(bytes))];
+    }
+
+    /// <summary>The payload of the client's proof frame. Null if the challenge was not signed with the secret.</summary>
+    public byte[]? Respond(ReadOnlySpan<byte> challenge) =>
+        challenge.Length > NonceBytes && secret.Verify(ServerMessage(challenge), challenge[NonceBytes..])
+            ? secret.Sign(ClientMessage(challenge))
+            : null;
+
+    public bool Verify(ReadOnlySpan<byte> challenge, ReadOnlySpan<byte> proof) => secret.Verify(ClientMessage(challenge), proof);
+
+    private byte[] ServerMessage(ReadOnlySpan<byte> challenge) => [.. "server"u8, .. challenge[..NonceBytes], .. hello];
+
+    private byte[] ClientMessage(ReadOnlySpan<byte> challenge) => [.. "client"u8, .. challenge[..NonceBytes], .. hello];
+}

@@ -1,0 +1,116 @@
+using System.Buffers;
+using System.Net.Sockets;
+using Walrus.Peers.Tests.Frames;
+
+namespace Walrus.Peers.Tests.Handshake;
+
+public sealed class AuthenticationTests
+{
+    private static readonly PeerAuthentication Required = new(ClusterSecret.Generate(), IsRequired: true);
+
+    private static readonly byte[] Hello = IntroductionCodec.Write(
+        new Introduction(VersionRange.Ours, PeerLane.Normal, TestNode.Options(9).Identity, new NodeId(1)) { Nonce = Guid.AllBitsSet });
+
+    [Fact]
+    public async Task Hello_WithoutTheSecret_IsRejectedAndDoesNotOutdateTheRealNode()
+    {
+        await using TestNode server = Start(1, Required);
+        await using TestNode member = Start(2, Required);
+        using RawPeer stranger = await RawPeer.ConnectAsync(server.Address);
+
+        await stranger.SendAsync(RawPeer.HelloOf(2, server.Id, incarnation: 99));
+
+        await ShouldBeRejectedAsync(stranger);
+        (await member.DialAsync(server)).IsConnected(PeerLane.Urgent).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task Proof_ReplayedOnAnotherConnection_IsRejected()
+    {
+        await using TestNode server = Start(1, Required);
+        using RawPeer first = await RawPeer.ConnectAsync(server.Address);
+        byte[] proof = Bytes.Of(new FrameHeader(FrameKind.Proof), new MembershipProof(Required.Secret, Hello).Respond(await GreetAsync(first))!);
+        await first.SendAsync(proof);
+        (await first.ReceiveAsync()).Header.Kind.ShouldBe(FrameKind.Welcome);
+
+        using RawPeer second = await RawPeer.ConnectAsync(server.Address);
+        await GreetAsync(second);
+        await second.SendAsync(proof);
+
+        await ShouldBeRejectedAsync(second);
+    }
+
+    [Fact]
+    public async Task Proof_ThatReflectsTheServersSignature_IsRejected()
+    {
+        await using TestNode server = Start(1, Required);
+        using RawPeer stranger = await RawPeer.ConnectAsync(server.Address);
+
+        await stranger.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Proof), (await GreetAsync(stranger))[MembershipProof.NonceBytes..]));
+
+        await ShouldBeRejectedAsync(stranger);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Server_WithAnotherSecretOrNone_IsRejectedByTheClient(bool hasSecret)
+    {
+        await using TestNode client = Start(1, Required);
+        await using TestNode server = Start(2, hasSecret ? Required with { Secret = ClusterSecret.Generate() } : null);
+
+        client.Network.SetPeer(server.Id, server.Address);
+
+        (await client.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.Unauthenticated);
+    }
+
+    [Fact]
+    public async Task Server_WithoutTheSecret_CannotTellANodeThatItWasRemoved()
+    {
+        await using TestNode client = Start(1, Required);
+        (Socket listener, PeerAddress address) = RawPeer.Listen();
+        using (listener)
+        {
+            client.Network.SetPeer(new NodeId(2), address);
+            using RawPeer stranger = await RawPeer.AcceptAsync(listener);
+            await stranger.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.Removed), "no"u8.ToArray()));
+
+            (await client.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.Unauthenticated);
+        }
+    }
+
+    [Fact]
+    public async Task Secret_ThatBecomesRequired_ClosesConnectionsWithoutIt()
+    {
+        await using TestNode server = Start(1, Required with { IsRequired = false });
+        await using TestNode stranger = Start(2, null);
+        await stranger.DialAsync(server);
+
+        server.Network.Authenticate(Required);
+
+        (await stranger.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeRefusal.Unauthenticated);
+    }
+
+    private static TestNode Start(int id, PeerAuthentication? authentication)
+    {
+        TestNode node = TestNode.OnSockets(TestNode.Options(id));
+        if (authentication is not null)
+        {
+            node.Network.Authenticate(authentication);
+        }
+
+        node.Network.Start();
+        return node;
+    }
+
+    private static async Task<byte[]> GreetAsync(RawPeer peer)
+    {
+        await peer.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Hello), Hello));
+        Frame challenge = await peer.ReceiveAsync();
+        challenge.Header.Kind.ShouldBe(FrameKind.Challenge);
+        return challenge.Payload.ToArray();
+    }
+
+    private static async Task ShouldBeRejectedAsync(RawPeer peer) =>
+        (await peer.ReceiveAsync()).Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeRefusal.Unauthenticated));
+}
