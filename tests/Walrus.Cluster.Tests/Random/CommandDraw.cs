@@ -1,3 +1,4 @@
+using Walrus.Peers;
 using Walrus.Security;
 using static Walrus.Cluster.Tests.Scene;
 
@@ -10,7 +11,7 @@ internal sealed class CommandDraw(System.Random random)
     private static readonly long[] Odd = [0, 1, 2, 127, 128, 1L << 40, Limits.MetadataNumberMax - 1, Limits.MetadataNumberMax];
 
     /// <summary>One command for <paramref name="state"/>.</summary>
-    public MetadataCommand Next(ClusterMetadata state) => random.Next(27) switch
+    public MetadataCommand Next(ClusterMetadata state) => random.Next(28) switch
     {
         0 => new FoundCluster(Chance(90) ? Home : new ClusterId(new Guid(7, 7, 7, new byte[8])), Configuration()),
         1 => new SetClusterConfiguration(Version(state.ConfigurationVersion), Configuration()),
@@ -29,6 +30,12 @@ internal sealed class CommandDraw(System.Random random)
         22 or 23 => Advance(state),
         24 => AddPartitions(state),
         25 => ChangeAccess(state),
+        27 => random.Next(3) switch
+        {
+            0 => new CreateSecret(ClusterSecret.From(random.GetItems<byte>([0, 7, 255], ClusterSecret.Length))!),
+            1 => new ConfirmSecret(AnyNode()),
+            _ => new SetListeners(AnyLife(state), new([.. Names.Take(random.Next(3)).Select(name => new AdvertisedListener(name, new(name, 1)))])),
+        },
         21 => new RaiseLevel(new FormatLevel(random.Next(1, FormatLevel.Newest.Value + 1)), new Guid(random.Next(), 0, 0, new byte[8])),
         _ => new TrimSegments(AnyPartition(state), AnySegment(state, AnyPartition(state))),
     };

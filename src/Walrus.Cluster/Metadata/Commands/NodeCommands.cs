@@ -1,3 +1,5 @@
+using Walrus.Peers;
+
 namespace Walrus.Cluster;
 
 /// <summary>
@@ -50,3 +52,14 @@ public sealed record DrainNode(NodeId Node, bool IsDraining) : MetadataCommand;
 /// True removes it even though segments need it: they stay under-replicated until repair, or are lost where it had the only copy.
 /// </param>
 public sealed record RemoveNode(NodeId Node, bool IsForced) : MetadataCommand;
+
+/// <summary>Replaces a node's named client listeners.</summary>
+/// <param name="Life">The node. An incarnation other than the registered one is rejected.</param>
+/// <param name="Listeners">All its named listeners.</param>
+public sealed record SetListeners(NodeLife Life, AdvertisedListeners Listeners) : MetadataCommand;
+
+/// <summary>Sets the cluster secret unless there is one. Each node that is registered at that moment must confirm it.</summary>
+public sealed record CreateSecret(ClusterSecret Secret) : MetadataCommand;
+
+/// <summary>Records that a node has durably stored the cluster secret.</summary>
+public sealed record ConfirmSecret(NodeId Node) : MetadataCommand;

@@ -8,6 +8,7 @@ public static class CommandLevels
     /// <summary>The level from which all nodes read <paramref name="command"/>.</summary>
     public static FormatLevel LevelOf(MetadataCommand command) => command switch
     {
+        CreateSecret or ConfirmSecret or SetListeners => FormatLevel.Two,
         AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment => FormatLevel.One,
         CompleteSeal { Holes: > 0 } or CompleteSeal { Spare: not null } or CreateTopic { Starts.IsEmpty: false } => FormatLevel.One,
         _ when Keeps(command) || HasNewName(command) || WithoutFacts(command) is not null => FormatLevel.One,

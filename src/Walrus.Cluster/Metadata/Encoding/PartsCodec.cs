@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
@@ -28,6 +29,25 @@ internal static class PartsCodec
     {
         from.Require(NodeAddress.TryCreate(from.Text(Limits.NodeHostCharsMax), from.Number(ushort.MaxValue), out NodeAddress address));
         return address;
+    }
+
+    public static MetadataWriter Write(this MetadataWriter into, AdvertisedListeners listeners) =>
+        into.List(listeners.Items, static (into, listener) => into.Text(listener.Name).Write(listener.Address));
+
+    public static AdvertisedListeners ReadListeners(this ref MetadataReader from)
+    {
+        AdvertisedListeners listeners = new(from.List(
+            AdvertisedListeners.CountMax,
+            static (ref from) => new AdvertisedListener(from.Text(AdvertisedListeners.NameCharsMax), from.ReadAddress())));
+        return from.Checked(listeners, listeners.IsValid);
+    }
+
+    public static MetadataWriter Write(this MetadataWriter into, ClusterSecret? secret) => into.Blob(secret is null ? [] : secret.Key);
+
+    public static ClusterSecret? ReadSecret(this ref MetadataReader from)
+    {
+        ReadOnlySpan<byte> key = from.Blob(ClusterSecret.Length);
+        return from.Checked(ClusterSecret.From(key), key.Length is 0 or ClusterSecret.Length);
     }
 
     public static string ReadNodeName(this ref MetadataReader from)

@@ -31,8 +31,13 @@ public static partial class SnapshotCodec
             state = state with { NextSerial = new SegmentSerial(from.Number()), NextProducer = new ProducerId(from.Number()) };
         }
 
+        if (state.Level >= FormatLevel.Two)
+        {
+            state = state with { Secret = from.ReadSecret() };
+        }
+
         Dictionary<ReplicaSet, ReplicaSet> sets = [];
-        ImmutableArray<NodeMetadata> nodes = from.List(Limits.ClusterNodesMax, ReadNode);
+        ImmutableArray<NodeMetadata> nodes = from.List(Limits.ClusterNodesMax, (ref from) => ReadNode(state.Level, ref from));
         ImmutableArray<TopicMetadata> topics = from.List(Limits.ClusterTopicsMax, (ref from) => ReadTopic(version, ref from, sets));
         from.Require(nodes.AscendBy(static node => node.Id) && topics.AscendBy(static topic => topic.Id));
         ProducerId nextProducer = from.IsAtEnd || version != First ? state.NextProducer : ReadNextProducer(ref from);
@@ -57,7 +62,7 @@ public static partial class SnapshotCodec
         return from.Checked(next, next > ClusterMetadata.Empty.NextProducer);
     }
 
-    private static NodeMetadata ReadNode(ref MetadataReader from)
+    private static NodeMetadata ReadNode(FormatLevel level, ref MetadataReader from)
     {
         NodeId id = new(from.Number());
         StoreId store = new(from.Guid());
@@ -73,6 +78,8 @@ public static partial class SnapshotCodec
             Name = from.ReadNodeName(),
             ClientAddress = from.ReadAddress(),
             PeerAddress = from.ReadAddress(),
+            Listeners = level >= FormatLevel.Two ? from.ReadListeners() : AdvertisedListeners.None,
+            LacksSecret = level >= FormatLevel.Two && from.Flag(),
         };
     }
 

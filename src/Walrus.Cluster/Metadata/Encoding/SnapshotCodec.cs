@@ -47,7 +47,12 @@ public static partial class SnapshotCodec
             writer.Number(state.NextProducer.Value);
         }
 
-        writer.List(state.Nodes.Values, Write);
+        if (state.Level >= FormatLevel.Two)
+        {
+            writer.Write(state.Secret);
+        }
+
+        writer.List(state.Nodes.Values, (into, node) => Write(into, node, state.Level));
         writer.List(state.Topics.Values, (into, topic) => Write(into, topic, isFirst));
 
         // Behind everything else, and only once there are users or grants.
@@ -81,14 +86,17 @@ public static partial class SnapshotCodec
         return ReadMagic(ref from) && from.Byte() >= Second && from.ReadLevel() is var level && !from.IsBroken ? level : FormatLevel.First;
     }
 
-    private static MetadataWriter Write(MetadataWriter into, NodeMetadata node) => into
-        .Number(node.Id.Value)
-        .Guid(node.Store.Value)
-        .Number(node.Incarnation.Value)
-        .Number((int)node.Status + (node.StoreNumber * StatusPlaces))
-        .Text(node.Name)
-        .Write(node.ClientAddress)
-        .Write(node.PeerAddress);
+    private static MetadataWriter Write(MetadataWriter into, NodeMetadata node, FormatLevel level)
+    {
+        into.Number(node.Id.Value)
+            .Guid(node.Store.Value)
+            .Number(node.Incarnation.Value)
+            .Number((int)node.Status + (node.StoreNumber * StatusPlaces))
+            .Text(node.Name)
+            .Write(node.ClientAddress)
+            .Write(node.PeerAddress);
+        return level >= FormatLevel.Two ? into.Write(node.Listeners).Flag(node.LacksSecret) : into;
+    }
 
     private static MetadataWriter Write(MetadataWriter into, TopicMetadata topic, bool isFirst)
     {

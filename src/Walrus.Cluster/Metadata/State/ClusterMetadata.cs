@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Peers;
 using Walrus.Security;
 
 namespace Walrus.Cluster;
@@ -59,6 +60,14 @@ public sealed record ClusterMetadata
 
     /// <summary>Which clients are served, and what each may do.</summary>
     public AccessTable Access { get; init; } = AccessTable.Empty;
+
+    /// <summary>The key with which peers prove their membership. Created once, at level 2.</summary>
+    public ClusterSecret? Secret { get; init; }
+
+    /// <summary>Null without a secret. The secret becomes required, permanently, once every member has stored it.</summary>
+    public PeerAuthentication? PeerAuthentication => Secret is null
+        ? null
+        : new PeerAuthentication(Secret, !Nodes.Values.Any(static node => node.LacksSecret && node.Status != NodeStatus.Removed));
 
     /// <summary>Segments of all topics together.</summary>
     public long SegmentCount { get; init; }

@@ -45,6 +45,12 @@ public sealed record NodeMetadata
     /// <summary>Where other nodes reach it.</summary>
     public required NodeAddress PeerAddress { get; init; }
 
+    /// <summary>Its client listeners other than <see cref="ClientAddress"/>. Stored from level 2.</summary>
+    public AdvertisedListeners Listeners { get; init; } = AdvertisedListeners.None;
+
+    /// <summary>True if the node is older than the cluster secret and has not confirmed yet that it stored it.</summary>
+    public bool LacksSecret { get; init; }
+
     /// <summary>The node as it is since its newest start.</summary>
     public NodeLife Life => new(Id, Incarnation);
 

@@ -14,6 +14,20 @@ internal static class NodeTransitions
         return node.Status != NodeStatus.Joining ? AlreadyApplied(state, node) : Change(state, node, NodeStatus.Alive, new NodeActivated(node.Id));
     }
 
+    public static MetadataTransition SetListeners(ClusterMetadata state, SetListeners command)
+    {
+        if (AssignmentRules.CheckLife(state, command.Life) is { } refusal)
+        {
+            return MetadataTransition.Unchanged(state, refusal);
+        }
+
+        NodeMetadata node = state.Nodes[command.Life.Node];
+        return !command.Listeners.IsValid ? MetadataTransition.Refused(state, MetadataRefusal.InvalidValue)
+            : node.Listeners == command.Listeners ? AlreadyApplied(state, node)
+            : MetadataTransition.Done(
+                state.With(node with { Listeners = command.Listeners }), new MetadataResult(MetadataOutcome.Done) { Node = node.Life });
+    }
+
     public static MetadataTransition Drain(ClusterMetadata state, DrainNode command)
     {
         if (AssignmentRules.CheckNode(state, command.Node) is { } refusal)

@@ -54,7 +54,11 @@ internal static class RegisterTransition
 
         // Without what it held it takes part only when it has caught up again; one that drains goes on draining.
         NodeStatus status = hasNewStore && known.Status == NodeStatus.Alive ? NodeStatus.Joining : known.Status;
-        NodeMetadata node = Describe(known.Id, status, hasNewStore ? known.StoreNumber + 1 : known.StoreNumber, command);
+        NodeMetadata node = Describe(known.Id, status, hasNewStore ? known.StoreNumber + 1 : known.StoreNumber, command) with
+        {
+            Listeners = known.Listeners,
+            LacksSecret = known.LacksSecret,
+        };
         if (node == known)
         {
             return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, known));
