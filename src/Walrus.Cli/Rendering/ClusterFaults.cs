@@ -11,12 +11,19 @@ internal static class ClusterFaults
     [
         .. cluster.Raft.Leader is null ? ["no leader is known: topics and settings cannot be changed, and nothing that fails is replaced"] : Array.Empty<string>(),
         .. cluster.Nodes.Where(IsSilent).Select(static node => Line($"node {node.Id} ({node.Name}) does not answer: start it again, or take it out with `node remove {node.Id}`")),
+        .. cluster.Nodes.Where(node => LacksVote(cluster, node)).Select(static node => Line(
+            $"node {node.Id} ({node.Name}) has no vote yet: let it catch up before you stop another node, or run `node remove {node.Id}`")),
         .. cluster.Nodes.Where(static node => node.Damaged > 0).Select(static node => Line($"node {node.Id} ({node.Name}) has {node.Damaged} damaged copies of segments, which are replaced while others have whole ones")),
         .. cluster.UnderReplicatedSegments > 0 ? [Line($"{cluster.UnderReplicatedSegments} of {cluster.Segments} segments have fewer copies than they should")] : Array.Empty<string>(),
     ];
 
     /// <summary>Whether a member does not answer.</summary>
     public static bool IsSilent(ClusterNodeDocument node) => !node.IsLive && node.Status is ("alive" or "draining");
+
+    /// <summary>A new or wiped node is a learner at first. Once all voter seats are taken, further nodes stay learners by design.</summary>
+    private static bool LacksVote(ClusterDocument cluster, ClusterNodeDocument node) =>
+        node is { RaftRole: not "voter", Status: "joining" or "alive" } && !IsSilent(node)
+        && cluster.Nodes.Count(static other => other is { RaftRole: "voter", Status: not "removed" }) < Limits.ClusterVotersMax;
 
     private static string Line(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

@@ -21,6 +21,7 @@ internal static class OperatorTables
             $"raft: {leader}, term {raft.Term}, voters {List(raft.Voters)}{learners}",
             $"{Quantity.Count(cluster.Topics)} topics, {Quantity.Count(cluster.Segments)} segments, under-replicated: {lacking}",
             .. LevelText.Reminder(cluster) is { } reminder ? [$"[yellow]{reminder.EscapeMarkup()}[/]"] : Array.Empty<string>(),
+            .. (cluster.Warnings ?? []).Select(static warning => $"[red]warning: {warning.EscapeMarkup()}[/]"),
             .. RepairLine(cluster.Repair),
             .. cluster.Nodes.Where(node => node is { IsLive: true, Lacking: > 0 }).Select(LackingLine),
         ];

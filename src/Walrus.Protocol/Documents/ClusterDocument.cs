@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary>The answer to CLUSTER, an extension: the cluster as the answering node knows it.</summary>
@@ -31,6 +33,10 @@ public sealed record ClusterDocument
     /// The level of the formats in force: builds that know less cannot be members. Null from a broker that has no levels.
     /// </summary>
     public int? Level { get; init; }
+
+    /// <summary>Risks that do not affect availability, each with its fix. Null, and absent from the JSON, if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
 }
 
 /// <summary>The Raft group that agrees on metadata.</summary>

@@ -35,7 +35,8 @@ public sealed class OperatorCommandTests
     {
         await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? Cluster : null };
 
-        const string Faults = "node 1 (node-1) has 1 damaged copies of segments, which are replaced while others have whole ones\n2 of 1060 segments have fewer copies than they should\n";
+        const string Faults = "node 3 (node-3) has no vote yet: let it catch up before you stop another node, or run `node remove 3`\n"
+            + "node 1 (node-1) has 1 damaged copies of segments, which are replaced while others have whole ones\n2 of 1060 segments have fewer copies than they should\n";
         (await Run(broker, "cluster", "status")).ShouldBe((4, """
             cluster 0f3a6f0e-1111-2222-3333-444455556666, as node 2 knows it
             raft: leader 1, term 4, voters 1, 2, learners 3
@@ -70,6 +71,32 @@ public sealed class OperatorCommandTests
         state = state.Replace("\"is_live\":false", "\"is_live\":true", StringComparison.Ordinal);
         (code, _, error) = await Run(broker, "cluster", "status");
         (code, error).ShouldBe((0, string.Empty));
+    }
+
+    [Theory]
+    [InlineData(2, "joining", "none", 4)]
+    [InlineData(2, "alive", "learner", 4)]
+    [InlineData(2, "alive", "voter", 0)]
+    [InlineData(Limits.ClusterVotersMax, "alive", "learner", 0)]
+    public async Task ClusterStatus_WhileAWipedNodeHasNoVote_ExitsWithFour_ButNotForAWarning(int voters, string status, string role, int code)
+    {
+        static string Node(int id, string status, string role) => $$"""
+            {"id":{{id}},"name":"a","status":"{{status}}","incarnation":3,"client_address":"a:1","peer_address":"a:2","is_live":true,
+             "segments_led":1,"replicas":1,"raft_role":"{{role}}"}
+            """;
+        string nodes = string.Join(',', Enumerable.Range(1, voters).Select(id => Node(id, "alive", "voter")).Append(Node(9, status, role)));
+        await using var broker = new FakeBroker
+        {
+            Answers = _ => $$"""
+                {"cluster_id":"c","answered_by":1,"raft":{"leader":1,"term":4,"voters":[1,2,9],"learners":[]},"nodes":[{{nodes}}],
+                 "topics":5,"segments":60,"under_replicated_segments":0,"warnings":["[peer] port"]}
+                """,
+        };
+
+        var (exit, text, _) = await Run(broker, "cluster", "status");
+
+        exit.ShouldBe(code);
+        text.ShouldContain("warning: [peer] port");
     }
 
     [Fact]
