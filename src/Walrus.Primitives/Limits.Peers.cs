@@ -55,6 +55,14 @@ public static partial class Limits
     /// <summary>Bytes of requests that one connection has brought and that are not answered; one alone may always be handled.</summary>
     public const int PeerRequestBytesHandledMax = 64 * 1024 * 1024;
 
+    /// <summary>Has no effect. Kept so that programs written for the first release still compile.</summary>
+    [Obsolete("The peer protocol has no streams.")]
+    public const int PeerStreamsMax = 16;
+
+    /// <inheritdoc cref="PeerStreamsMax"/>
+    [Obsolete("The peer protocol has no streams.")]
+    public const int PeerStreamWindowBytes = 1024 * 1024;
+
     /// <summary>Connections that a node accepts from its peers at once: three lanes of each of its peers, and room for those that are being replaced.</summary>
     public const int PeerConnectionsMax = 2_048;
 

@@ -34,6 +34,6 @@ public sealed class LimitTests
 
     private static IEnumerable<string> Names() =>
         typeof(Limits).GetMembers(BindingFlags.Static | BindingFlags.Public | BindingFlags.DeclaredOnly)
-            .Where(member => member is FieldInfo or PropertyInfo)
+            .Where(member => member is FieldInfo or PropertyInfo && !member.IsDefined(typeof(ObsoleteAttribute)))
             .Select(member => member.Name);
 }
