@@ -23,7 +23,10 @@ public sealed record WalrusBrokerOptions
     /// <summary>Its port for other nodes; 0 takes a free one.</summary>
     public int NodePort { get; init; }
 
-    /// <summary>The password of the user <c>admin</c>: with it, a new broker serves only clients that log in. Null serves all.</summary>
+    /// <summary>
+    /// The password of the user <c>admin</c>. A new cluster with a password requires logins, and each node that joins it needs the same
+    /// password or its own certificate. Null allows anonymous access.
+    /// </summary>
     public string? AdminPassword { get; init; }
 
     /// <summary>

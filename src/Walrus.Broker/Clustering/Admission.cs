@@ -26,9 +26,15 @@ internal static class Admission
         await using IAsyncDisposable? waiting = plan.MayBeKnown || (plan.Record.Phase == NodePhase.Joining && !parts.Options.InitialPeers.IsEmpty)
             ? parts.Links.Wait(parts.Options.NodeId, parts.Advertised.Peer, new WaitingService(founds: plan.MayBeKnown))
             : null;
-        if (plan.MayBeKnown && await Client(parts, plan.Ask).IsThereAClusterAsync(cancellationToken))
+        if (plan.MayBeKnown && await Client(parts, plan).IsThereAClusterAsync(cancellationToken))
         {
             plan = plan.Joins();
+        }
+
+        if (plan.Record is { Phase: NodePhase.Founding, Starts: 1 })
+        {
+            PeerAuthentication authentication = new(ClusterSecret.Generate(), IsRequired: true);
+            plan = plan with { Record = plan.Record with { Secret = SecretRecord.Of(authentication) } };
         }
 
         await store.SaveAsync(plan.Record, cancellationToken);
@@ -54,7 +60,7 @@ internal static class Admission
             throw new NodeStartException($"--join: the store in {parts.Directory} belongs to a node that was to join a cluster and never did; say which member to ask.");
         }
 
-        JoinClient client = Client(parts, ask);
+        JoinClient client = Client(parts, plan with { Ask = ask });
         NodeRecord record = plan.Record;
         JoinAnswer answer = await client.JoinAsync(Registration(parts, record), cancellationToken);
         while (answer.ComeAs is { } incarnation)
@@ -68,6 +74,7 @@ internal static class Admission
         {
             Cluster = answer.Cluster,
             StoreNumber = answer.StoreNumber,
+            Secret = answer.Secret,
             Peers = [.. answer.Members.Where(peer => peer.Node != record.Node)],
         };
     }
@@ -88,7 +95,7 @@ internal static class Admission
 
     private static async Task<NodeRecord> RefreshAsync(ClusterParts parts, StartPlan plan, CancellationToken cancellationToken)
     {
-        FoundMembers found = await Client(parts, plan.Ask).FindAsync(new ClusterId(plan.Record.Cluster), parts.Directory, cancellationToken);
+        FoundMembers found = await Client(parts, plan).FindAsync(new ClusterId(plan.Record.Cluster), parts.Directory, cancellationToken);
         Dictionary<long, PeerRecord> peers = plan.Record.Peers.ToDictionary(peer => peer.Node);
         foreach ((NodeId node, PeerAddress address) in found.Asked.AddRange(found.Others))
         {
@@ -103,7 +110,7 @@ internal static class Admission
 
     /// <summary>What goes on asking while there is no leader; silent, for the first asking has said in the log what there was to say.</summary>
     public static MemberSearch Search(ClusterParts parts, StartPlan plan, PeerNetwork network, Func<bool> hasLeader) => new(
-        new JoinClient(parts.Links.Guest(parts.Advertised.Peer), plan.Ask, parts.Time, NullLogger<JoinClient>.Instance),
+        Client(parts with { Logging = NullLoggerFactory.Instance }, plan),
         (new ClusterId(plan.Record.Cluster), new NodeId(plan.Record.Node)),
         network,
         hasLeader,
@@ -112,6 +119,10 @@ internal static class Admission
     /// <summary>How people call the node.</summary>
     public static string NameOf(ClusterParts parts) => parts.Options.NodeName ?? $"node-{parts.Options.NodeId}";
 
-    private static JoinClient Client(ClusterParts parts, ImmutableArray<PeerAddress> ask) =>
-        new(parts.Links.Guest(parts.Advertised.Peer), ask, parts.Time, parts.Logging.CreateLogger<JoinClient>());
+    private static JoinClient Client(ClusterParts parts, StartPlan plan) =>
+        new(parts.Links.Guest(parts.Advertised.Peer), plan.Ask, parts.Time, parts.Logging.CreateLogger<JoinClient>())
+        {
+            Credential = parts.Options.AdminPassword is { } password ? (parts.Options.AdminUser, password) : null,
+            Secret = plan.Record.Secret?.ToAuthentication()?.Secret,
+        };
 }

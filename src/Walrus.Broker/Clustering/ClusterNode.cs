@@ -6,6 +6,7 @@ using Walrus.Consensus.Runtime;
 using Walrus.Broker.Hosting;
 using Walrus.Broker.Identity;
 using Walrus.Broker.Joining;
+using Walrus.Broker.Links;
 using Walrus.Broker.Logging;
 using Walrus.Broker.Membership;
 using Walrus.Broker.Metadata;
@@ -47,6 +48,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Proposer = new RaftProposer(_raft, _feed);
         Data = new DataPlane(parts, View, Proposer, replacesStore: record.StoreNumber > 0, () => _group is { Status.IsLeader: true });
         Figures = new FiguresExchange(View, Data, parts.Directory, parts.Time);
+        PeerPortWarning = new PeerPortWarning(View, parts.Options, parts.Logging.CreateLogger<PeerPortWarning>());
         Timeline = new Timeline(_feed, parts.Time);
         Liveness.Changed += (_, _) => Timeline.Look(View);
         _rollover = new RolloverMonitor(View, Proposer, Data.Segments, parts.Options.MonitorInterval, parts.Time, parts.Logging.CreateLogger<RolloverMonitor>())
@@ -73,6 +75,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
 
     /// <summary>What has happened in the cluster since this node takes part.</summary>
     public Timeline Timeline { get; }
+
+    public PeerPortWarning PeerPortWarning { get; }
+
+    public Advertisement Advertised => _parts.Advertised;
 
     /// <summary>This node's part in the metadata group.</summary>
     public RaftHost Group => _group!;
@@ -183,6 +189,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _network = OpenNetwork(plan, transport);
         _group = await RaftHost.StartAsync(GroupOptions(plan), _parts.Engine, new MetadataReplica(new MetadataMachine(Timeline)), transport, cancellationToken);
         _records = new RecordKeeper(records, plan.Record, () => Group.Status.Members, _parts.Logging.CreateLogger<RecordKeeper>());
+        SecretDistributor secret = new(View, Proposer, _records, _network, _parts.Logging.CreateLogger<SecretDistributor>());
         transport.Join(_network, Group);
         _disks.Join(_network);
         Figures.Join(_network);
@@ -211,10 +218,12 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _disks.Changed += (_, _) => _rollover.Trigger();
         Group.RoleChanged += (_, _) => Data.Trigger();
         RunLoops(reconciler, members);
+        _loops.Run("distributing the cluster secret", secret.RunAsync);
         _loops.Run("finding members that have moved", Admission.Search(_parts, plan, _network, () => !Group.Status.Leader.IsNone).RunAsync);
         Ended = EndAsync();
         await EnterAsync(plan.Record, _records.BecomeMemberAsync, cancellationToken);
         Timeline.Begin(View);
+        _loops.Run("checking the peer port's protection", PeerPortWarning.RunAsync);
     }
 
     /// <summary>
@@ -282,8 +291,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
                 View,
                 Proposer,
                 () => RecordKeeper.Peers(View.State, Group.Status.Members, NodeId.None),
+                CatchUpAsync,
                 _parts.Time,
-                _parts.Logging.CreateLogger<JoinService>()));
+                _parts.Logging));
         PeerIdentity identity = new(new ClusterId(plan.Record.Cluster), View.Own.Node, View.Own.Incarnation, _parts.Advertised.Peer);
         return _parts.Links.Open(identity, services, Chance());
     }
@@ -308,6 +318,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _loops.Run("the rollover monitor", _rollover.RunAsync);
         _loops.Run("telling others that the disk is full", _disks.RunAsync);
         _loops.Run("the care of the metadata group", members.RunAsync);
+        ListenerPublisher listeners = new(View, Proposer, Advertised.Listeners, _parts.Logging.CreateLogger<ListenerPublisher>());
+        _loops.Run("publishing the listeners", listeners.RunAsync);
         Data.RunIn(_loops);
     }
 

@@ -29,6 +29,11 @@ internal sealed partial class Entrance(ClusterParts parts, IClusterView view, IM
         if (record.Phase == NodePhase.Founding)
         {
             await ProposeAsync(new FoundCluster(cluster, Defaults()) { Level = FormatLevel.Newest, Seed = Guid.NewGuid() }, cancellationToken);
+            if (record.Secret?.ToAuthentication() is { } authentication)
+            {
+                await ProposeAsync(new CreateSecret(authentication.Secret), cancellationToken);
+            }
+
             if (parts.Options.AdminPassword is { } password && view.State.Access == AccessTable.Empty)
             {
                 await ProposeAsync(new ChangeAccess(0, [new SetUser(Administrator(password)), new SetMode(AccessMode.Required)]), cancellationToken);
@@ -77,8 +82,8 @@ internal sealed partial class Entrance(ClusterParts parts, IClusterView view, IM
         }
     }
 
-    private static User Administrator(string password) => ScramMechanisms.All.Aggregate(
-        new User("admin") { IsAdministrator = true },
+    private User Administrator(string password) => ScramMechanisms.All.Aggregate(
+        new User(parts.Options.AdminUser) { IsAdministrator = true },
         (user, mechanism) => user.With(ScramCredential.Of(mechanism, password, RandomNumberGenerator.GetBytes(ScramCredential.SaltBytes))));
 
     private ClusterConfiguration Defaults() => new(TopicSettings.Default with

@@ -28,7 +28,7 @@ internal static class CommandSet
             new StateHandler(topics, node.Data.Ends),
             new MetricsHandler(node.Group, node.View),
             new TopicsHandler(node.View, gate),
-            new ClusterHandler(node.Group, node.View, node.Data.ReportAsync, node.LevelOf),
+            new ClusterHandler(node.Group, node.View, node.Data.ReportAsync, node.LevelOf) { Warning = () => node.PeerPortWarning.Current },
             new DescribeHandler(topics, node.View, node.Data.Ends),
             new DeleteHandler(topics, changes),
             new TrimHandler(topics, node.Data.Ends, changes),

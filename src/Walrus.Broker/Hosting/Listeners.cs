@@ -16,14 +16,17 @@ internal sealed class Listeners
     private readonly IPEndPoint _clientAsked;
     private readonly IPEndPoint? _httpAsked;
     private readonly IPEndPoint? _kafkaAsked;
+    private readonly IPEndPoint[] _namedAsked;
     private readonly ConnectionSlots _httpSlots = new(Limits.HttpConnectionsMax);
     private readonly FileDescriptors _descriptors = FileDescriptors.OfThisProcess();
     private ListenOptions? _client;
     private ListenOptions? _http;
     private ListenOptions? _kafka;
+    private ListenOptions[] _named = [];
 
-    private Listeners(IPEndPoint client, IPEndPoint? http, int? kafkaPort)
+    private Listeners(IPEndPoint client, IPEndPoint? http, int? kafkaPort, IPEndPoint[] named)
     {
+        _namedAsked = named;
         _kafkaAsked = kafkaPort is { } port ? new IPEndPoint(client.Address, port) : null;
         _clientAsked = client;
         _httpAsked = http;
@@ -35,6 +38,9 @@ internal sealed class Listeners
     /// <summary>For clients, too (<c>--kafka-port</c>); null when there is none.</summary>
     public IPEndPoint? Kafka => _kafka?.IPEndPoint ?? _kafkaAsked;
 
+    /// <summary>The bound addresses of <see cref="NodeOptions.Listeners"/>, in the same order.</summary>
+    public IReadOnlyList<IPEndPoint> Named => [.. _named.Select(static listener => listener.IPEndPoint!)];
+
     /// <summary>For health and metrics; null when turned off.</summary>
     public IPEndPoint? Http => _http?.IPEndPoint ?? _httpAsked;
 
@@ -43,25 +49,15 @@ internal sealed class Listeners
     public static async Task<Listeners> ResolveAsync(NodeOptions options, CancellationToken cancellationToken) => new(
         await ListenEndPoint.ResolveAsync(options.Client, "--client-host", cancellationToken),
         options.Http is { } http ? await ListenEndPoint.ResolveAsync(http, "--http-host", cancellationToken) : null,
-        options.KafkaPort);
+        options.KafkaPort,
+        await Task.WhenAll(options.Listeners.Select(listener => ListenEndPoint.ResolveAsync(listener.Bind, "--listener", cancellationToken))));
 
     /// <summary>Tells Kestrel what to bind and which handler serves it.</summary>
     public void Configure(KestrelServerOptions kestrel)
     {
-        kestrel.Listen(new ClientEndPoint(_clientAsked), listen =>
-        {
-            _client = listen;
-            listen.UseConnectionHandler<ClientConnectionHandler>();
-        });
-        if (_kafkaAsked is not null)
-        {
-            kestrel.Listen(new ClientEndPoint(_kafkaAsked), listen =>
-            {
-                _kafka = listen;
-                listen.UseConnectionHandler<ClientConnectionHandler>();
-            });
-        }
-
+        _client = ListenForClients(kestrel, _clientAsked);
+        _kafka = _kafkaAsked is null ? null : ListenForClients(kestrel, _kafkaAsked);
+        _named = [.. _namedAsked.Select(endPoint => ListenForClients(kestrel, endPoint))];
         if (_httpAsked is not null)
         {
             kestrel.Listen(_httpAsked, listen =>
@@ -73,6 +69,13 @@ internal sealed class Listeners
                 listen.Use(serve => connection => ServeAsync(tls.IsOn ? secured => ServeSecuredAsync(serve, secured, tls, time) : serve, connection));
             });
         }
+    }
+
+    private static ListenOptions ListenForClients(KestrelServerOptions kestrel, IPEndPoint endPoint)
+    {
+        ListenOptions? options = null;
+        kestrel.Listen(new ClientEndPoint(endPoint), listen => (options = listen).UseConnectionHandler<ClientConnectionHandler>());
+        return options!;
     }
 
     /// <summary>Serves an HTTP connection with or without TLS, whichever its client begins with.</summary>

@@ -18,6 +18,7 @@ using Walrus.Broker.Links;
 using Walrus.Broker.Logging;
 using Walrus.Broker.Metrics;
 using Walrus.Broker.Options;
+using Walrus.Cluster;
 using Walrus.Security;
 using Walrus.Storage;
 
@@ -54,6 +55,9 @@ internal sealed partial class NodeHost : IAsyncDisposable
 
     /// <summary>One more port for clients; null when there is none.</summary>
     public IPEndPoint? Kafka => _listeners.Kafka;
+
+    /// <summary>The bound addresses of <see cref="NodeOptions.Listeners"/>, in the same order.</summary>
+    public IReadOnlyList<IPEndPoint> Named => _listeners.Named;
 
     /// <summary>Where health and metrics are; null when turned off.</summary>
     public IPEndPoint? Http => _listeners.Http;
@@ -268,7 +272,8 @@ internal sealed partial class NodeHost : IAsyncDisposable
         // Entering may take as long as the others are away, so a signal must end it.
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _app.Lifetime.ApplicationStopping);
         LogEngine engine = await _store.OpenAsync(stop.Token);
-        Advertisement advertised = Advertisement.Of(options, _links.EndPoint.Port, Client.Port, Dns.GetHostName());
+        Advertisement advertised = Advertisement.Of(
+            options, _links.EndPoint.Port, Client.Port, Named.Select(static listener => listener.Port), Dns.GetHostName());
         await _cluster.EnterAsync(new ClusterParts(engine, _store.Directory, _links, advertised, options, time, logging), stop.Token);
         _ = _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>().Value; // Other nodes may send requests here before a client does.
         _ended = EndAsync(_cluster.Part!);
@@ -278,9 +283,16 @@ internal sealed partial class NodeHost : IAsyncDisposable
         }
 
         Log.Ready(_log, Client, Raft, Http?.ToString() ?? "no address (--no-http)");
-        if (!IPAddress.IsLoopback(Client.Address) && _cluster.Part!.View.State.Access.Mode == AccessMode.Open)
+        foreach ((NamedListener listener, IPEndPoint bound) in options.Listeners.Zip(Named))
         {
-            Log.Open(_log, Client);
+            NodeAddress address = advertised.OwnAddress(bound);
+            Log.Listening(_log, listener.Name, bound, address);
+        }
+
+        if (_cluster.Part!.View.State.Access.Mode == AccessMode.Open
+            && Named.Prepend(Client).Append(Raft).FirstOrDefault(static bound => !IPAddress.IsLoopback(bound.Address)) is { } exposed)
+        {
+            Log.Open(_log, exposed);
         }
     }
 
@@ -312,6 +324,9 @@ internal sealed partial class NodeHost : IAsyncDisposable
 
         [LoggerMessage(1001, LogLevel.Information, "Ready: clients at {Client}, nodes at {Raft}, health and metrics at {Http}")]
         public static partial void Ready(ILogger logger, IPEndPoint client, IPEndPoint raft, string http);
+
+        [LoggerMessage(1334, LogLevel.Information, "Listener {Name} is bound to {Bound} and advertised as {Advertised}")]
+        public static partial void Listening(ILogger logger, string name, IPEndPoint bound, NodeAddress advertised);
 
         [LoggerMessage(1008, LogLevel.Warning, "Every client that reaches {Client} may read, write and delete. Make users, and close it with: walrus-cli access required")]
         public static partial void Open(ILogger logger, IPEndPoint client);

@@ -85,7 +85,7 @@ internal static class NodeServices
             FirstRebalanceDelay = options.FirstRebalanceDelay,
             Directory = Path.GetFullPath(store.Directory),
             Scripted = options.Faults?.Answers,
-            IsAdvertised = options.ClientAdvertised is not null || options.ClientAdvertisedHost is not null,
+            Advertised = provider.GetRequiredService<NodeCluster>().Part!.Advertised,
         };
         ClusterNode node = provider.GetRequiredService<NodeCluster>().Part!;
         Departure departure = new(node.View, node.HandOverAsync, time);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Walrus.Peers;
 
 namespace Walrus.Broker.Identity;
 
@@ -29,6 +30,19 @@ internal sealed record NodeRecord
 
     /// <summary>Where other members were last: a node that starts must find them before it knows the metadata.</summary>
     public ImmutableArray<PeerRecord> Peers { get; init; } = [];
+
+    /// <summary>The cluster secret. A starting node must prove and require it before it has loaded the metadata.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SecretRecord? Secret { get; init; }
+}
+
+/// <summary>The JSON form of <see cref="PeerAuthentication"/>.</summary>
+internal sealed record SecretRecord(byte[] Key, bool IsRequired)
+{
+    public static SecretRecord Of(PeerAuthentication authentication) => new(authentication.Secret.Key.ToArray(), authentication.IsRequired);
+
+    /// <summary>Returns null if the key has the wrong length.</summary>
+    public PeerAuthentication? ToAuthentication() => ClusterSecret.From(Key) is { } secret ? new PeerAuthentication(secret, IsRequired) : null;
 }
 
 /// <summary>Another node, as last seen.</summary>

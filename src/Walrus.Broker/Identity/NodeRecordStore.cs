@@ -21,7 +21,8 @@ internal sealed class NodeRecordStore(LogEngine engine, string directory)
         try
         {
             NodeRecord? record = JsonSerializer.Deserialize(bytes.Span, IdentityJson.Default.NodeRecord);
-            if (record is { Node: > 0, Starts: > 0 } && Enum.IsDefined(record.Phase) && record.Peers.All(IsSound))
+            if (record is { Node: > 0, Starts: > 0 } && Enum.IsDefined(record.Phase) && record.Peers.All(IsSound)
+                && (record.Secret is null || record.Secret.ToAuthentication() is not null))
             {
                 return record;
             }

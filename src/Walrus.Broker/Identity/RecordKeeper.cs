@@ -16,6 +16,8 @@ internal sealed partial class RecordKeeper(NodeRecordStore store, NodeRecord rec
     private object? _seen;
     private Task _saving = Task.CompletedTask;
 
+    public SecretRecord? Secret => Volatile.Read(ref _record).Secret;
+
     /// <summary>The others by the newest metadata, voters first; for nodes that ask this one where they are, too.</summary>
     public static ImmutableArray<PeerRecord> Peers(ClusterMetadata state, MemberSet members, NodeId but) =>
     [
@@ -48,19 +50,26 @@ internal sealed partial class RecordKeeper(NodeRecordStore store, NodeRecord rec
 
     /// <summary>The node takes part: from now on nothing may be missing from its store. Durable when this returns.</summary>
     /// <exception cref="StorageException">It could not be saved.</exception>
-    public Task BecomeMemberAsync()
-    {
-        lock (_gate)
-        {
-            _record = _record with { Phase = NodePhase.Member };
-            Task saving = SaveAsync(_saving, _record);
-            _saving = saving.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-            return saving;
-        }
-    }
+    public Task BecomeMemberAsync() => UpdateAsync(static record => record with { Phase = NodePhase.Member });
+
+    /// <summary>Stores the cluster secret durably.</summary>
+    /// <exception cref="StorageException">It could not be saved.</exception>
+    public Task SaveSecretAsync(SecretRecord secret) => UpdateAsync(record => record with { Secret = secret });
 
     /// <summary>Waits for what is being saved.</summary>
     public async ValueTask DisposeAsync() => await _saving;
+
+    private Task UpdateAsync(Func<NodeRecord, NodeRecord> change)
+    {
+        lock (_gate)
+        {
+            _record = change(_record);
+            Task saving = SaveAsync(_saving, _record);
+            _saving = saving.ContinueWith(
+                static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            return saving;
+        }
+    }
 
     private async Task SaveAsync(Task before, NodeRecord next)
     {

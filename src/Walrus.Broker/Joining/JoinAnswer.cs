@@ -30,6 +30,15 @@ internal sealed record JoinAnswer
     /// <summary>Which of the node's stores the one that was taken in is, from 0.</summary>
     public long StoreNumber { get; init; }
 
+    /// <summary>True if the registration was rejected because it lacks a complete, valid login.</summary>
+    public bool NeedsLogin { get; init; }
+
+    /// <summary>The server's SCRAM challenge in response to <see cref="JoinQuestion.Login"/>.</summary>
+    public byte[]? LoginToken { get; init; }
+
+    /// <summary>The cluster secret, only for a node that was registered. Null below level 2.</summary>
+    public SecretRecord? Secret { get; init; }
+
     /// <summary>The nodes that take part, voters first.</summary>
     public ImmutableArray<PeerRecord> Members { get; init; } = [];
 }

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster;
 using Walrus.Broker.Hosting;
 using Walrus.Peers;
+using Walrus.Security;
 
 namespace Walrus.Broker.Joining;
 
@@ -13,6 +15,12 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
     private readonly Dictionary<PeerAddress, string> _said = [];
 
     public static MessageKind Kind => new(1);
+
+    /// <summary>The administrator as whom this node registers. Null if no password is configured.</summary>
+    public (string User, string Password)? Credential { get; init; }
+
+    /// <summary>The secret of the cluster that this node already belongs to.</summary>
+    public ClusterSecret? Secret { get; init; }
 
     /// <summary>
     /// Asks until a member takes the node in, or says as which incarnation it is to come again (<see cref="JoinAnswer.ComeAs"/>). Members that do not answer
@@ -27,7 +35,7 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
             string problem = "no member was asked";
             foreach (PeerAddress member in members)
             {
-                (JoinAnswer? answer, _, problem) = await AskAsync(member, new JoinQuestion { Register = registration }, cancellationToken);
+                (JoinAnswer? answer, problem) = await RegisterAsync(member, registration, cancellationToken);
                 if (answer is { Refusal: null } && answer.Cluster != Guid.Empty)
                 {
                     LogTaken(registration.Node, answer.Cluster, member);
@@ -66,9 +74,11 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
     {
         List<FoundMember> asked = [];
         List<FoundMember> others = [];
+        JoinQuestion lookup = new() { MemberToken = Secret?.Sign(JoinQuestion.MemberLabel) };
 
         // At the same time: after a restart of all nodes each has to wait for the others to serve.
-        (JoinAnswer? Answer, PeerIdentity? Member, string Problem)[] answers = await Task.WhenAll(members.Select(member => AskAsync(member, new JoinQuestion(), cancellationToken)));
+        (JoinAnswer? Answer, PeerIdentity? Member, string Problem)[] answers =
+            await Task.WhenAll(members.Select(member => AskAsync(member, lookup, cancellationToken)));
         foreach ((PeerAddress member, (JoinAnswer? answer, PeerIdentity? identity, string problem)) in members.Zip(answers))
         {
             // A node that waits for a cluster introduces itself with one that does not exist, so that without an answer nothing is known.
@@ -143,6 +153,33 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
         }
 
         return false;
+    }
+
+    /// <summary>One attempt to register. Tries each SCRAM mechanism, because the administrator may have a credential for only one.</summary>
+    private async Task<(JoinAnswer? Answer, string Problem)> RegisterAsync(
+        PeerAddress member, JoinRegistration registration, CancellationToken cancellationToken)
+    {
+        (JoinAnswer? answer, string problem) = (null, "");
+        foreach (ScramMechanism mechanism in ScramMechanisms.All)
+        {
+            ScramClient? scram = Credential is var (user, password)
+                ? new ScramClient(mechanism, user, password, RandomNumberGenerator.GetHexString(32))
+                : null;
+            JoinQuestion request = new() { Register = registration, Login = scram is null ? null : new JoinLogin(mechanism, scram.First) };
+            (answer, _, problem) = await AskAsync(member, request, cancellationToken);
+            if (answer is not { NeedsLogin: true } || scram?.Prove(answer.LoginToken) is not { } proof)
+            {
+                break;
+            }
+
+            (answer, _, problem) = await AskAsync(member, request with { Login = request.Login! with { Final = proof } }, cancellationToken);
+            if (answer is not { NeedsLogin: true })
+            {
+                break;
+            }
+        }
+
+        return (answer, problem);
     }
 
     /// <summary>Short at first: nodes that are started together are up within moments of each other.</summary>

@@ -1,3 +1,5 @@
+using Walrus.Security;
+
 namespace Walrus.Broker.Joining;
 
 /// <summary>What a node asks a member: to be registered, or, without <see cref="Register"/>, only for the member's identity.</summary>
@@ -5,7 +7,18 @@ internal sealed record JoinQuestion
 {
     /// <summary>The node that wants to be registered; null for a question that changes nothing.</summary>
     public JoinRegistration? Register { get; init; }
+
+    /// <summary>An administrator's login. A member ignores it while access is open, or if the node has a certificate.</summary>
+    public JoinLogin? Login { get; init; }
+
+    /// <summary>The signature of <see cref="MemberLabel"/> with the cluster secret. Lets a member look up the other members.</summary>
+    public byte[]? MemberToken { get; init; }
+
+    public static ReadOnlySpan<byte> MemberLabel => "members"u8;
 }
+
+/// <summary>The client's SCRAM messages so far. Each request has its own connection, so the second one repeats the first message.</summary>
+internal sealed record JoinLogin(ScramMechanism Mechanism, byte[] First, byte[]? Final = null);
 
 /// <summary>A node that wants to take part.</summary>
 /// <param name="Node">The id that it was given.</param>

@@ -1,38 +1,65 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster;
+using Walrus.Broker.Access;
 using Walrus.Broker.Identity;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Joining;
 
-/// <summary>A member's side of joining: registers the new node in the metadata; Raft's leader makes it a member from there.</summary>
+/// <summary>Handles join requests: authorizes the new node and registers it. The Raft leader then adds it to the metadata group.</summary>
+/// <param name="view">This node's metadata.</param>
+/// <param name="proposer">Commits the registration.</param>
+/// <param name="members">The peer addresses of the members.</param>
+/// <param name="catchUp">A Raft read barrier. Returns false if Raft has stopped on this node.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logging">Creates the service's logger and the audit logger.</param>
 internal sealed partial class JoinService(
-    IClusterView view, IMetadataProposer proposer, Func<ImmutableArray<PeerRecord>> members, TimeProvider time, ILogger<JoinService> log) : IPeerRequestHandler
+    IClusterView view,
+    IMetadataProposer proposer,
+    Func<ImmutableArray<PeerRecord>> members,
+    Func<CancellationToken, ValueTask<bool>> catchUp,
+    TimeProvider time,
+    ILoggerFactory logging) : IPeerRequestHandler
 {
+    private const string Starting = "this node is still starting";
+
+    private readonly JoinAuthorizer _authorizer = new(RandomNumberGenerator.GetBytes(HMACSHA256.HashSizeInBytes));
+    private readonly ILogger _log = logging.CreateLogger<JoinService>();
+    private readonly ILogger _audit = logging.CreateLogger(AuditLog.Category);
+
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
         if (request.Payload.Length > Limits.JoinQuestionBytesMax || Read(request.Payload.Span) is not { } question)
         {
-            return PeerReply.Refuse(new RefusalCode(RefusalCode.ServicesFrom), "the question cannot be read");
+            return PeerReply.Refuse(new RefusalCode(RefusalCode.ServicesFrom), "the join request is malformed");
         }
 
-        JoinAnswer answer = new() { Cluster = view.State.Cluster.Value, Members = members() };
+        JoinAnswer answer = new() { Cluster = view.State.Cluster.Value };
+        bool isRegistered = false;
         if (question.Register is { } registration)
         {
-            answer = await RegisterAsync(registration, answer, cancellationToken);
-            if (answer is { Refusal: { } refusal, ComeAs: null })
+            answer = await JoinAsync(request, registration, question.Login, answer, cancellationToken);
+            isRegistered = answer.Refusal is null;
+            if (answer is { Refusal: { } refusal, ComeAs: null, NeedsLogin: false })
             {
-                LogRefused(registration.Node, registration.PeerHost, registration.PeerPort, refusal);
+                LogRefused(_log, registration.Node, request.From.Advertised.Host, request.From.Advertised.Port, refusal);
             }
-
-            answer = answer with { Cluster = view.State.Cluster.Value, Members = members() }; // It may have been founded meanwhile.
         }
 
+        // Read after the registration was applied: a secret that is created later lists the new node as one that must confirm it.
+        ClusterMetadata state = view.State;
+        answer = answer with
+        {
+            Cluster = state.Cluster.Value,
+            Members = isRegistered || JoinAuthorizer.MayListMembers(state, question) ? members() : [],
+            Secret = isRegistered && state.PeerAuthentication is { } authentication ? SecretRecord.Of(authentication) : null,
+        };
         return PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(answer, JoinJson.Default.JoinAnswer));
     }
 
@@ -50,13 +77,48 @@ internal sealed partial class JoinService(
 
     private static JoinAnswer Refuse(JoinAnswer answer, string why, bool mayPass = false) => answer with { Refusal = why, MayPass = mayPass };
 
-    private async Task<JoinAnswer> RegisterAsync(JoinRegistration asked, JoinAnswer answer, CancellationToken cancellationToken)
+    private async Task<JoinAnswer> JoinAsync(
+        PeerMessage sender, JoinRegistration asked, JoinLogin? login, JoinAnswer answer, CancellationToken cancellationToken)
     {
         if (view.State.Cluster == ClusterId.None)
         {
-            return Refuse(answer, "this node is still starting", mayPass: true);
+            return Refuse(answer, Starting, mayPass: true);
         }
 
+        using CancellationTokenSource timeout = new(Limits.JoinProposalMax, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            // Stale metadata may still show open access or an old password. The first node registers itself only after it has set both.
+            if (!await catchUp(either.Token) || view.State.Nodes.IsEmpty)
+            {
+                return Refuse(answer, Starting, mayPass: true);
+            }
+
+            (string? rejection, byte[]? token) = _authorizer.Authorize(view.State.Access, sender, asked, login);
+            if (rejection is null)
+            {
+                return await RegisterAsync(asked, answer, either.Token);
+            }
+
+            if (token is null)
+            {
+                LogDenied(_audit, asked.Node, sender.From.Advertised, rejection);
+                await Task.Delay(Limits.LoginPause, time, cancellationToken);
+            }
+
+            return Refuse(answer, rejection) with { NeedsLogin = true, LoginToken = token };
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            // This also applies if most voters have lost their disks: no empty node may replace them.
+            string problem = "has no leader, for most of its voters do not answer: a node that joins has to wait for them";
+            return Refuse(answer, $"cluster {view.State.Cluster} {problem}", mayPass: true);
+        }
+    }
+
+    private async Task<JoinAnswer> RegisterAsync(JoinRegistration asked, JoinAnswer answer, CancellationToken cancellationToken)
+    {
         if (asked.Cluster != Guid.Empty && asked.Cluster != view.State.Cluster.Value)
         {
             return Refuse(answer, $"its data directory belongs to cluster {asked.Cluster} already, this node to cluster {view.State.Cluster}; start it with an empty directory to join this one");
@@ -79,34 +141,23 @@ internal sealed partial class JoinService(
             return InUse(answer, asked.Node);
         }
 
-        using CancellationTokenSource bound = new(Limits.JoinProposalMax, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(bound.Token, cancellationToken);
-        try
+        RegisterNode command = new()
         {
-            RegisterNode command = new()
-            {
-                Cluster = view.State.Cluster,
-                Node = new NodeId(asked.Node),
-                Store = new StoreId(asked.Store),
-                ReplacesStore = asked.Replaces,
-                Incarnation = new Incarnation(asked.Incarnation),
-                Name = asked.Name,
-                ClientAddress = client,
-                PeerAddress = peer,
-            };
-            ProposalOutcome outcome = await proposer.ProposeAsync(command, either.Token);
-            return outcome switch
-            {
-                { IsSuccess: true } => answer with { StoreNumber = view.State.FindNode(new NodeId(asked.Node))?.StoreNumber ?? 0 },
-                { Result: { } refused } => Refused(answer, asked, refused),
-                _ => Refuse(answer, "the cluster did not answer whether it is registered", mayPass: true),
-            };
-        }
-        catch (OperationCanceledException) when (bound.IsCancellationRequested)
+            Cluster = view.State.Cluster,
+            Node = new NodeId(asked.Node),
+            Store = new StoreId(asked.Store),
+            ReplacesStore = asked.Replaces,
+            Incarnation = new Incarnation(asked.Incarnation),
+            Name = asked.Name,
+            ClientAddress = client,
+            PeerAddress = peer,
+        };
+        return await proposer.ProposeAsync(command, cancellationToken) switch
         {
-            // Also when most of the voters have lost their disks: no node may begin anew in their place, so there is nothing to do but to wait for them.
-            return Refuse(answer, $"cluster {view.State.Cluster} has no leader, for most of its voters do not answer: a node that joins has to wait for them", mayPass: true);
-        }
+            { IsSuccess: true } => answer with { StoreNumber = view.State.FindNode(new NodeId(asked.Node))?.StoreNumber ?? 0 },
+            { Result: { } refused } => Refused(answer, asked, refused),
+            _ => Refuse(answer, "the cluster did not answer whether it is registered", mayPass: true),
+        };
     }
 
     /// <summary>
@@ -158,5 +209,8 @@ internal sealed partial class JoinService(
     }
 
     [LoggerMessage(1302, LogLevel.Warning, "Node {Node}, which says that it is at {Host}:{Port}, was not taken in: {Refusal}")]
-    private partial void LogRefused(long node, string host, int port, string refusal);
+    private static partial void LogRefused(ILogger logger, long node, string host, int port, string refusal);
+
+    [LoggerMessage(1306, LogLevel.Warning, "Denied the registration of node {Node}, advertised at {Address}: {Reason}")]
+    private static partial void LogDenied(ILogger logger, long node, PeerAddress address, string reason);
 }

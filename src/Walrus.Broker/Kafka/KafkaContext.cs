@@ -103,6 +103,6 @@ internal sealed record KafkaOptions
     /// <summary>Errors that a test wants its clients to meet; null outside of tests.</summary>
     public Faults.ScriptedAnswers? Scripted { get; init; }
 
-    /// <summary>An operator has said where clients reach this node; else it is where they have reached it.</summary>
-    public bool IsAdvertised { get; init; }
+    /// <summary>This node's listeners. Null advertises each node's default client address.</summary>
+    public Links.Advertisement? Advertised { get; init; }
 }

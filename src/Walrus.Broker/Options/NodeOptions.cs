@@ -43,6 +43,9 @@ internal sealed record NodeOptions
     /// <summary>One more port for clients, at the same address as <see cref="Client"/>; null means none.</summary>
     public int? KafkaPort { get; init; }
 
+    /// <summary>Additional client listeners, with unique names and ports.</summary>
+    public ImmutableArray<NamedListener> Listeners { get; init; } = [];
+
     /// <summary>Clients may speak the Kafka protocol.</summary>
     public bool SpeaksKafka { get; init; } = true;
 
@@ -90,8 +93,12 @@ internal sealed record NodeOptions
     /// <summary>Nodes may come without TLS, too, and are dialled without it when they do not understand it.</summary>
     public bool PeerTlsTakesPlain { get; init; }
 
+    /// <summary>The administrator to whom <see cref="AdminPassword"/> belongs.</summary>
+    public string AdminUser { get; init; } = "admin";
+
     /// <summary>
-    /// The password of the user <c>admin</c>, where the node founds a cluster: then only clients that log in are served. Null begins with access for all.
+    /// A node that bootstraps a cluster creates <see cref="AdminUser"/> with this password and requires logins. A node that joins
+    /// authenticates with it.
     /// </summary>
     public string? AdminPassword { get; init; }
 

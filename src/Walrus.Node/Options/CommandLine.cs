@@ -48,7 +48,12 @@ internal static class CommandLine
         string? problem = Contradiction(parsed, flags) ?? (parsed.GetValue(flags.AdminPasswordFile) is { } file ? SecretFile.Read("--admin-password-file", file, out password) : null);
         return problem is not null
             ? new OptionsOutcome.UsageError(problem)
-            : new OptionsOutcome.Run(Combine(parsed, flags, EnvironmentSettings.Apply(new NodeOptions(), environment)) with { AdminPassword = password, RecoversAccess = parsed.GetValue(flags.RecoverAccess) });
+            : flags.Listeners.Apply(parsed, Combine(parsed, flags, EnvironmentSettings.Apply(new NodeOptions(), environment)) with
+            {
+                AdminUser = parsed.GetValue(flags.AdminUser)!,
+                AdminPassword = password,
+                RecoversAccess = parsed.GetValue(flags.RecoverAccess),
+            });
     }
 
     /// <summary>What two flags say together that one cannot; null when all is well.</summary>

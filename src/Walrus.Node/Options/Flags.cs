@@ -43,6 +43,8 @@ internal sealed class Flags
     public Option<PeerAddress?> ClientAdvertise { get; } = Flag<PeerAddress?>(
         "--client-advertise", "HOST:PORT", "The address that clients are told, where a port is forwarded (default: --client-advertise-host and --client-port).", null, AddressRule, TryAddress);
 
+    public ListenerFlags Listeners { get; } = new();
+
     public Option<OnOff> Kafka { get; } = Switch("--kafka", "Whether the port for clients speaks Kafka, too.");
 
     public Option<OnOff> KafkaCreateTopics { get; } = Switch("--kafka-create-topics", "Whether a topic is made when a Kafka producer asks for one that is not there.");
@@ -74,7 +76,12 @@ internal sealed class Flags
     public Option<OnOff> PeerTlsTakesPlain { get; } = TakesPlain("--peer-tls", "The same for other nodes.");
 
     public Option<string?> AdminPasswordFile { get; } = OptionalPath(
-        "--admin-password-file", "The first line is the password of the user admin, in a cluster that this node founds: only clients that log in are served then. WALRUS_ADMIN_PASSWORD may hold it instead.");
+        "--admin-password-file",
+        "A file with the administrator's password (or set WALRUS_ADMIN_PASSWORD). A new cluster then requires logins. "
+            + "A joining node authenticates with it.");
+
+    public Option<string?> AdminUser { get; } = Flag<string?>(
+        "--admin-user", "NAME", "The administrator to whom that password belongs.", "admin", "a user name", TryNotEmpty);
 
     public Option<Uri?> TokenIssuer { get; } = Flag<Uri?>(
         "--token-issuer", "URL", "Clients may log in with tokens (JWT) of the service at this address, whose OpenID Connect document names its keys.",
@@ -167,6 +174,7 @@ internal sealed class Flags
     [
         NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, NoHttp, Console, Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort, RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, Join, InitialPeers,
+        Listeners.Bound, Listeners.Advertised, AdminUser,
         ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory, ClientTlsTakesPlain, PeerTlsTakesPlain, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim, TokenKeys, RecoverAccess, Version,
     ];
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Cluster;
 using Walrus.Broker.Joining;
 using Walrus.Peers;
+using Walrus.Security;
 
 namespace Walrus.Node.Tests.Clustering;
 
@@ -80,6 +81,30 @@ public sealed class JoinServiceTests
         (answer.MayPass, answer.ComeAs).ShouldBe((false, null));
     }
 
+    [Fact]
+    public async Task Registration_AtAMemberThatHasNotAppliedRequiredAccessYet_IsRejectedAndRevealsNothing()
+    {
+        MetadataFeed feed = new();
+        Machine machine = new(feed);
+        machine.Do(new FoundCluster(machine.Cluster, ClusterConfiguration.Default) { Level = FormatLevel.Two });
+        machine.Do(new CreateSecret(ClusterSecret.Generate()));
+        machine.Do(machine.Register(1, Guid.NewGuid(), 1));
+        User admin = new User("admin") { IsAdministrator = true }.With(ScramCredential.Of(ScramMechanism.Sha512, "password", "salt"u8));
+        ClusterView view = new(new NodeLife(new NodeId(1), new Incarnation(1)), feed, new PeerLiveness());
+        JoinService service = new(
+            view,
+            new NoProposer(),
+            static () => [new(1, "127.0.0.1", 6001)],
+            _ => new(machine.Do(new ChangeAccess(0, [new SetUser(admin), new SetMode(AccessMode.Required)])).IsSuccess),
+            TimeProvider.System,
+            NullLoggerFactory.Instance);
+
+        JoinAnswer answer = await SendAsync(service, new() { Register = new(2, Guid.NewGuid(), 1, "b", "127.0.0.1", 9092, "127.0.0.1", 6002) });
+
+        (answer.NeedsLogin, answer.Secret, answer.Members.Length).ShouldBe((true, null, 0));
+        (await SendAsync(service, new() { MemberToken = view.State.Secret!.Sign(JoinQuestion.MemberLabel) })).Members.Length.ShouldBe(1);
+    }
+
     /// <summary>What a node with a new store is told that comes as node 2, which is registered as incarnation 7 with another one.</summary>
     private static async Task<JoinAnswer> RegisterAsync(bool isLive, bool replaces, Guid cluster = default)
     {
@@ -95,11 +120,16 @@ public sealed class JoinServiceTests
         }
 
         ClusterView view = new(new NodeLife(new NodeId(1), new Incarnation(1)), feed, liveness);
-        JoinService service = new(view, machine, () => [], TimeProvider.System, NullLogger<JoinService>.Instance);
+        JoinService service = new(view, machine, () => [], static _ => new(true), TimeProvider.System, NullLoggerFactory.Instance);
         JoinQuestion question = new()
         {
             Register = new JoinRegistration(2, Guid.NewGuid(), replaces ? 8 : 1, "node-2", "127.0.0.1", 9092, "127.0.0.1", 6002) { Replaces = replaces, Cluster = cluster },
         };
+        return await SendAsync(service, question);
+    }
+
+    private static async Task<JoinAnswer> SendAsync(JoinService service, JoinQuestion question)
+    {
         PeerIdentity guest = new(ClusterId.None, NodeId.None, default, new PeerAddress("127.0.0.1", 6002));
         byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(question, JoinJson.Default.JoinQuestion);
         PeerReply reply = await service.HandleAsync(new PeerMessage(guest, 9, JoinClient.Kind, bytes), CancellationToken.None);
@@ -134,7 +164,7 @@ public sealed class JoinServiceTests
     private static async Task<PeerReply> AskAsync(byte[] question)
     {
         ClusterView view = new(new NodeLife(new NodeId(1), new Incarnation(1)), new MetadataFeed(), new PeerLiveness());
-        JoinService service = new(view, new NoProposer(), () => [], TimeProvider.System, NullLogger<JoinService>.Instance);
+        JoinService service = new(view, new NoProposer(), () => [], static _ => new(true), TimeProvider.System, NullLoggerFactory.Instance);
         PeerIdentity guest = new(ClusterId.None, NodeId.None, default, new PeerAddress("127.0.0.1", 6002));
         return await service.HandleAsync(new PeerMessage(guest, 9, JoinClient.Kind, question), CancellationToken.None);
     }

@@ -13,6 +13,9 @@ internal sealed class ClusterHandler(
 {
     public RequestKind Kind => RequestKind.Cluster;
 
+    /// <summary>Returns the current security warning, or null.</summary>
+    public Func<string?>? Warning { get; init; }
+
     public ValueTask<Reply> HandleAsync(in Request request) => AnswerAsync();
 
     /// <summary>The document for what this node knows, and what the others tell it now.</summary>
@@ -30,7 +33,7 @@ internal sealed class ClusterHandler(
             }
         }
 
-        return Describe(view, group.Status, reports, levelOf);
+        return Describe(view, group.Status, reports, levelOf) with { Warnings = Warning?.Invoke() is { } warning ? [warning] : null };
     }
 
     /// <summary>The document for what a node knows, and what others have told it. Walks all segments.</summary>

@@ -21,11 +21,14 @@ internal sealed class Brokers(KafkaContext context)
         ];
     }
 
-    /// <summary>One node.</summary>
-    public KafkaBroker Of(NodeMetadata node, ClientOrigin client) =>
-        node.Id == context.View.Own.Node && !context.Options.IsAdvertised && client.Local is { } reached
-            ? new KafkaBroker((int)node.Id.Value, reached.Address.ToString(), reached.Port)
-            : new KafkaBroker((int)node.Id.Value, node.ClientAddress.Host, node.ClientAddress.Port);
+    /// <summary>A node with its address for the listener that the client is connected to.</summary>
+    public KafkaBroker Of(NodeMetadata node, ClientOrigin client)
+    {
+        NodeAddress address = context.Options.Advertised is not { } advertised || client.Local is not { } local ? node.ClientAddress
+            : node.Id == context.View.Own.Node ? advertised.OwnAddress(local)
+            : advertised.AddressOf(node, local);
+        return new KafkaBroker((int)node.Id.Value, address.Host, address.Port);
+    }
 
     /// <summary>The node's id, as Kafka has it.</summary>
     public static int IdOf(NodeId node) => (int)Math.Min(node.Value, int.MaxValue);

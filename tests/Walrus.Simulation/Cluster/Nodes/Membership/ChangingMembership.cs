@@ -75,7 +75,12 @@ internal sealed class ChangingMembership : NodeMembership
         ClusterChannels.Joining,
         JoinClient.Kind,
         new JoinService(
-            _node.View, _node.Proposer, () => RecordKeeper.Peers(_node.View.State, _group!.Status.Members, NodeId.None), _node.Clock, _node.Logs.CreateLogger<JoinService>()));
+            _node.View,
+            _node.Proposer,
+            () => RecordKeeper.Peers(_node.View.State, _group!.Status.Members, NodeId.None),
+            static _ => ValueTask.FromResult(true), // Access is always open here, so stale metadata admits no stranger.
+            _node.Clock,
+            _node.Logs));
 
     public override void Join(PeerNetwork network, RaftHost group)
     {
