@@ -24,7 +24,8 @@ COPY --from=build --chown=${APP_UID}:${APP_UID} /empty /data
 ENV PATH=/opt/walrus:$PATH HOME=/tmp DOTNET_NOLOGO=1
 USER ${APP_UID}
 VOLUME /data
-EXPOSE 8080 8081 6000
+# The peer port (6000) is left out, so that `docker run -P` does not publish it.
+EXPOSE 8080 8081
 # Inside a container every address is the container's own. What others are told comes by --raft-advertise-host; without it, it is the container's name.
 ENTRYPOINT ["walrus", "--data-dir", "/data", "--client-host", "0.0.0.0", "--http-host", "0.0.0.0", "--raft-host", "0.0.0.0"]
 HEALTHCHECK --interval=2s --timeout=3s --start-period=30s --retries=5 CMD ["bash", "/opt/walrus/ready", "8081"]

@@ -1,12 +1,14 @@
-# Three nodes as make cluster-bootstrap starts them: clients at 9091-9093, health and metrics at 9191-9193, nodes among themselves at 6001-6003.
+# A three-node cluster. Clients on the host use 127.0.0.1:9091-9093; containers use node1:9091, node2:9092 and node3:9093.
+# Health and metrics are at 127.0.0.1:9191-9193. The peer ports are not published. Set WALRUS_ADMIN_PASSWORD to require logins.
 #   docker compose up --build --detach --wait
 #   docker compose exec node1 walrus-cli --addr node1:9091
-#   docker compose --profile hot-join up --detach --wait node4      a fourth node joins the running cluster; clients at 9094
+#   docker compose --profile hot-join up --detach --wait node4      adds a fourth node, at 127.0.0.1:9094
 x-node: &node
   build: .
   image: walrus
   restart: unless-stopped
-  # Finishing what is in flight (20 s) and closing the store (10 s) come first.
+  environment: [WALRUS_ADMIN_PASSWORD]
+  # Shutdown drains requests for up to 20 s and closes the store in up to 10 s.
   stop_grace_period: 45s
   healthcheck: &ready
     interval: 2s
@@ -17,8 +19,11 @@ x-node: &node
 services:
   node1:
     <<: *node
-    command: ["--node-id", "1", "--client-port", "9091", "--client-advertise-host", "node1", "--http-port", "9191", "--raft-port", "6001", "--raft-advertise-host", "node1"]
-    ports: ["9091:9091", "9191:9191"]
+    command: >-
+      --node-id 1 --client-port 9091 --http-port 9191 --raft-port 6001 --raft-advertise-host node1 --client-advertise-host node1
+      --listener host://0.0.0.0:19092 --advertised-listener host://127.0.0.1:9091
+      --initial-peer node1:6001 --initial-peer node2:6002 --initial-peer node3:6003
+    ports: ["127.0.0.1:9091:19092", "127.0.0.1:9191:9191"]
     volumes: ["node1:/data"]
     healthcheck:
       <<: *ready
@@ -26,30 +31,36 @@ services:
 
   node2:
     <<: *node
-    command: ["--node-id", "2", "--client-port", "9092", "--client-advertise-host", "node2", "--http-port", "9192", "--raft-port", "6002", "--raft-advertise-host", "node2", "--join", "node1:6001"]
-    ports: ["9092:9092", "9192:9192"]
+    command: >-
+      --node-id 2 --client-port 9092 --http-port 9192 --raft-port 6002 --raft-advertise-host node2 --client-advertise-host node2
+      --listener host://0.0.0.0:19092 --advertised-listener host://127.0.0.1:9092
+      --initial-peer node1:6001 --initial-peer node2:6002 --initial-peer node3:6003
+    ports: ["127.0.0.1:9092:19092", "127.0.0.1:9192:9192"]
     volumes: ["node2:/data"]
-    depends_on: [node1]
     healthcheck:
       <<: *ready
       test: ["CMD", "bash", "/opt/walrus/ready", "9192"]
 
   node3:
     <<: *node
-    command: ["--node-id", "3", "--client-port", "9093", "--client-advertise-host", "node3", "--http-port", "9193", "--raft-port", "6003", "--raft-advertise-host", "node3", "--join", "node1:6001"]
-    ports: ["9093:9093", "9193:9193"]
+    command: >-
+      --node-id 3 --client-port 9093 --http-port 9193 --raft-port 6003 --raft-advertise-host node3 --client-advertise-host node3
+      --listener host://0.0.0.0:19092 --advertised-listener host://127.0.0.1:9093
+      --initial-peer node1:6001 --initial-peer node2:6002 --initial-peer node3:6003
+    ports: ["127.0.0.1:9093:19092", "127.0.0.1:9193:9193"]
     volumes: ["node3:/data"]
-    depends_on: [node1]
     healthcheck:
       <<: *ready
       test: ["CMD", "bash", "/opt/walrus/ready", "9193"]
 
-  # Started only when asked for: joins whatever runs.
   node4:
     <<: *node
     profiles: [hot-join]
-    command: ["--node-id", "4", "--client-port", "9094", "--client-advertise-host", "node4", "--http-port", "9194", "--raft-port", "6004", "--raft-advertise-host", "node4", "--join", "node1:6001"]
-    ports: ["9094:9094", "9194:9194"]
+    command: >-
+      --node-id 4 --client-port 9094 --http-port 9194 --raft-port 6004 --raft-advertise-host node4 --client-advertise-host node4
+      --listener host://0.0.0.0:19092 --advertised-listener host://127.0.0.1:9094
+      --join node1:6001
+    ports: ["127.0.0.1:9094:19092", "127.0.0.1:9194:9194"]
     volumes: ["node4:/data"]
     healthcheck:
       <<: *ready

@@ -9,7 +9,7 @@ spec:
   ports:
     - {name: clients, port: 8080}
 ---
-# By this one nodes find each other, also before they are ready.
+# Gives each pod a stable DNS name, even before it is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -21,6 +21,22 @@ spec:
   ports:
     - {name: clients, port: 8080}
     - {name: nodes, port: 6000}
+---
+# Only Walrus pods reach the peer port.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: walrus
+spec:
+  podSelector:
+    matchLabels: {app: walrus}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {app: walrus}
+      ports: [{port: 6000}]
+    - ports: [{port: 8080}, {port: 8081}]
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -44,23 +60,27 @@ spec:
     matchLabels: {app: walrus}
   template:
     metadata:
-      labels: {app: walrus}
+      # The usual annotation-based scrape job copies pod labels. `job` makes the series match the alert rules.
+      labels: {app: walrus, job: walrus}
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "8081"}
     spec:
       terminationGracePeriodSeconds: 45
       securityContext: {runAsNonRoot: true, runAsUser: 1654, fsGroup: 1654}
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
-          labelSelector:
-            matchLabels: {app: walrus}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: walrus}
       containers:
         - name: walrus
           image: walrus # your registry's
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            # To require logins, before the first start: kubectl create secret generic walrus --from-literal=admin-password=...
+            - name: WALRUS_ADMIN_PASSWORD
+              valueFrom: {secretKeyRef: {name: walrus, key: admin-password, optional: true}}
           command: [bash, -c]
           args:
             - |
