@@ -44,7 +44,7 @@ internal sealed partial class SecretDistributor
     {
         null => stored is null && state.Level >= FormatLevel.Two ? SecretStep.Create : SecretStep.Wait,
         { } agreed when stored is null || (agreed.IsRequired && !stored.IsRequired) => SecretStep.Store,
-        _ => state.FindNode(own) is { LacksSecret: true } ? SecretStep.Confirm : SecretStep.Wait,
+        _ => state.FindNode(own) is { LacksSecret: true, Status: not NodeStatus.Removed } ? SecretStep.Confirm : SecretStep.Wait,
     };
 
     /// <summary>Runs until it is cancelled.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Walrus.Peers;
 using Walrus.Security;
 using static Walrus.Cluster.Tests.Scene;
 
@@ -57,6 +58,13 @@ public sealed class GoldenTests
         Complete(Partition(7, 1), 3, 5, Life(2, 300), 128, On(1, 2)) with { Spare = new NodeId(3) },
     ];
 
+    private static MetadataCommand[] CommandsOfLevel2 =>
+    [
+        new CreateSecret(ClusterSecret.From([.. Enumerable.Repeat((byte)'s', ClusterSecret.Length)])!),
+        new ConfirmSecret(new NodeId(2)),
+        new SetListeners(Life(2), new AdvertisedListeners([new AdvertisedListener("host", new NodeAddress("a", 9091))])),
+    ];
+
     private static Grant Write => new("shop", Grant.Any, ResourceKind.Topic, "orders", NamePattern.Prefix, Operation.Write, IsDenied: false);
 
     private static SegmentFacts Facts(long bytes, long first, long last) => new(bytes, new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last)));
@@ -66,7 +74,9 @@ public sealed class GoldenTests
     {
         Check(Commands, "metadata-commands.hex");
         Check(CommandsOfLevel1, "metadata-commands-1.hex");
-        Commands.Concat(CommandsOfLevel1).Select(command => command.GetType()).Distinct().Count().ShouldBe(Enum.GetValues<CommandKind>().Length);
+        Check(CommandsOfLevel2, "metadata-commands-2.hex");
+        Commands.Concat(CommandsOfLevel1).Concat(CommandsOfLevel2).Select(command => command.GetType()).Distinct().Count()
+            .ShouldBe(Enum.GetValues<CommandKind>().Length);
 
         static void Check(MetadataCommand[] commands, string golden) =>
             commands.Select(CommandCodec.Encode).Select(Convert.ToHexString).ShouldBe(GoldenFile.Load(golden).Select(Convert.ToHexString));

@@ -4,14 +4,14 @@ namespace Walrus.Cluster;
 internal static class SecretTransitions
 {
     public static MetadataTransition Create(ClusterMetadata state, CreateSecret command) => state.Secret is null
-        ? Done(state.Nodes.Values.Aggregate(
+        ? Done(state.Nodes.Values.Where(static node => node.Status != NodeStatus.Removed).Aggregate(
             state with { Secret = command.Secret }, static (after, node) => after.With(node with { LacksSecret = true })))
         : AlreadyApplied(state);
 
     public static MetadataTransition Confirm(ClusterMetadata state, ConfirmSecret command) => state.FindNode(command.Node) switch
     {
         null => MetadataTransition.Unchanged(state, AssignmentRules.Unknown(command.Node)),
-        { LacksSecret: true } node => Done(state.With(node with { LacksSecret = false })),
+        { LacksSecret: true, Status: not NodeStatus.Removed } node => Done(state.With(node with { LacksSecret = false })),
         _ => AlreadyApplied(state),
     };
 
