@@ -6,29 +6,16 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.ClusterTests.Releases;
 
-/// <summary>Nodes of the last release and of this build in one cluster, under load: an upgrade node by node, the way back, and the level that ends it.</summary>
-[Trait("Run", "long")]
-public sealed class MixedBuildsTests(OlderBuild older) : IClassFixture<OlderBuild>
+/// <summary>Nodes of a release and of this build in one cluster, under load: an upgrade node by node, the way back, and the level that ends it.</summary>
+public abstract class MixedBuildsTests(OlderBuild older)
 {
-    private const string Topic = "events";
-    private const string Group = "billing";
+    protected const string Topic = "events";
+    protected const string Group = "billing";
 
     /// <summary>Which nodes change, one at a time: from all old to all new through every mixture.</summary>
     private static readonly int[] Changes = [1, 2, 1, 3, 2, 1, 2];
 
-    [Fact]
-    public async Task Client_AtABrokerOfTheLastRelease_FallsBackToTextAndRefusesKeys()
-    {
-        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Program = older.Program });
-        await using WalrusClient client = cluster[1].Connect();
-        await cluster.RegisterAsync(client, Topic);
-
-        (await client.PutAsync(Topic, new EntryData("plain"))).ShouldBeNull();
-        (await Should.ThrowAsync<BrokerTooOldException>(() => client.PutAsync(Topic, new EntryData("keyed") { Key = "42"u8.ToArray() }))).Message.ShouldContain("takes text only");
-
-        (await client.ReadAsync(Topic, ReadFrom.Start).Select(static entry => entry.Data.Text).ToListAsync()).ShouldBe(["plain"]);
-        (await client.ReceiveAsync(Topic, Group, new GroupOptions { IsWhole = true }).Select(static entry => entry.Data.Text).ToListAsync()).ShouldBe(["plain"]);
-    }
+    protected string OlderProgram => older.Program;
 
     [Fact]
     public async Task Nodes_OfTwoBuilds_WorkTogetherInEachMixture_UntilTheLevelRises()

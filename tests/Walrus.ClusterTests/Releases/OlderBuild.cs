@@ -5,13 +5,11 @@ using Walrus.Testing.Programs;
 namespace Walrus.ClusterTests.Releases;
 
 /// <summary>
-/// The node of the last release, built from this repository's history in a folder of its own, which goes with it. <c>WALRUS_OLDER</c> names a <c>walrus</c> that is there already.
+/// Builds a released broker from this repository's history in a temporary folder. The variable <c>WALRUS_RELEASE_commit</c> may name a
+/// <c>walrus</c> that is already built.
 /// </summary>
-public sealed class OlderBuild : IAsyncLifetime, IDisposable
+public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
 {
-    /// <summary>The commit of the last release: nodes of two releases that follow one another work together. Each release names itself here.</summary>
-    private const string Commit = "5ac2a0a";
-
     private static readonly TimeSpan BuildMax = TimeSpan.FromMinutes(15);
 
     private readonly TempDirectory _directory = new();
@@ -21,7 +19,7 @@ public sealed class OlderBuild : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        if (Environment.GetEnvironmentVariable("WALRUS_OLDER") is { Length: > 0 } built)
+        if (Environment.GetEnvironmentVariable($"WALRUS_RELEASE_{commit}") is { Length: > 0 } built)
         {
             Program = built;
             return;
@@ -29,7 +27,7 @@ public sealed class OlderBuild : IAsyncLifetime, IDisposable
 
         string tree = _directory.File("tree");
         string output = _directory.File("out");
-        await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, Commit);
+        await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, commit);
         await RunAsync("dotnet", "publish", Path.Combine(tree, "src", "Walrus.Node"), "-c", "Release", "-o", output, "--nologo", "-v", "quiet", "-p:RunAnalyzers=false", "--disable-build-servers");
         Program = Path.Combine(output, "walrus");
     }
@@ -42,7 +40,11 @@ public sealed class OlderBuild : IAsyncLifetime, IDisposable
         }
     }
 
-    public void Dispose() => _directory.Dispose();
+    public void Dispose()
+    {
+        _directory.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     private static async Task RunAsync(string program, params IReadOnlyList<string> arguments)
     {
@@ -56,3 +58,7 @@ public sealed class OlderBuild : IAsyncLifetime, IDisposable
         }
     }
 }
+
+public sealed class LevelZeroBuild() : OlderBuild("5ac2a0a");
+
+public sealed class LevelOneBuild() : OlderBuild("20a7ae65");

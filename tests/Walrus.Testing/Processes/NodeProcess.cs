@@ -35,6 +35,8 @@ public sealed class NodeProcess : IAsyncDisposable
     /// <summary>Its process id.</summary>
     public int Id => _process.Id;
 
+    private ClientSecurity Security { get; init; } = ClientSecurity.None;
+
     /// <summary>Starts a node and waits until it is ready.</summary>
     /// <exception cref="InvalidOperationException">It ended instead; the message holds its log.</exception>
     public static async Task<NodeProcess> StartAsync(NodeSettings settings)
@@ -42,7 +44,10 @@ public sealed class NodeProcess : IAsyncDisposable
         ChildProcess process = Launch(settings);
         try
         {
-            return new NodeProcess(process, await ReadyAsync(process));
+            return new NodeProcess(process, await ReadyAsync(process))
+            {
+                Security = settings.AdminPassword is { } password ? new() { User = "admin", Password = password } : ClientSecurity.None,
+            };
         }
         catch
         {
@@ -69,6 +74,7 @@ public sealed class NodeProcess : IAsyncDisposable
         Host = Client.Address.ToString(),
         Port = Client.Port,
         MaxInFlight = inFlightMax,
+        Security = Security,
     });
 
     /// <summary>kill -9. Does not wait; see <see cref="WaitForExitAsync"/>.</summary>

@@ -38,6 +38,9 @@ public sealed record NodeSettings(string DataDirectory)
     /// <summary>Entries after which a segment is sealed, looked at every 10 ms; null leaves the defaults.</summary>
     public int? SegmentEntries { get; init; }
 
+    /// <summary>The password of the user <c>admin</c>, with which <see cref="NodeProcess.Connect"/> also logs in.</summary>
+    public string? AdminPassword { get; init; }
+
     /// <summary>Further flags.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 
@@ -96,6 +99,11 @@ public sealed record NodeSettings(string DataDirectory)
         {
             variables["WALRUS_MAX_SEGMENT_ENTRIES"] = Text(entries);
             variables["WALRUS_MONITOR_CHECK_MS"] = "10";
+        }
+
+        if (AdminPassword is not null)
+        {
+            variables["WALRUS_ADMIN_PASSWORD"] = AdminPassword;
         }
 
         return variables;

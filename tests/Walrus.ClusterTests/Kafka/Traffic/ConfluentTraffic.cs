@@ -13,9 +13,11 @@ internal sealed class ConfluentTraffic : KafkaTraffic
     private readonly ConcurrentQueue<string> _log = [];
     private readonly Task _producing;
     private readonly Task[] _consuming;
+    private readonly string? _adminPassword;
 
-    public ConfluentTraffic(string servers, string topic)
+    public ConfluentTraffic(string servers, string topic, string? adminPassword = null)
     {
+        _adminPassword = adminPassword;
         _producing = OnOwnThread(() => Produce(servers, topic));
         _consuming = [.. Enumerable.Range(0, Members).Select(member => OnOwnThread(() => Consume(servers, topic, member)))];
     }
@@ -61,9 +63,18 @@ internal sealed class ConfluentTraffic : KafkaTraffic
         TaskCreationOptions.LongRunning,
         TaskScheduler.Default);
 
+    private ClientConfig Config(string servers) => _adminPassword is null ? new() { BootstrapServers = servers } : new()
+    {
+        BootstrapServers = servers,
+        SecurityProtocol = SecurityProtocol.SaslPlaintext,
+        SaslMechanism = SaslMechanism.ScramSha512,
+        SaslUsername = "admin",
+        SaslPassword = _adminPassword,
+    };
+
     private void Produce(string servers, string topic)
     {
-        using IProducer<long, long> producer = new ProducerBuilder<long, long>(new ProducerConfig { BootstrapServers = servers, EnableIdempotence = true, Debug = "eos" })
+        using IProducer<long, long> producer = new ProducerBuilder<long, long>(new ProducerConfig(Config(servers)) { EnableIdempotence = true, Debug = "eos" })
             .SetLogHandler((_, line) => NoteOfProducer(line))
             .Build();
         TimeSpan due = Now;
@@ -92,7 +103,7 @@ internal sealed class ConfluentTraffic : KafkaTraffic
 
     private void Consume(string servers, string topic, int member)
     {
-        using IConsumer<long, long> consumer = new ConsumerBuilder<long, long>(new ConsumerConfig { BootstrapServers = servers, GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest })
+        using IConsumer<long, long> consumer = new ConsumerBuilder<long, long>(new ConsumerConfig(Config(servers)) { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest })
             .SetLogHandler((_, line) => Note(line))
             .SetPartitionsAssignedHandler((own, partitions) => Ledger.Assigned(member, own.MemberId, [.. partitions.Select(static place => place.Partition.Value)]))
             .SetPartitionsLostHandler((_, _) => Ledger.Fail($"member {member} lost its partitions"))
