@@ -6,6 +6,9 @@ public interface IPartitionState
     /// <summary>True when it began with the partition's first record, or has taken a whole snapshot since. Before, something may be missing.</summary>
     bool IsWhole { get; }
 
+    /// <summary>Whether it detects a snapshot with a missing record. If not, the last record is written after the rest is stored.</summary>
+    bool DetectsSnapshotGaps => false;
+
     /// <summary>
     /// Takes the next record, which lies in <paramref name="segment"/>. False when this build does not understand it: then nothing may be served by this state.
     /// </summary>
@@ -18,6 +21,11 @@ public interface IPartitionState
     /// <param name="segment">The segment that the owner writes.</param>
     /// <param name="number">Another one for each snapshot of this life of the node.</param>
     IEnumerable<byte[]> Snapshot(SegmentNumber segment, long number);
+
+    /// <summary>No owner will serve this handed-on state. Ends the requests that wait in it.</summary>
+    void Abandon()
+    {
+    }
 }
 
 /// <summary>Serves by a state while this node may write the partition's open segment.</summary>

@@ -17,6 +17,12 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     /// <summary>The segment's number.</summary>
     public SegmentNumber Number => segment.Number;
 
+    /// <summary>The epoch in which this node leads it.</summary>
+    public SegmentEpoch Epoch => segment.Epoch;
+
+    /// <summary>Whether it is still the partition's last segment in this node's metadata.</summary>
+    public bool IsLast => view.State.FindPartition(partition)?.Last.Number == Number;
+
     /// <summary>Its first offset.</summary>
     public Offset Base => segment.Base;
 

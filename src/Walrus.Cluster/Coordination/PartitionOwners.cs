@@ -147,11 +147,13 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
 
     private async Task LoadAsync(OwnedPartition<TOwner> owned, OwnedSegment segment, PartitionMetadata chain, TState? handedOn, CancellationTokenSource cancellation)
     {
+        bool isServed = false;
         try
         {
             TState state = handedOn ?? await _loader.ReadAsync(chain, segment, cancellation.Token);
             await _loader.WriteAsync(state, segment, Interlocked.Increment(ref _snapshots), cancellation.Token);
-            if (TryServe(owned, segment, state))
+            isServed = TryServe(owned, segment, state);
+            if (isServed)
             {
                 _log.Owns(segment.Partition, segment.Number, handedOn is null ? "read from the log" : "remembered");
             }
@@ -166,6 +168,11 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
         }
         finally
         {
+            if (!isServed)
+            {
+                handedOn?.Abandon();
+            }
+
             // A load that did not lead to serving is tried again after a pause, unless another took its place.
             lock (_gate)
             {

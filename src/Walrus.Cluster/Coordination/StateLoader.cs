@@ -55,20 +55,28 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     {
         state.ForgetGone(view.State);
         Queue<Task<AppendOutcome>> appends = [];
-        foreach (byte[] record in state.Snapshot(segment.Number, snapshot))
+        using IEnumerator<byte[]> records = state.Snapshot(segment.Number, snapshot).GetEnumerator();
+        for (bool hasMore = records.MoveNext(); hasMore;)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (appends.Count == Limits.CursorSnapshotPiecesInFlight)
-            {
-                Acknowledge(segment, await appends.Dequeue().WaitAsync(cancellationToken));
-            }
+            byte[] record = records.Current;
+            hasMore = records.MoveNext();
 
+            // A large record waits for those before it: a segment that is still opening buffers only a limited number of bytes.
+            bool isLarge = record.Length > Limits.ReplicationOpeningBytesMax / Limits.CursorSnapshotPiecesInFlight;
+            bool couldHideGap = !hasMore && !state.DetectsSnapshotGaps;
+            await DrainToAsync(couldHideGap || isLarge ? 0 : Limits.CursorSnapshotPiecesInFlight - 1);
             appends.Enqueue(segment.AppendAsync(record).AsTask());
         }
 
-        foreach (Task<AppendOutcome> append in appends)
+        await DrainToAsync(0);
+
+        async Task DrainToAsync(int inFlight)
         {
-            Acknowledge(segment, await append.WaitAsync(cancellationToken));
+            while (appends.Count > inFlight)
+            {
+                Acknowledge(segment, await appends.Dequeue().WaitAsync(cancellationToken));
+            }
         }
     }
 

@@ -131,6 +131,11 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     public async ValueTask<GroupAnswer> ListAsync(TopicId topic, CancellationToken cancellationToken)
     {
         int shares = _route.View.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
+        if (shares == 0)
+        {
+            return GroupAnswer.Unmoved("the cursor topic has not been created yet");
+        }
+
         GroupAnswer[] answers = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(
             new GroupQuestion(GroupVerb.List, new GroupKey(topic, default)) { Share = new PartitionNumber(share) }, cancellationToken).AsTask()));
         int failed = Array.FindIndex(answers, answer => answer.Fate != CursorFate.Done);

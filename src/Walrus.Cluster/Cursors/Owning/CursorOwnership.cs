@@ -138,7 +138,18 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     })]);
 
     /// <summary>Whether no other node can have acknowledged a move until now, so that the state here is complete.</summary>
-    public ValueTask<bool> IsStillOwnerAsync() => Parts.IsLed(_segment.Partition, Over);
+    public async ValueTask<bool> IsStillOwnerAsync()
+    {
+        try
+        {
+            // The quorum confirms the leader of the last segment, which may already be this owner's successor.
+            return await Parts.IsLed(_segment.Partition, Over) && _segment.IsLast;
+        }
+        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Appends a record to the log; <see cref="Finish"/> follows, unless it was refused at once.</summary>
     public ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> record) => _segment.AppendAsync(record);

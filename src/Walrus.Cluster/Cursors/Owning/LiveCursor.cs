@@ -157,7 +157,9 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
     {
         if (turn.Question.Verb == CursorVerb.Position)
         {
-            turn.Complete(new CursorAnswer(CursorFate.Done, owner.Find(_key)));
+            turn.Complete(await owner.IsStillOwnerAsync()
+                ? new CursorAnswer(CursorFate.Done, owner.Find(_key))
+                : CursorAnswer.Unmoved("the cursor's owner cannot confirm that it still owns the cursor"));
             return;
         }
 

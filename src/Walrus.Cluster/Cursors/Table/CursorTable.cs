@@ -12,6 +12,9 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
     /// <summary>True when it began with the partition's first entry, or has taken a whole snapshot since. Before, cursors may be missing.</summary>
     public bool IsWhole { get; private set; } = isWhole;
 
+    /// <inheritdoc/>
+    public bool DetectsSnapshotGaps => true;
+
     /// <summary>The groups.</summary>
     public GroupTable Groups { get; private set; } = new();
 

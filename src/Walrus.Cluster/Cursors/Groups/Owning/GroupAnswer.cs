@@ -37,6 +37,9 @@ public readonly record struct GroupAnswer(CursorFate Fate, string? Reason = null
     /// <summary>Nothing was done, because this node is the owner no longer.</summary>
     public static GroupAnswer Changing { get; } = Unmoved("the group's owner is changing");
 
+    /// <summary>Nothing was done, because a quorum did not confirm that this node is still the owner.</summary>
+    internal static GroupAnswer Unconfirmed { get; } = Unmoved("the group's owner cannot confirm that it still owns the group");
+
     /// <summary>Nothing was done, because the call's turn came too late.</summary>
     public static GroupAnswer Abandoned { get; } = Unmoved("the caller stopped waiting");
 

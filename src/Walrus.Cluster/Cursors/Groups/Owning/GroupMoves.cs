@@ -142,9 +142,17 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     private async Task AnswerAsync(Move move, Task before)
     {
         bool holds = !_hasUnwritten;
+        bool isConfirmed = !holds || !NeedsConfirmation(move) || await owner.IsStillOwnerAsync();
         await before;
-        move.Turn?.Complete(holds && !owner.IsBroken ? move.Answer : GroupAnswer.Changing);
+        move.Turn?.Complete(!holds || owner.IsBroken ? GroupAnswer.Changing : isConfirmed ? move.Answer : GroupAnswer.Unconfirmed);
     }
+
+    /// <summary>
+    /// A response from memory is stale if this owner has been replaced without knowing it. Deliveries were confirmed when they were
+    /// selected. RELEASE is correct either way, because a new owner delivers all unacknowledged entries again.
+    /// </summary>
+    private static bool NeedsConfirmation(in Move move) =>
+        move is { Turn.Question.Verb: not GroupVerb.Release, Answer: { Deliveries.IsEmpty: true, Fate: not CursorFate.Unavailable } };
 
     /// <summary>Something to write, to answer, or both.</summary>
     private readonly record struct Move(CursorRecord? Record, GroupTurn? Turn, GroupAnswer Answer);

@@ -23,7 +23,7 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         GroupKey key = turn.Question.Key;
         if (turn.Question.Verb == GroupVerb.List)
         {
-            turn.Complete(owner.IsOver ? GroupAnswer.Changing : new GroupAnswer(CursorFate.Done) { Names = [.. owner.GroupsOf(key.Topic)] });
+            _ = ListAsync(turn);
             return;
         }
 
@@ -94,6 +94,12 @@ internal sealed class GroupOwnership(CursorOwnership owner)
 
             return group;
         }
+    }
+
+    private async Task ListAsync(GroupTurn turn)
+    {
+        GroupAnswer list = owner.IsOver ? GroupAnswer.Changing : GroupAnswer.Done with { Names = [.. owner.GroupsOf(turn.Question.Topic)] };
+        turn.Complete(await owner.IsStillOwnerAsync() ? list : GroupAnswer.Unconfirmed);
     }
 
     private KeyValuePair<GroupKey, LiveGroup>[] All()

@@ -29,7 +29,7 @@ internal sealed partial class LiveGroup
         {
             // What its successor has acknowledged is not known here. TAKE writes first, and learns it so.
             search.Found.Clear();
-            search.Problem = "the group's owner cannot confirm that it still owns the group";
+            search.Problem = GroupAnswer.Unconfirmed.Reason;
         }
 
         lock (_gate)

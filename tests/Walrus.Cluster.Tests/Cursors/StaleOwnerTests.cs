@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Tests.Routing.Fakes;
+using static Walrus.Cluster.Tests.Scene;
+
+namespace Walrus.Cluster.Tests.Cursors;
+
+/// <summary>An owner of cursors and groups that may have been replaced serves nothing from memory.</summary>
+public sealed class StaleOwnerTests
+{
+    private static readonly PartitionId Logs = Partition(1);
+    private static readonly PartitionId Moves = Partition(2);
+
+    [Theory]
+    [InlineData(nameof(GroupVerb.Describe))]
+    [InlineData(nameof(GroupVerb.List))]
+    [InlineData(nameof(GroupVerb.Drop))]
+    [InlineData(nameof(GroupVerb.Take))]
+    [InlineData(nameof(GroupVerb.Receive))]
+    [InlineData(nameof(GroupVerb.Extend))]
+    [InlineData(nameof(GroupVerb.Acknowledge))]
+    public void GroupRequest_AtAStaleOwner_IsUnavailable(string verb) => Check(async owner =>
+    {
+        GroupQuestion request = new(Enum.Parse<GroupVerb>(verb), new GroupKey(Logs.Topic, new CursorName("billing"))) { EntriesMax = 1 };
+        GroupTurn turn = new(request, new NodeId(1), CancellationToken.None);
+        owner.Groups.Take(turn);
+        return (await turn.End).Fate;
+    });
+
+    [Fact]
+    public void CursorPosition_AtAStaleOwner_IsUnavailable() => Check(async owner =>
+    {
+        CursorTurn turn = new(new CursorQuestion(CursorVerb.Position, new CursorKey(Logs, CursorName.Shared), default), CancellationToken.None);
+        owner.Take(turn);
+        return (await turn.End).Fate;
+    });
+
+    private static void Check(Func<CursorOwnership, Task<CursorFate>> send) => FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
+    {
+        FakeNode node = cluster[1];
+        bool hasQuorum = true;
+        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)))
+        {
+            IsLed = (_, _) => new ValueTask<bool>(hasQuorum),
+        };
+        OwnedSegment segment = new(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender);
+        using CursorOwnership owner = new(segment, new CursorTable(isWhole: true), parts);
+        (await send(owner)).ShouldBeOneOf(CursorFate.Done, CursorFate.Empty);
+
+        hasQuorum = false;
+        (await send(owner)).ShouldBe(CursorFate.Unavailable);
+
+        hasQuorum = true;
+        cluster.Roll(Moves, leader: 2);
+        cluster.TellAll();
+        (await send(owner)).ShouldBe(CursorFate.Unavailable, "the quorum confirms the successor");
+    });
+}
