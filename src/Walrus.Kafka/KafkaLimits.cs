@@ -21,8 +21,17 @@ public static class KafkaLimits
     /// <summary>Members of a group.</summary>
     public const int GroupMembersMax = 1_000;
 
-    /// <summary>Bytes of what one member says when it joins, and of its assignment.</summary>
-    public const int MemberBytesMax = 256 * 1024;
+    /// <summary>Bytes of one member's subscriptions, and of its assignment. 20,000 topics with the longest names take 5 MB.</summary>
+    public const int MemberBytesMax = 16 * 1024 * 1024;
+
+    /// <summary>Bytes of the subscriptions of all members of a group.</summary>
+    internal const int GroupBytesMax = 256 * 1024 * 1024;
+
+    /// <summary>Bytes of members or offsets in one record of the group log. A record must fit in one batch.</summary>
+    internal const int GroupRecordBytesMax = 8 * 1024 * 1024;
+
+    /// <summary>Bytes of members in one snapshot. A snapshot that filled its segment would cause one rollover after another.</summary>
+    internal const long SnapshotMemberBytesMax = Limits.CursorSegmentBytesMax / 2;
 
     /// <summary>Groups of one coordinator, those without members included: a few tens of megabytes.</summary>
     public const int GroupsPerCoordinatorMax = 100_000;

@@ -78,6 +78,8 @@ internal sealed partial class ClassicGroup
         }
     }
 
+    private static long BytesOf(IReadOnlyList<GroupProtocol> protocols) => protocols.Sum(static protocol => (long)protocol.Metadata.Length);
+
     private static bool Contradicts(string? said, string? present) => said is not null && said != present;
 
     /// <summary>Whether a member may join; finds it when the group has it already.</summary>
@@ -88,6 +90,12 @@ internal sealed partial class ClassicGroup
         if (!Fits(request, member))
         {
             return KafkaError.InconsistentGroupProtocol;
+        }
+
+        long others = _members.Values.Sum(static other => BytesOf(other.Protocols)) - BytesOf(member?.Protocols ?? []);
+        if (others + BytesOf(request.Protocols) > KafkaLimits.GroupBytesMax)
+        {
+            return KafkaError.GroupMaxSizeReached;
         }
 
         if (member is null)
@@ -127,7 +135,7 @@ internal sealed partial class ClassicGroup
             Take(member, request, asker: null, now);
             if (isReplaced)
             {
-                effects.Records.Add(ToRecord());
+                Store(effects);
             }
 
             effects.Answer(asker, isReplaced && member.Id == _leader ? ReturnedLeader(member, formerId) : JoinedOf(member));
@@ -229,7 +237,7 @@ internal sealed partial class ClassicGroup
         {
             Phase = GroupPhase.Empty;
             Protocol = _leader = null;
-            effects.Records.Add(ToRecord());
+            Store(effects);
             return;
         }
 
@@ -284,7 +292,7 @@ internal sealed partial class ClassicGroup
             }
         }
 
-        effects.Records.Add(ToRecord());
+        Store(effects);
         foreach (GroupMember member in _members.Values)
         {
             effects.Answer(member.Syncing, AssignmentOf(member));

@@ -49,6 +49,9 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     /// <summary>True while a member takes part or was asked to join.</summary>
     public bool HasMembers => _members.Count > 0;
 
+    /// <summary>The last completed generation. A rebalance in progress is never stored, because it would load as stable.</summary>
+    public GroupStored Stored { get; private set; } = new(name, "", 0, null, null, []);
+
     /// <summary>All members.</summary>
     public IReadOnlyCollection<GroupMember> Members => _members.Values;
 
@@ -76,6 +79,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
     public void Restore(GroupStored stored, TimeSpan now)
     {
         _members.Clear();
+        Stored = stored;
         Generation = stored.Generation;
         ProtocolType = stored.ProtocolType;
         Protocol = stored.Protocol;
@@ -103,9 +107,23 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>The group for the log.</summary>
-    public GroupStored ToRecord() => new(name, ProtocolType, Generation, Protocol, _leader, [.. _members.Values.Select(member => new StoredMember(
-        member.Id, member.InstanceId, member.Client, member.SessionTimeout, member.RebalanceTimeout, member.MetadataFor(Protocol), member.Assignment))]);
+    /// <summary>The sessions that are running, and those of stored members that have been removed.</summary>
+    public IEnumerable<MemberSession> Sessions(TimeSpan now) =>
+    [
+        .. _members.Values.Where(static member => !member.IsWaiting)
+            .Select(member => new MemberSession(name, member.Id, member.SilentUntil - Earlier(now, member.SilentUntil))),
+        .. Stored.Members.Where(member => !_members.ContainsKey(member.Id))
+            .Select(member => new MemberSession(name, member.Id, TimeSpan.Zero)),
+    ];
+
+    /// <summary>Shortens the session that <see cref="Resume"/> granted, unless the member has renewed it since.</summary>
+    public void ContinueSession(in MemberSession session, TimeSpan resumedAt)
+    {
+        if (_members.TryGetValue(session.MemberId, out GroupMember? member) && member.SilentUntil == resumedAt + member.SessionTimeout)
+        {
+            member.SilentUntil = Earlier(member.SilentUntil, resumedAt + session.Remaining);
+        }
+    }
 
     /// <summary>A member says that it is alive.</summary>
     public KafkaError Heartbeat(in MemberReference reference, TimeSpan now)
@@ -208,6 +226,19 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
 
         return member is null ? KafkaError.UnknownMemberId : KafkaError.None;
+    }
+
+    private void Store(GroupEffects effects)
+    {
+        Stored = new GroupStored(name, ProtocolType, Generation, Protocol, _leader, [.. _members.Values.Select(member => new StoredMember(
+            member.Id,
+            member.InstanceId,
+            member.Client,
+            member.SessionTimeout,
+            member.RebalanceTimeout,
+            member.MetadataFor(Protocol),
+            member.Assignment))]);
+        effects.Records.Add(Stored.Within(KafkaLimits.GroupRecordBytesMax));
     }
 
     private GroupMember? FindInstance(string instance) => _members.Values.FirstOrDefault(member => member.InstanceId == instance);

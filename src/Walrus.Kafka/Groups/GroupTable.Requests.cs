@@ -91,7 +91,7 @@ public sealed partial class GroupTable
             PositionsStored record = new(group, positions);
             entry.KeptUntil = now + KafkaLimits.PositionsKept;
             Apply(record, now);
-            effects.Records.Add(record);
+            effects.Records.AddRange(record.Split());
         }
 
         Touch(entry, now);

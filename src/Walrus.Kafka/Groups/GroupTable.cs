@@ -51,12 +51,24 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         Schedule(entry);
     }
 
-    /// <summary>Records that make an empty table equal to this one.</summary>
+    /// <summary>The records that replace the log so far: each group's last completed generation, and its offsets.</summary>
     public IEnumerable<GroupRecord> Snapshot()
+    {
+        long budget = KafkaLimits.SnapshotMemberBytesMax;
+        foreach (GroupRecord record in Records())
+        {
+            GroupStored? group = (record as GroupStored)?.Within(Math.Min(budget, KafkaLimits.GroupRecordBytesMax));
+            budget -= group?.MemberBytes() ?? 0;
+            yield return group ?? record;
+        }
+    }
+
+    /// <summary>As <see cref="Snapshot"/>, without size limits: for monitoring.</summary>
+    public IEnumerable<GroupRecord> Records()
     {
         foreach ((string name, Entry entry) in _groups)
         {
-            yield return entry.Group.ToRecord();
+            yield return entry.Group.Stored;
             foreach (KeyValuePair<PositionKey, GroupPosition>[] piece in entry.Positions.Chunk(KafkaLimits.PositionsInRecordMax))
             {
                 yield return new PositionsStored(name, piece);
@@ -87,15 +99,34 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         }
     }
 
+    /// <summary>Restarts the sessions of one group, whose heartbeats the coordinator had to reject.</summary>
+    public void Resume(string group, TimeSpan now) => _groups.GetValueOrDefault(group)?.Group.Resume(now);
+
+    /// <summary>The sessions of all members, for the coordinator of the next segment.</summary>
+    public IEnumerable<MemberSession> Sessions(TimeSpan now) => _groups.Values.SelectMany(entry => entry.Group.Sessions(now));
+
+    /// <summary>Continues the previous coordinator's sessions from the time that was passed to <see cref="Resume(TimeSpan)"/>.</summary>
+    public void ContinueSessions(IEnumerable<MemberSession> sessions, TimeSpan resumedAt)
+    {
+        foreach (MemberSession session in sessions)
+        {
+            if (_groups.TryGetValue(session.Group, out Entry? entry))
+            {
+                entry.Group.ContinueSession(session, resumedAt);
+                Schedule(entry);
+            }
+        }
+    }
+
     /// <summary>Does what is due in all groups.</summary>
     public void Advance(TimeSpan now, GroupEffects effects)
     {
         while (_due.TryPeek(out Entry? entry, out TimeSpan due) && due <= now)
         {
             _due.Dequeue();
-            if (due != entry.Due || !_groups.ContainsKey(entry.Name))
+            if (due != entry.Due)
             {
-                continue; // It was put in again for an earlier time, or is gone.
+                continue; // The timer was rescheduled or cancelled.
             }
 
             entry.Due = TimeSpan.MaxValue;
@@ -122,7 +153,21 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         return entry;
     }
 
-    private void Forget(string group) => _groups.Remove(group);
+    /// <summary>Removes a group and cancels its timer, which must not act on a later group of the same name.</summary>
+    private void Forget(string group)
+    {
+        if (_groups.Remove(group, out Entry? entry))
+        {
+            entry.Due = TimeSpan.MaxValue;
+        }
+
+        // Cancelled timers would keep deleted groups in memory for days.
+        if (_due.Count > 2 * _groups.Count)
+        {
+            _due.Clear();
+            _due.EnqueueRange(_groups.Values.Where(static kept => kept.Due != TimeSpan.MaxValue).Select(static kept => (kept, kept.Due)));
+        }
+    }
 
     /// <summary>Something happened in the group: while it has members it is kept, and without them for a while from then on.</summary>
     private void Touch(Entry entry, TimeSpan now)

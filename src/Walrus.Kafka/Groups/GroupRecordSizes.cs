@@ -1,0 +1,29 @@
+using System.Text;
+
+namespace Walrus.Kafka.Groups;
+
+/// <summary>Keeps records within the size that the group log accepts.</summary>
+internal static class GroupRecordSizes
+{
+    /// <summary>An upper bound for the numbers and length prefixes of one member or one offset.</summary>
+    private const int FixedBytes = 40;
+
+    /// <summary>An upper bound for the encoded size of the members.</summary>
+    public static long MemberBytes(this GroupStored group) => group.Members.Sum(static member =>
+        FixedBytes + BytesOf(member.Id) + BytesOf(member.InstanceId) + BytesOf(member.Client.ClientId) + BytesOf(member.Client.Host)
+        + member.Metadata.Length + member.Assignment.Length);
+
+    /// <summary>
+    /// Omits the members if they exceed <paramref name="bytesMax"/>. A coordinator that loads such a record makes them rejoin.
+    /// </summary>
+    public static GroupStored Within(this GroupStored group, long bytesMax) =>
+        group.MemberBytes() <= bytesMax ? group : group with { Protocol = null, Leader = null, Members = [] };
+
+    /// <summary>Splits a commit only if it is too large for one record, so that all other commits are atomic.</summary>
+    public static IEnumerable<PositionsStored> Split(this PositionsStored commit) =>
+        commit.Positions.Sum(static position => FixedBytes + BytesOf(position.Value.Metadata)) <= KafkaLimits.GroupRecordBytesMax
+            ? [commit]
+            : commit.Positions.Chunk(KafkaLimits.PositionsInRecordMax).Select(part => commit with { Positions = part });
+
+    private static long BytesOf(string? text) => Encoding.UTF8.GetByteCount(text ?? "");
+}
