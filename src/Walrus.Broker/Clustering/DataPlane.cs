@@ -47,7 +47,10 @@ internal sealed class DataPlane : IAsyncDisposable
         Groups = new ConsumerGroups(view, _cursorHost, _calls, parts.Time, parts.Logging);
         KafkaRelay = new GroupRelay(parts.Time);
         KafkaGroups = new GroupHost(
-            new CoordinationParts(view, Segments, Reader, proposer, parts.Time, parts.Logging.CreateLogger<GroupHost>()), parts.Options.FirstRebalanceDelay);
+            new CoordinationParts(view, Segments, Reader, proposer, parts.Time, parts.Logging.CreateLogger<GroupHost>()),
+            _calls,
+            Ends.IsLedAsync,
+            parts.Options.FirstRebalanceDelay);
     }
 
     /// <summary>This node's copies.</summary>
@@ -94,6 +97,7 @@ internal sealed class DataPlane : IAsyncDisposable
         Cursors.RegisterWith(services);
         Groups.RegisterWith(services);
         KafkaRelay.RegisterWith(services);
+        KafkaGroups.RegisterWith(services);
     }
 
     /// <summary>From here on others are reached by <paramref name="network"/>, which has not started.</summary>

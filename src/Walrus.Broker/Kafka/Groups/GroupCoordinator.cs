@@ -24,6 +24,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
     private readonly GroupLog _log;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
+    private readonly SessionTransfer _sessions;
     private Task _stored = Task.CompletedTask;
     private int _inFlight;
     private bool _isBroken;
@@ -31,15 +32,22 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
     private bool _isOver;
 
     /// <summary>A coordinator by what <paramref name="log"/> says, whose snapshot is acknowledged in <paramref name="segment"/>.</summary>
-    public GroupCoordinator(OwnedSegment segment, GroupLog log, TimeProvider time)
+    public GroupCoordinator(OwnedSegment segment, GroupLog log, SessionTransfer sessions, TimeProvider time)
     {
         _segment = segment;
         _log = log;
         _time = time;
+        _sessions = sessions;
         _timer = time.CreateTimer(static state => ((GroupCoordinator)state!).Advance(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        log.Table.Resume(Now(time));
+        TimeSpan now = Now(time);
+        log.Table.Resume(now);
+        bool hasSessions = log.Table.Sessions(now).Any();
         Schedule();
+        _ = hasSessions ? ContinueSessionsAsync(now) : null;
     }
+
+    /// <summary>The segment of the group log that it writes.</summary>
+    public OwnedSegment Segment => _segment;
 
     /// <inheritdoc/>
     public bool IsBroken
@@ -88,7 +96,31 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
     {
         lock (_gate)
         {
-            return [.. _log.Table.Snapshot()];
+            return [.. _log.Table.Records()];
+        }
+    }
+
+    /// <summary>Makes the members' sessions available to the next coordinator.</summary>
+    public void PublishSessions()
+    {
+        lock (_gate)
+        {
+            if (!_isOver)
+            {
+                _sessions.Publish(_segment, [.. _log.Table.Sessions(Now(_time))]);
+            }
+        }
+    }
+
+    /// <inheritdoc cref="GroupTable.Resume(string, TimeSpan)"/>
+    public void RestartSessions(string group)
+    {
+        lock (_gate)
+        {
+            if (!_isOver)
+            {
+                _log.Table.Resume(group, Now(_time));
+            }
         }
     }
 
@@ -102,6 +134,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
                 return null;
             }
 
+            PublishSessions();
             _isBroken = _isOver = _isHandedOn = true;
             return _log;
         }
@@ -117,19 +150,28 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
     {
         lock (_gate)
         {
+            PublishSessions();
             _isOver = true;
             if (!_isHandedOn)
             {
-                foreach (TaskCompletionSource<IKafkaAnswer?> asker in _log.Waiting)
-                {
-                    asker.TrySetResult(null);
-                }
-
-                _log.Waiting.Clear();
+                _log.Abandon();
             }
         }
 
         _timer.Dispose();
+    }
+
+    private async Task ContinueSessionsAsync(TimeSpan resumedAt)
+    {
+        MemberSession[] sessions = await _sessions.FetchAsync(_segment);
+        lock (_gate)
+        {
+            if (!_isOver)
+            {
+                _log.Table.ContinueSessions(sessions, resumedAt);
+                Schedule();
+            }
+        }
     }
 
     private void Advance()
@@ -157,7 +199,9 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
 
         foreach ((object asker, IKafkaAnswer answer) in effects.Answers)
         {
-            _ = AnswerAsync(_stored, (TaskCompletionSource<IKafkaAnswer?>)asker, answer);
+            TaskCompletionSource<IKafkaAnswer?> request = (TaskCompletionSource<IKafkaAnswer?>)asker;
+            _log.Waiting.Remove(request);
+            _ = AnswerAsync(_stored, request, answer);
         }
 
         Schedule();
@@ -165,7 +209,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
 
     private void Schedule()
     {
-        if (_log.Table.NextDeadline is { } due)
+        if (!_isOver && _log.Table.NextDeadline is { } due)
         {
             TimeSpan left = due - Now(_time);
             _timer.Change(left > TimeSpan.Zero ? left : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
@@ -174,11 +218,11 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
 
     private async Task StoreAsync(Task before, ValueTask<AppendOutcome> append)
     {
-        await before.ConfigureAwait(false);
+        await before;
         bool isHere = false;
         try
         {
-            AppendOutcome outcome = await append.ConfigureAwait(false);
+            AppendOutcome outcome = await append;
             isHere = _segment.TryAcknowledge(outcome);
         }
         finally
@@ -198,10 +242,9 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
 
     private async Task AnswerAsync(Task stored, TaskCompletionSource<IKafkaAnswer?> asker, IKafkaAnswer answer)
     {
-        await stored.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await stored.Quietly();
         lock (_gate)
         {
-            _log.Waiting.Remove(asker);
             asker.TrySetResult(_isBroken && !_isHandedOn ? null : answer);
         }
     }

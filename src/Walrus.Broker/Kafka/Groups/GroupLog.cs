@@ -61,6 +61,17 @@ internal sealed class GroupLog(bool isWhole, Func<GroupTable> newTable, Func<Tim
     }
 
     /// <inheritdoc/>
+    public void Abandon()
+    {
+        foreach (TaskCompletionSource<IKafkaAnswer?> request in Waiting)
+        {
+            request.TrySetResult(null);
+        }
+
+        Waiting.Clear();
+    }
+
+    /// <inheritdoc/>
     public void ForgetGone(ClusterMetadata metadata) => Table.ForgetTopics(topic => topic < metadata.NextTopic && metadata.FindTopic(topic) is null);
 
     /// <inheritdoc/>

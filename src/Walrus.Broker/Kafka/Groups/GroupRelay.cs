@@ -40,6 +40,11 @@ internal sealed class GroupRelay(TimeProvider time) : IPeerRequestHandler
 
         byte[] host = Encoding.UTF8.GetBytes(call.Client.HostText);
         PeerPayload question = new((byte[])[(byte)host.Length, .. host], call.Frame);
+        if (question.Length > Limits.PeerFrameBytesMax)
+        {
+            return null; // The client has to send it to the coordinator itself.
+        }
+
         try
         {
             using PeerAnswer answer = await link.RequestAsync(ClusterChannels.Groups, Kind, question, timeout, call.Hurry);

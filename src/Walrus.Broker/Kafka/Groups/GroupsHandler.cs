@@ -16,7 +16,7 @@ internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
     {
         DescribeGroupsRequest describe => new DescribeGroupsAnswer(
             await Task.WhenAll(describe.Groups.Select(group => DescribeAsync(group, describe.WantsRights ? AllRights : MetadataAnswer.RightsNotAsked, call.Hurry)))),
-        ListGroupsRequest list => new ListGroupsAnswer(KafkaError.None, await ListAsync(list)),
+        ListGroupsRequest list => await ListAsync(list, call.Hurry),
         DeleteGroupsRequest delete => new DeleteGroupsAnswer(await Task.WhenAll(delete.Groups.Select(group => DeleteAsync(group, call.Hurry)))),
         _ => throw new InvalidOperationException($"{call.Fields} is nothing that tools ask of groups."),
     });
@@ -33,19 +33,25 @@ internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
         error => new DeleteGroupsAnswer([new DeletedGroup(group, error)]),
         hurry)).Groups[0];
 
-    private async Task<ListedGroup[]> ListAsync(ListGroupsRequest request)
+    private async Task<ListGroupsAnswer> ListAsync(ListGroupsRequest request, CancellationToken hurry)
     {
         if (request.Types.Count > 0 && !request.Types.Contains(ListGroupsAnswer.ClassicType, StringComparer.OrdinalIgnoreCase))
         {
-            return [];
+            return new ListGroupsAnswer(KafkaError.None, []);
         }
 
-        IKafkaAnswer?[] parts = await Task.WhenAll(groups.Serving.Select(static coordinator =>
+        GroupCoordinator[]? coordinators = await groups.ConfirmAllAsync(hurry);
+        IKafkaAnswer?[] parts = await Task.WhenAll((coordinators ?? []).Select(static coordinator =>
             coordinator.AskAsync(static (table, _, _, _) => new ListGroupsAnswer(KafkaError.None, [.. table.List()]))));
-        return
+        if (coordinators is null || parts.Contains(null))
+        {
+            return new ListGroupsAnswer(KafkaError.CoordinatorLoading, []);
+        }
+
+        return new ListGroupsAnswer(KafkaError.None,
         [
             .. parts.OfType<ListGroupsAnswer>().SelectMany(static part => part.Groups)
                 .Where(group => request.States.Count == 0 || request.States.Contains(group.State, StringComparer.OrdinalIgnoreCase)),
-        ];
+        ]);
     }
 }

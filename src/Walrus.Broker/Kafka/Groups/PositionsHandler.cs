@@ -21,11 +21,16 @@ internal sealed class PositionsHandler(KafkaContext context, GroupHost groups) :
 
     private async Task<IKafkaAnswer> CommitAsync(OffsetCommitRequest request, CancellationToken hurry)
     {
+        if (!await ResolveAsync(request.Topics.Select(static topic => topic.Topic)))
+        {
+            return CoordinatorErrors.Reject(request, KafkaError.CoordinatorNotAvailable);
+        }
+
         List<KeyValuePair<PositionKey, GroupPosition>> positions = [];
         List<TopicItems<PartitionError>> judged = [];
         foreach (TopicItems<CommittedPosition> topic in request.Topics)
         {
-            TopicMetadata? known = await FindAsync(topic.Topic);
+            TopicMetadata? known = Find(topic.Topic);
             judged.Add(new TopicItems<PartitionError>(topic.Topic, [.. topic.Partitions.Select(position => new PartitionError(position.Partition, Judge(known, position)))]));
             positions.AddRange(topic.Partitions.Where(position => Judge(known, position) == KafkaError.None).Select(position =>
                 KeyValuePair.Create(new PositionKey(known!.Id, position.Partition), new GroupPosition(position.Offset, position.LeaderEpoch, position.Metadata ?? ""))));
@@ -55,7 +60,7 @@ internal sealed class PositionsHandler(KafkaContext context, GroupHost groups) :
         IKafkaAnswer answer = await groups.AskAsync(
             query.Group,
             (table, _, _, _) => new OffsetFetchAnswer([new GroupPositions(query.Group, KafkaError.None, Positions(query, table.PositionsOf(query.Group), state))]),
-            error => new OffsetFetchAnswer([new GroupPositions(query.Group, error, Positions(query, new Dictionary<PositionKey, GroupPosition>(), state))]),
+            _ => new OffsetFetchAnswer([CoordinatorErrors.Unavailable(query)]),
             hurry);
         return ((OffsetFetchAnswer)answer).Groups[0];
     }
@@ -86,10 +91,15 @@ internal sealed class PositionsHandler(KafkaContext context, GroupHost groups) :
 
     private async Task<IKafkaAnswer> DeleteAsync(OffsetDeleteRequest request, CancellationToken hurry)
     {
+        if (!await ResolveAsync(request.Topics.Select(static topic => topic.Topic)))
+        {
+            return CoordinatorErrors.Reject(request, KafkaError.CoordinatorNotAvailable);
+        }
+
         List<(string Topic, PositionKey Key)> positions = [];
         foreach (TopicItems<int> topic in request.Topics)
         {
-            TopicMetadata? known = await FindAsync(topic.Topic);
+            TopicMetadata? known = Find(topic.Topic);
             positions.AddRange(topic.Partitions.Select(partition =>
                 (topic.Topic, new PositionKey(known?.Find(new PartitionNumber(partition)) is null ? TopicId.None : known.Id, partition))));
         }
@@ -109,5 +119,20 @@ internal sealed class PositionsHandler(KafkaContext context, GroupHost groups) :
             hurry);
     }
 
-    private async ValueTask<TopicMetadata?> FindAsync(string topic) => (await context.FindAsync(new TopicReference(Guid.Empty, topic))).Topic is { IsInternal: false } known ? known : null;
+    /// <summary>Catches up with the metadata, once, if a topic is unknown here. False if it stays uncertain whether it exists.</summary>
+    private async ValueTask<bool> ResolveAsync(IEnumerable<string> topics)
+    {
+        foreach (string topic in topics)
+        {
+            if (TopicName.TryParse(topic, out TopicName name) && context.Topics.Find(name) is null)
+            {
+                return (await context.Topics.CatchUpAndFindAsync(name)).IsCertain;
+            }
+        }
+
+        return true;
+    }
+
+    private TopicMetadata? Find(string topic) =>
+        TopicName.TryParse(topic, out TopicName name) && context.Topics.Find(name) is { IsInternal: false } known ? known : null;
 }

@@ -3,7 +3,7 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Kafka.Groups;
 
-/// <summary>Carries out requests about groups where they are coordinated.</summary>
+/// <summary>Routes group requests to their coordinator. Serves them here only after this node is confirmed as that.</summary>
 /// <param name="here">Carries them out on this node; it refuses those of other coordinators.</param>
 /// <param name="context">Has the relay to other nodes, and tells which node coordinates a group.</param>
 /// <param name="departure">Tells when members are to leave this node.</param>
@@ -14,6 +14,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
 
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => here.Keys;
+
+    private GroupHost Groups => context.Data.KafkaGroups;
 
     private NodeId Own => context.View.Own.Node;
 
@@ -28,35 +30,38 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         NodeId[] coordinators = call.IsRelayed ? [] : [.. GroupsOf(call.Fields).Select(CoordinatorOf).Distinct()];
         return coordinators switch
         {
-            [var other] when other != Own => RelayAsync(other, call.Keep()),
+            [var other] when other != Own => RelayAsync(other, Detach(call)),
             [_, _, ..] => SplitAsync(call),
-            _ => HandleHereAsync(call),
+
+            // The acknowledgement of a commit's record confirms the coordinator.
+            _ when call.Fields is OffsetCommitRequest commit && Groups.IsServing(commit.Group) => here.HandleAsync(call),
+            [] => ConfirmAndHandleAsync(call, mayRelay: false),
+            _ => ConfirmAndHandleAsync(Detach(call), mayRelay: true),
         };
     }
 
+    /// <summary>Copies the request out of the connection's buffer. Only JoinGroup and SyncGroup have fields that point into it.</summary>
+    private static KafkaCall Detach(KafkaCall call) =>
+        call.Fields is JoinGroupRequest or SyncGroupRequest ? call.Keep() : call with { Frame = call.Frame.ToArray(), Memory = null };
+
     private NodeId CoordinatorOf(string group) => GroupHost.LeaderOf(context.View, group)?.Node ?? Own;
 
-    private bool IsLoading(KafkaCall call) => GroupsOf(call.Fields).Any(context.Data.KafkaGroups.IsLoading);
-
-    /// <summary>Only JoinGroup and SyncGroup have fields that lie in the memory of the connection.</summary>
-    private ValueTask<KafkaReply> HandleHereAsync(KafkaCall call) =>
-        IsLoading(call) ? HandleWhenLoadedAsync(call is { IsRelayed: false, Fields: JoinGroupRequest or SyncGroupRequest } ? call.Keep() : call) : here.HandleAsync(call);
-
-    /// <summary>A coordinator loads its groups in milliseconds. Told that it is loading, kafkajs would give up its place in the group.</summary>
-    private async ValueTask<KafkaReply> HandleWhenLoadedAsync(KafkaCall call)
+    private async ValueTask<KafkaReply> ConfirmAndHandleAsync(KafkaCall call, bool mayRelay)
     {
-        for (long began = context.Time.GetTimestamp(); IsLoading(call) && !call.Hurry.IsCancellationRequested && context.Time.GetElapsedTime(began) < Limits.EndWaitMax;)
-        {
-            await Task.Delay(Limits.RoutePauseMin, context.Time, CancellationToken.None);
-        }
-
-        return await here.HandleAsync(call);
+        IReadOnlyList<string> groups = GroupsOf(call.Fields);
+        KafkaError error = await Groups.ConfirmAsync(groups, call.Hurry);
+        return error == KafkaError.None ? await here.HandleAsync(call)
+            : mayRelay && groups is [var group] && CoordinatorOf(group) is var next && next != Own ? await RelayAsync(next, call)
+            : new KafkaReply(CoordinatorErrors.Reject(call.Fields, error));
     }
 
     private async ValueTask<KafkaReply> RelayAsync(NodeId node, KafkaCall call)
     {
         TimeSpan timeout = (call.Fields as JoinGroupRequest)?.RebalanceTimeout ?? Limits.RouteWaitMax;
-        return await context.Data.KafkaRelay.AskAsync(node, call, TimeSpan.FromTicks(Math.Clamp(timeout.Ticks, 0, TimeSpan.TicksPerHour)) + Margin) is { } answer ? new KafkaReply(answer) : await here.HandleAsync(call);
+        timeout = TimeSpan.FromTicks(Math.Clamp(timeout.Ticks, 0, TimeSpan.TicksPerHour)) + Margin;
+        return await context.Data.KafkaRelay.AskAsync(node, call, timeout) is { } response
+            ? new KafkaReply(response)
+            : await ConfirmAndHandleAsync(call, mayRelay: false);
     }
 
     /// <summary>A request about groups of several coordinators: each is asked about its own.</summary>
@@ -82,7 +87,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
             IKafkaRequest request = requestOf([.. indexes.Select(index => items[index])]);
             KafkaCall part = call with { Fields = request };
             TAnswer? relayed = indexes.Key == Own ? null : await context.Data.KafkaRelay.AskAsync(indexes.Key, part, request, read);
-            foreach ((int index, TSaid one) in indexes.Zip(partsOf(relayed ?? (TAnswer)(await HandleHereAsync(part)).Answer!)))
+            TAnswer response = relayed ?? (TAnswer)(await ConfirmAndHandleAsync(part, mayRelay: false)).Answer!;
+            foreach ((int index, TSaid one) in indexes.Zip(partsOf(response)))
             {
                 said[index] = one;
             }
