@@ -155,7 +155,15 @@ public sealed class PeerTls : IDisposable
         authorities.ImportFromPemFile(authoritiesPath);
         X509Certificate2Collection chain = [];
         chain.ImportFromPemFile(certificatePath);
-        return new Certificates(X509Certificate2.CreateFromPemFile(certificatePath, keyPath), [.. chain.Skip(1)], authorities);
+        X509Certificate2 own = X509Certificate2.CreateFromPemFile(certificatePath, keyPath);
+        if (OperatingSystem.IsWindows())
+        {
+            // Schannel rejects the ephemeral key of a PEM import. A PKCS #12 import stores the key until the certificate is disposed.
+            using X509Certificate2 ephemeral = own;
+            own = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
+        }
+
+        return new Certificates(own, [.. chain.Skip(1)], authorities);
     }
 
     /// <summary>What a handshake uses.</summary>
@@ -168,7 +176,13 @@ public sealed class PeerTls : IDisposable
 
         public X509ChainPolicy ChainPolicy()
         {
-            X509ChainPolicy policy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+            // The remote side chooses the URLs in its certificate, so neither issuers nor revocation lists are downloaded.
+            X509ChainPolicy policy = new()
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+                DisableCertificateDownloads = true,
+            };
             policy.CustomTrustStore.AddRange(Authorities);
             return policy;
         }

@@ -9,10 +9,19 @@ namespace Walrus.Broker.Access;
 /// </summary>
 internal sealed class AccessGate(Func<AccessTable> newest, bool recovers, AuditLog audit)
 {
+    /// <summary>The largest request before login. Equal to the default of Kafka's <c>sasl.server.max.receive.size</c>.</summary>
+    public const int PreLoginBytesMax = 512 * 1024;
+
     private readonly RequestRight[] _rights = [.. Enum.GetValues<RequestKind>().Select(kind => RequestRight.All[kind])];
 
     /// <summary>The newest users and grants.</summary>
     public AccessTable Table => newest();
+
+    /// <summary>Whether the client must log in before it is served.</summary>
+    public bool NeedsLogin(ClientSession session) => session.User is null && Table.Mode == AccessMode.Required && !MayAll(session);
+
+    /// <summary>The size limit of the client's next request, given the front end's own <paramref name="limit"/>.</summary>
+    public int RequestBytesMax(ClientSession session, int limit) => NeedsLogin(session) ? Math.Min(limit, PreLoginBytesMax) : limit;
 
     /// <summary>Why the client may not have that carried out; null when it may.</summary>
     public string? Refuse(ClientSession session, in Request request)

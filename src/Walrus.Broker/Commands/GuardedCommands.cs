@@ -8,6 +8,9 @@ namespace Walrus.Broker.Commands;
 /// <summary>The commands of a node behind their gate: what connections ask.</summary>
 internal sealed class GuardedCommands(CommandDispatcher commands, AccessDoor door)
 {
+    /// <inheritdoc cref="AccessGate.RequestBytesMax"/>
+    public int RequestBytesMax(ClientSession session, int limit) => door.Gate.RequestBytesMax(session, limit);
+
     /// <inheritdoc cref="UserRates.HoldBackAsync"/>
     public ValueTask HoldBackAsync(ClientSession session, long bytes, Func<bool> isOver) => door.Rates.HoldBackAsync(session, bytes, isOver);
 

@@ -24,6 +24,8 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
 
     public long MidFrameSince => Volatile.Read(ref _midFrameSince);
 
+    private int FrameBytesMax => services.Commands.RequestBytesMax(session, services.FrameBytesMax);
+
     /// <summary>Reads until the peer closes, the stream cannot be followed any more, or <see cref="Stop"/>. Completes the window in any case.</summary>
     public async Task RunAsync()
     {
@@ -86,7 +88,7 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
     {
         bool goesOn = true;
         FrameReadStatus status;
-        while ((status = _frames.TryRead(ref buffer, out ReadOnlySequence<byte> body)) != FrameReadStatus.NeedMore && goesOn)
+        while ((status = _frames.TryRead(ref buffer, FrameBytesMax, out ReadOnlySequence<byte> body)) != FrameReadStatus.NeedMore && goesOn)
         {
             goesOn = status != FrameReadStatus.Fatal;
             Request request = Parse(status, body);
@@ -103,7 +105,7 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
             }
 
             long startedAt = services.Time.GetTimestamp();
-            window.Add(Start(request), demand, startedAt);
+            window.Add(request.Kind == RequestKind.Auth ? await LogInAsync(request) : Start(request), demand, startedAt);
             if (request.Kind is RequestKind.Take or RequestKind.Receive)
             {
                 window.Added.Raise(); // The next one reads half a megabyte on this thread: meanwhile this one's answer can leave on another.
@@ -136,7 +138,18 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
         }
 
         services.Probe.InvalidFrame();
-        return new Request { Kind = RequestKind.Invalid, Error = _frames.RefusedLength == 0 ? ErrorTexts.InvalidFrameLength : ErrorTexts.FrameTooLong(_frames.RefusedLength, services.FrameBytesMax) };
+        string error = _frames.RefusedLength == 0 ? ErrorTexts.InvalidFrameLength
+            : _frames.RefusedLength <= services.FrameBytesMax ? AccessErrors.LogIn // Only the pre-login limit was exceeded.
+            : ErrorTexts.FrameTooLong(_frames.RefusedLength, services.FrameBytesMax);
+        return new Request { Kind = RequestKind.Invalid, Error = error };
+    }
+
+    /// <summary>Completes a login step before the next frame is read, because it decides that frame's size limit.</summary>
+    private async ValueTask<ValueTask<Reply>> LogInAsync(Request request)
+    {
+        Task<Reply> reply = Start(request).AsTask();
+        await ((Task)reply).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return new ValueTask<Reply>(reply);
     }
 
     /// <summary>A defect in a handler ends up with the responder, like one that comes later: the requests before it are still answered.</summary>

@@ -84,9 +84,12 @@ internal sealed class ConsoleEndpoints(
     private async Task<bool> AskAsync(HttpContext context)
     {
         (string[] path, string query) = ApiPaths.Parse(context.Features.Get<IHttpRequestFeature>()!.RawTarget[ApiPaths.Prefix.Length..]);
-        if (await ReadBodyAsync(context) is not { } body)
+        ClientSession session = await login.Value.SessionOfAsync(context);
+        if (await ReadBodyAsync(context, session) is not { } body)
         {
-            await WriteAsync(context, ApiAnswer.Error(413, $"the body is too long: this node takes {options.FrameBytesMax} bytes (--max-frame-bytes)"));
+            await WriteAsync(context, door.Value.Gate.NeedsLogin(session)
+                ? ApiAnswer.Error(401, Protocol.AccessErrors.LogIn)
+                : ApiAnswer.Error(413, $"the body is too long: this node takes {options.FrameBytesMax} bytes (--max-frame-bytes)"));
             return true;
         }
 
@@ -95,7 +98,7 @@ internal sealed class ConsoleEndpoints(
             Method = context.Request.Method,
             Path = path,
             Query = QueryHelpers.ParseQuery(query),
-            Session = await login.Value.SessionOfAsync(context),
+            Session = session,
             Body = body,
             Left = context.RequestAborted,
         };
@@ -136,9 +139,9 @@ internal sealed class ConsoleEndpoints(
     }
 
     /// <summary>The whole body; null when it is longer than an entry in base64 and the words around it.</summary>
-    private async ValueTask<byte[]?> ReadBodyAsync(HttpContext context)
+    private async ValueTask<byte[]?> ReadBodyAsync(HttpContext context, ClientSession session)
     {
-        long bytesMax = (options.FrameBytesMax * 4L / 3) + Limits.FrameBytesMin;
+        int bytesMax = door.Value.Gate.RequestBytesMax(session, (int)(options.FrameBytesMax * 4L / 3) + Limits.FrameBytesMin);
         if (context.Request.ContentLength > bytesMax)
         {
             return null;

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Walrus.Protocol;
 
-/// <summary>What <see cref="FrameReader.TryRead"/> found.</summary>
+/// <summary>What a <see cref="FrameReader"/> found.</summary>
 public enum FrameReadStatus
 {
     /// <summary>Everything given is used up, save the beginning of a frame that stays in the buffer: come back with more bytes.</summary>
@@ -67,7 +67,11 @@ public sealed class FrameReader
     /// All bytes received and not yet used, in pieces of any size; what stays in it must be given again, with more behind it.
     /// </param>
     /// <param name="body">The frame's body, a slice of the buffer: valid as long as the buffer's memory is.</param>
-    public FrameReadStatus TryRead(ref ReadOnlySequence<byte> buffer, out ReadOnlySequence<byte> body)
+    public FrameReadStatus TryRead(ref ReadOnlySequence<byte> buffer, out ReadOnlySequence<byte> body) =>
+        TryRead(ref buffer, _frameBytesMax, out body);
+
+    /// <summary>Reads the next frame, and also rejects a body longer than <paramref name="bytesMax"/>.</summary>
+    public FrameReadStatus TryRead(ref ReadOnlySequence<byte> buffer, int bytesMax, out ReadOnlySequence<byte> body)
     {
         body = default;
         if (_isFatal)
@@ -86,7 +90,7 @@ public sealed class FrameReader
         }
 
         uint length = ReadLength(buffer);
-        if (length == 0 || length > (uint)_frameBytesMax)
+        if (length == 0 || length > Math.Min(bytesMax, _frameBytesMax))
         {
             return Refuse(ref buffer, length);
         }

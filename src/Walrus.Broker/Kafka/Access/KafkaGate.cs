@@ -19,6 +19,9 @@ internal sealed class KafkaGate(KafkaDispatcher requests, KafkaContext context, 
     private readonly KafkaLogin _login = new(door.Desk);
     private readonly AclHandler _acls = new(context, door.Audit);
 
+    /// <inheritdoc cref="AccessGate.RequestBytesMax"/>
+    public int RequestBytesMax(ClientSession session, int limit) => door.Gate.RequestBytesMax(session, limit);
+
     /// <inheritdoc cref="UserRates.HoldBackAsync"/>
     public ValueTask HoldBackAsync(ClientSession session, long bytes, Func<bool> isOver) => door.Rates.HoldBackAsync(session, bytes, isOver);
 

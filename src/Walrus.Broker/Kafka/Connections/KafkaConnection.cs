@@ -38,7 +38,10 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     /// </summary>
     public KafkaConnection(Stream input, Stream output, KafkaConnectionServices services, ClientOrigin client, ClientSession session, CancellationToken aborted)
     {
-        _requests = new KafkaRequestReader(input, services.Time, services.Probe);
+        _requests = new KafkaRequestReader(input, services.Time, services.Probe)
+        {
+            RequestBytesMax = () => services.Requests.RequestBytesMax(session, KafkaLimits.RequestBytesMax),
+        };
         _output = output;
         _services = services;
         _client = client;
@@ -154,6 +157,13 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : reply; // What a consumer does not take is in memory once, however much it asks for.
         _begun = _begun.IsCompleted ? ended : Task.WhenAll(_begun, ended);
         await _pending.Writer.WriteAsync(pending);
+        if (header.Range.Key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)
+        {
+            // A login step decides the size limit of the next request. Requests pipelined behind a failed step are not executed.
+            await pending.Sent.Task;
+            return !_hurry.IsCancellationRequested;
+        }
+
         return true;
     }
 

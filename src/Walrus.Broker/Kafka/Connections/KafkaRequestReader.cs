@@ -21,6 +21,9 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
     private int _largestBytes;
     private long _midFrameSince = IFrameIdleTarget.NotInFrame;
 
+    /// <summary>Returns the size limit. Called when a request's length arrives.</summary>
+    public Func<int> RequestBytesMax { get; init; } = static () => KafkaLimits.RequestBytesMax;
+
     /// <summary>What the request lies in, if it is a large one: batches in it may hold it.</summary>
     public RequestMemory? Memory { get; private set; }
 
@@ -44,7 +47,7 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
         }
 
         int length = BinaryPrimitives.ReadInt32BigEndian(_kept.AsSpan(_from));
-        if (length is <= 0 or > KafkaLimits.RequestBytesMax)
+        if (length <= 0 || length > RequestBytesMax())
         {
             BadLength = length;
             return null;
