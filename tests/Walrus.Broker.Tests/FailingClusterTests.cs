@@ -70,7 +70,7 @@ public sealed class FailingClusterTests
 
         int before = await cluster.LeaderOfAsync("orders");
         (await cluster.MoveLeaderAsync("orders")).ShouldNotBe(before);
-        cluster.AnswerNext(ClientRequest.Fetch, "orders", KafkaError.LeaderNotAvailable);
+        cluster.AnswerNext(ClientRequest.Fetch, "orders", KafkaError.NotLeader);
         await producer.ProduceAsync("orders", new Message<Null, string> { Value = "second" });
 
         consumer.Consume(Patience.Step).Message.Value.ShouldBe("second");

@@ -14,7 +14,7 @@ internal sealed class FetchHandler(TopicLookup topics, EntryLookup entries) : IC
 
     private async ValueTask<Reply> FetchAsync(TopicName name, TopicId id, int number, SegmentNumber segmentNumber, long index)
     {
-        TopicSearch search = await topics.FindAsync(name, id);
+        TopicSearch search = await topics.FindAsync(name, id, number, segmentNumber);
         if (search.Topic is not { } topic)
         {
             return search.NotFound;

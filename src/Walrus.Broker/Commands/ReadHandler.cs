@@ -16,7 +16,7 @@ internal sealed class ReadHandler(TopicLookup topics, PartitionReader reader) : 
 
     private async ValueTask<Reply> ReadAsync(TopicName name, TopicId id, int number, SegmentNumber segmentNumber, long index, int bytesMax)
     {
-        TopicSearch search = await topics.FindAsync(name, id);
+        TopicSearch search = await topics.FindAsync(name, id, number, segmentNumber);
         if (search.Topic is not { } topic)
         {
             return search.NotFound;

@@ -47,21 +47,41 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         return search.Topic?.Id == id ? search : search with { Topic = null };
     }
 
-    /// <summary>Looks for the topic in the whole cluster, also when this node knows one: it may have been deleted elsewhere a moment ago.</summary>
+    /// <summary>
+    /// Finds the topic for a request that names a partition and optionally a segment. If this node does not know those yet, it catches up
+    /// first. If that fails, the result is uncertain and has no topic.
+    /// </summary>
+    public async ValueTask<TopicSearch> FindAsync(TopicName name, TopicId id, int partition, SegmentNumber segment = default)
+    {
+        TopicSearch search = await FindAsync(name, id);
+        if (search.Topic is not { } topic
+            || (partition < topic.Partitions.Length && segment.Value <= topic.Partitions[partition].Last.Number.Value))
+        {
+            return search;
+        }
+
+        return await TryCatchUpAsync() ? await FindAsync(name, id) : new TopicSearch(name, null, IsCertain: false);
+    }
+
+    /// <summary>Catches up even when this node knows the topic, which may have just been deleted on another node.</summary>
     public async ValueTask<TopicSearch> CatchUpAndFindAsync(TopicName name)
     {
-        bool isCertain = false;
-        using CancellationTokenSource bound = new(Limits.TopicLookupMax, time);
+        bool isCertain = await TryCatchUpAsync();
+        return new TopicSearch(name, Find(name), isCertain);
+    }
+
+    /// <summary>Applies every metadata change acknowledged before this call. False when the metadata leader is unreachable.</summary>
+    public async ValueTask<bool> TryCatchUpAsync()
+    {
+        using CancellationTokenSource timeout = new(Limits.TopicLookupMax, time);
         try
         {
-            isCertain = await catchUp(bound.Token);
+            return view.HasMajority && await catchUp(timeout.Token);
         }
         catch (OperationCanceledException)
         {
-            // The metadata has no leader at the moment: what is known here by now is the best answer there is.
+            return false;
         }
-
-        return new TopicSearch(name, Find(name), isCertain);
     }
 
     /// <summary>

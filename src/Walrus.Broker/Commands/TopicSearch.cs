@@ -10,7 +10,10 @@ namespace Walrus.Broker.Commands;
 internal readonly record struct TopicSearch(TopicName Name, TopicMetadata? Topic, bool IsCertain)
 {
     /// <summary>The answer to a client whose topic was not found. That there is none is told only when it is certain, for clients give up then.</summary>
-    public Reply NotFound => Reply.Error(IsCertain
+    public Reply NotFound => Reply.Error(Error);
+
+    /// <summary>The error text of <see cref="NotFound"/>.</summary>
+    public string Error => IsCertain
         ? ErrorTexts.UnknownTopic(Name)
-        : ErrorTexts.Unavailable($"topic {Name.Value} is not known here, and the metadata has no leader that could tell whether it exists"));
+        : ErrorTexts.Unavailable($"cannot look up topic {Name.Value} because the metadata has no leader; retry or use another node");
 }

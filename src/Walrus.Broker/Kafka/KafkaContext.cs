@@ -19,40 +19,45 @@ internal sealed record KafkaContext(IClusterView View, TopicLookup Topics, DataP
     /// <summary>Kafka's names for what topics want.</summary>
     public TopicConfigs Configs => new(View.State.Configuration.TopicDefaults, Options.BatchBytesMax);
 
-    /// <summary>The topic that a request names or numbers, with the error when there is none.</summary>
-    public async ValueTask<(TopicMetadata? Topic, KafkaError Error)> FindAsync(TopicReference reference)
+    /// <summary>Finds a topic by name or ID. This node catches up before it reports a topic or partition as unknown.</summary>
+    /// <param name="reference">The name or ID.</param>
+    /// <param name="whenUncertain">The API's retriable error, returned when this node cannot catch up.</param>
+    /// <param name="partitions">The partitions that the request names. The caller rejects those that do not exist.</param>
+    public async ValueTask<(TopicMetadata? Topic, KafkaError Error)> FindAsync(
+        TopicReference reference, KafkaError whenUncertain = KafkaError.RequestTimedOut, IEnumerable<int>? partitions = null)
     {
-        if (reference.Name is not { } text)
-        {
-            return FindById(reference.Id) is { } known ? (known, KafkaError.None) : (null, KafkaError.UnknownTopicId);
-        }
-
-        if (!TopicName.TryParse(text, out TopicName name))
+        TopicName name = default;
+        if (reference.Name is { } text && !TopicName.TryParse(text, out name))
         {
             return (null, KafkaError.UnknownTopicOrPartition);
         }
 
-        return (await Topics.FindAsync(name)).Topic is { } topic ? (topic, KafkaError.None) : (null, KafkaError.UnknownTopicOrPartition);
+        if (FindLocally() is { } known && partitions?.Any(partition => partition >= known.Partitions.Length) != true)
+        {
+            return (known, KafkaError.None);
+        }
+
+        return !await Topics.TryCatchUpAsync() ? (null, whenUncertain)
+            : FindLocally() is { } topic ? (topic, KafkaError.None)
+            : (null, reference.Name is null ? KafkaError.UnknownTopicId : KafkaError.UnknownTopicOrPartition);
+
+        TopicMetadata? FindLocally() => reference.Name is null ? FindById(reference.Id) : Topics.Find(name);
     }
 
     /// <summary>The topic of that id as known here; null when there is none.</summary>
     public TopicMetadata? FindById(Guid id) => View.State.Topics.Values.FirstOrDefault(topic => topic.Uuid.Value == id);
 
-    /// <summary>
-    /// The end of what readers see, and the partition as it is known after its leader has said so; null while no leader can tell. That partition has every
-    /// segment of which a client may have heard from another node.
-    /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<(PartitionMetadata Chain, Offset End)?> FindEndAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        await Data.Ends.FindAsync(partition, cancellationToken) is { } end && View.State.FindPartition(partition) is { } chain ? (chain, Offset.Max(end, chain.Last.Base)) : null;
+    /// <summary>Whether clients of the partition should use another node; see <see cref="Reachability.IsCutOffFrom"/>.</summary>
+    public bool IsCutOffFrom(PartitionId partition) => View.State.FindPartition(partition) is { } chain && View.IsCutOffFrom(chain);
 
-    /// <summary>
-    /// The partition as known here, for a client that names <paramref name="epoch"/>. When that is newer than all of <paramref name="chain"/>, this node may
-    /// have missed a rollover, and finds out first. Null while no leader can tell.
-    /// </summary>
+    /// <summary>The partition's offsets as confirmed by its leader. Null when no leader can confirm them.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<PartitionMetadata?> CatchUpAsync(PartitionId partition, PartitionMetadata chain, int epoch, CancellationToken cancellationToken) =>
-        epoch <= Epochs.NumberOf(chain.Last) ? chain : (await FindEndAsync(partition, cancellationToken))?.Chain;
+    public async ValueTask<ConfirmedPartition?> ConfirmAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        !IsCutOffFrom(partition)
+        && await Data.Ends.FindEndsAsync(partition, cancellationToken) is var (committed, logEnd)
+        && View.State.FindPartition(partition) is { } chain
+            ? new ConfirmedPartition(chain, Offset.Max(committed, chain.Last.Base), Offset.Max(logEnd, chain.Last.Base))
+            : null;
 
     /// <summary>Proposes a change and waits for its end, at most <see cref="Limits.RouteWaitMax"/>.</summary>
     public async ValueTask<(MetadataResult? Result, KafkaError Error)> ProposeAsync(MetadataCommand command)

@@ -40,7 +40,13 @@ internal sealed class KafkaDispatcher
         UnsupportedApiVersions => new ValueTask<KafkaReply>(new KafkaReply(
             new ApiVersionsAnswer(KafkaError.UnsupportedVersion, [ApiVersionTable.Find((short)ApiKey.ApiVersions)!.Value]))),
         ApiVersionsRequest { HasValidNames: false } => new ValueTask<KafkaReply>(new KafkaReply(new ApiVersionsAnswer(KafkaError.InvalidRequest, []))),
-        ApiVersionsRequest => new ValueTask<KafkaReply>(new KafkaReply(new ApiVersionsAnswer(KafkaError.None, ApiVersionTable.All))),
+        ApiVersionsRequest request => new ValueTask<KafkaReply>(ListVersions(request, call)),
         _ => _handlers[call.Header.Range.Key].HandleAsync(call),
     };
+
+    private static KafkaReply ListVersions(ApiVersionsRequest request, KafkaCall call)
+    {
+        call.EpochQuestions?.Software = request.Software;
+        return new KafkaReply(new ApiVersionsAnswer(KafkaError.None, ApiVersionTable.All));
+    }
 }

@@ -9,6 +9,9 @@ public interface IClusterView
     /// <summary>The newest metadata that is applied here; never changes itself, read it again for a newer one.</summary>
     ClusterMetadata State { get; }
 
+    /// <summary>Whether this node reaches a majority of the metadata voters. Without one, <see cref="State"/> may be stale.</summary>
+    bool HasMajority => true;
+
     /// <summary>Whether a node answers, as far as this node knows; it always does itself.</summary>
     bool IsLive(NodeId node);
 

@@ -35,6 +35,9 @@ public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
     /// may have forgotten it, and a retry of what was stored before that is then stored again.
     /// </summary>
     public bool TakesUnknownProducers { get; init; }
+
+    /// <summary>True for a Kafka client of this node. Such clients follow leader changes by themselves. Not sent to peers.</summary>
+    internal bool IsFromKafka { get; init; }
 }
 
 /// <summary>What became of an append.</summary>

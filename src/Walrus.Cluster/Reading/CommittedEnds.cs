@@ -25,7 +25,12 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     /// this call.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken)
+    public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        (await FindEndsAsync(partition, cancellationToken))?.Committed;
+
+    /// <summary>Like <see cref="FindAsync"/>, and also returns the leader's log end, which includes uncommitted entries.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public async ValueTask<(Offset Committed, Offset LogEnd)?> FindEndsAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         using CancellationTokenSource patience = new(Limits.EndWaitMax, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
@@ -37,11 +42,11 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
                 ClusterMetadata state = view.State;
                 if (state.FindPartition(partition) is not { Last: { } last })
                 {
-                    return Offset.Zero;
+                    return (Offset.Zero, Offset.Zero);
                 }
 
                 first ??= last;
-                if ((last.SealedEnd ?? await AskLeaderAsync(partition, last, either.Token)) is { } end)
+                if (await AskLeaderAsync(partition, last, either.Token) is { } end)
                 {
                     _ = _silent.Remove(last);
                     return end;
@@ -62,8 +67,14 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
         }
     }
 
-    private async ValueTask<Offset?> AskLeaderAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
+    private async ValueTask<(Offset Committed, Offset LogEnd)?> AskLeaderAsync(
+        PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
     {
+        if (segment.SealedEnd is { } sealedEnd)
+        {
+            return (sealedEnd, sealedEnd);
+        }
+
         if (!_word.IsLed(segment) || !view.IsLive(segment.Leader.Node))
         {
             return null;
@@ -72,6 +83,8 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
         // Asked for entries beyond all, it answers with how far it is.
         ReadRequest beyond = new(new SegmentId(partition, segment.Number), new Offset(Limits.MetadataNumberMax), null, 1);
         using SegmentPiece? piece = await peers.ReadAsync(segment.Leader.Node, beyond, cancellationToken);
-        return piece?.Header.Fate == CopyFate.AtEnd && await _word.HoldsAsync(partition, segment, cancellationToken) ? piece.Header.Committed : null;
+        return piece?.Header.Fate == CopyFate.AtEnd && await _word.HoldsAsync(partition, segment, cancellationToken)
+            ? (piece.Header.Committed, piece.Header.End)
+            : null;
     }
 }

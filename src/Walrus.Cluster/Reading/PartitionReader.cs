@@ -41,56 +41,87 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         PersistAsync(segment.Partition, new Place(from, bytesMax, Within: segment.Number, AreBatches: true), cancellationToken);
 
     /// <summary>
-    /// The first committed entry, in the order of offsets, that is as new as <paramref name="time"/> by the time that its producer gave it; null when there is
-    /// none.
+    /// Finds the first committed entry whose timestamp is at least <paramref name="timestamp"/>. Waits up to
+    /// <see cref="Limits.EndWaitMax"/> for a segment that cannot be searched, and never skips one.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<(Offset Offset, EntryTimestamp Time)?> FindTimeAsync(PartitionId partition, EntryTimestamp time, CancellationToken cancellationToken)
+    public async ValueTask<TimeSearch> FindTimeAsync(PartitionId partition, EntryTimestamp timestamp, CancellationToken cancellationToken)
     {
-        if (view.State.FindPartition(partition) is not { } chain)
+        long began = time.GetTimestamp();
+        Offset from = Offset.Zero;
+        while (true)
         {
-            return null;
-        }
-
-        foreach (SegmentMetadata segment in chain.Segments.Where(static segment => segment.SealedEnd != segment.Base))
-        {
-            TimeRequest request = new(new SegmentId(partition, segment.Number), time, segment.SealedEnd);
-            foreach (NodeId node in Sources(segment, view.Own.Node))
+            ClusterMetadata state = view.State;
+            if (state.FindPartition(partition) is not { } chain)
             {
-                if (await peers.FindTimeAsync(node, request, cancellationToken) is not { } answer)
-                {
-                    continue;
-                }
+                return new TimeSearch(ReadFate.Gone);
+            }
 
-                if (answer.First is { } found)
-                {
-                    return found.Offset >= chain.Start ? found : await ScanTimeAsync(partition, chain.Start, time, cancellationToken);
-                }
-
-                break;
+            SegmentMetadata segment = chain.At(Offset.Max(from, chain.Start)) ?? chain.Last;
+            TimeSearch search = await SearchSegmentAsync(partition, segment, timestamp, cancellationToken);
+            switch (search.Fate)
+            {
+                case ReadFate.Entries when search.Offset < chain.Start:
+                    return await ScanTimeAsync(partition, chain.Start, timestamp, cancellationToken);
+                case ReadFate.AtEnd when segment.SealedEnd is { } end && end > from:
+                    from = end;
+                    break;
+                case ReadFate.Unavailable when time.GetElapsedTime(began) < Limits.EndWaitMax:
+                    await _word.ChangeOrPauseAsync(state, cancellationToken);
+                    break;
+                default:
+                    return search;
             }
         }
-
-        return null;
     }
 
-    /// <summary>As <see cref="FindTimeAsync"/>, entry by entry: for a partition that begins inside a segment.</summary>
-    private async ValueTask<(Offset Offset, EntryTimestamp Time)?> ScanTimeAsync(PartitionId partition, Offset from, EntryTimestamp time, CancellationToken cancellationToken)
+    private async ValueTask<TimeSearch> SearchSegmentAsync(
+        PartitionId partition, SegmentMetadata segment, EntryTimestamp timestamp, CancellationToken cancellationToken)
     {
-        while (await ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken) is { Fate: ReadFate.Entries } read)
+        TimeRequest request = new(new SegmentId(partition, segment.Number), timestamp, segment.SealedEnd);
+        foreach (NodeId node in Sources(segment, view.Own.Node))
         {
-            foreach (Entry entry in read.Entries)
+            if (await peers.FindTimeAsync(node, request, cancellationToken) is not { } response)
             {
-                if (entry.Timestamp >= time)
-                {
-                    return (entry.Offset, entry.Timestamp);
-                }
+                continue;
+            }
 
-                from = entry.Offset.Next;
+            if (response.First is { } match)
+            {
+                return new TimeSearch(ReadFate.Entries, match.Offset, match.Time);
+            }
+
+            // Followers lag, so only the confirmed leader can rule out a match in an open segment.
+            bool isLeader = node == segment.Leader.Node && _word.IsLed(segment);
+            if (segment.IsSealed || (isLeader && await _word.HoldsAsync(partition, segment, cancellationToken)))
+            {
+                return new TimeSearch(ReadFate.AtEnd);
             }
         }
 
-        return null;
+        return new TimeSearch(ReadFate.Unavailable);
+    }
+
+    /// <summary>Searches entry by entry, for a partition that starts inside a segment.</summary>
+    private async ValueTask<TimeSearch> ScanTimeAsync(
+        PartitionId partition, Offset from, EntryTimestamp timestamp, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            PartitionRead read = await ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
+            if (read.Fate != ReadFate.Entries)
+            {
+                // Out of range means that retention overtook the scan. A retry starts at the new start offset.
+                return new TimeSearch(read.Fate == ReadFate.OutOfRange ? ReadFate.Unavailable : read.Fate);
+            }
+
+            if (read.Entries.FirstOrDefault(entry => entry.Timestamp >= timestamp) is { } match)
+            {
+                return new TimeSearch(ReadFate.Entries, match.Offset, match.Timestamp);
+            }
+
+            from = read.Entries[^1].Offset.Next;
+        }
     }
 
     /// <inheritdoc/>

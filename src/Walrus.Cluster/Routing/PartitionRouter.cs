@@ -119,9 +119,15 @@ internal sealed class PartitionRouter : IAsyncDisposable
     public async Task<RetryReason?> TryAsync(PendingCall append, TimeSpan timeout)
     {
         ClusterMetadata state = _view.State;
-        if (state.FindPartition(append.Partition) is not { Last: { } open })
+        if (state.FindPartition(append.Partition) is not { Last: { } open } chain)
         {
             append.Complete(new RoutedAppend(RouteFate.TopicGone, default, "the topic was deleted"));
+            return null;
+        }
+
+        if (append is PendingBatch { IsFromKafka: true } && _view.IsCutOffFrom(chain))
+        {
+            append.GiveUp(Reachability.CutOffReason); // The client's Metadata request is queued behind this one.
             return null;
         }
 

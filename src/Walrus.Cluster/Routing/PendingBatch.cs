@@ -19,6 +19,9 @@ internal sealed class PendingBatch : PendingCall
     /// <summary>An unknown producer may begin with any number, but not with its second batch while the first is on its way.</summary>
     private BatchAppend Append => MayOvertake ? _append with { TakesUnknownProducers = false } : _append;
 
+    /// <inheritdoc cref="BatchAppend.IsFromKafka"/>
+    public bool IsFromKafka => _append.IsFromKafka;
+
     public override MessageKind Kind => AppendService.BatchKind;
 
     /// <summary>

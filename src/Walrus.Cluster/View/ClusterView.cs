@@ -14,6 +14,12 @@ public sealed class ClusterView(NodeLife own, MetadataFeed feed, PeerLiveness li
     public ClusterMetadata State => feed.State;
 
     /// <inheritdoc/>
+    public bool HasMajority => MajorityCheck?.Invoke() ?? true;
+
+    /// <summary>Computes <see cref="HasMajority"/> from the Raft membership, which this assembly does not know.</summary>
+    internal Func<bool>? MajorityCheck { get; init; }
+
+    /// <inheritdoc/>
     public bool IsLive(NodeId node) => node == own.Node || liveness.IsLive(node);
 
     /// <inheritdoc/>

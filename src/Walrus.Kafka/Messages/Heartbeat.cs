@@ -34,7 +34,8 @@ public sealed record HeartbeatAnswer(KafkaError Error) : IKafkaAnswer
             to.Int32(0);
         }
 
-        to.Error(Error);
+        // Kafka never returns COORDINATOR_LOAD_IN_PROGRESS here, and the Java consumer treats it as unexpected.
+        to.Error(Error == KafkaError.CoordinatorLoading ? KafkaError.CoordinatorNotAvailable : Error);
         to.EndStruct();
     }
 }

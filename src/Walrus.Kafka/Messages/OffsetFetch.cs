@@ -94,13 +94,14 @@ public sealed record OffsetFetchAnswer(IReadOnlyList<GroupPositions> Groups) : I
             to.Structs(Groups, static (at, group) =>
             {
                 at.Text(group.Group);
-                WriteTopics(at, group.Topics);
+                WriteTopics(at, group.Topics, KafkaError.None);
                 at.Error(group.Error);
             });
         }
         else
         {
-            WriteTopics(to, Groups[0].Topics);
+            // Version 1 has no group error. Without an error on each partition, -1 would mean "nothing committed".
+            WriteTopics(to, Groups[0].Topics, to.Version < 2 ? Groups[0].Error : KafkaError.None);
             if (to.Version >= 2)
             {
                 to.Error(Groups[0].Error);
@@ -117,7 +118,8 @@ public sealed record OffsetFetchAnswer(IReadOnlyList<GroupPositions> Groups) : I
         return position;
     }
 
-    private static void WriteTopics(KafkaWriter to, IReadOnlyList<TopicItems<CommittedPosition>> topics) => to.Topics(topics, static (at, position) =>
+    private static void WriteTopics(
+        KafkaWriter to, IReadOnlyList<TopicItems<CommittedPosition>> topics, KafkaError error) => to.Topics(topics, (at, position) =>
     {
         at.Int32(position.Partition);
         at.Int64(position.Offset);
@@ -127,6 +129,6 @@ public sealed record OffsetFetchAnswer(IReadOnlyList<GroupPositions> Groups) : I
         }
 
         at.Text(position.Metadata);
-        at.Error(KafkaError.None);
+        at.Error(error);
     });
 }

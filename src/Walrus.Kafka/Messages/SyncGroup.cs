@@ -50,7 +50,8 @@ public sealed record SyncGroupAnswer(KafkaError Error, string? ProtocolType, str
             to.Int32(0);
         }
 
-        to.Error(Error);
+        // Kafka never returns COORDINATOR_LOAD_IN_PROGRESS here, and the Java consumer's poll() would throw.
+        to.Error(Error == KafkaError.CoordinatorLoading ? KafkaError.CoordinatorNotAvailable : Error);
         if (to.Version >= 5)
         {
             to.Text(ProtocolType);

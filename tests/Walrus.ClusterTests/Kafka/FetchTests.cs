@@ -27,8 +27,8 @@ public sealed class FetchTests
         await line.SendFetchAsync(Topic, bytesMax: 1, (0, 0), (1, 1));
         JsonNode[] partitions = await line.ReceivePartitionsAsync();
 
-        partitions[1].Number("error").ShouldBe((long)ErrorCode.LeaderNotAvailable);
-        (partitions[0]["records"]!.AsArray().Count, partitions[0].Number("highWatermark")).ShouldBe((1, 1));
+        partitions.Length.ShouldBe(2);
+        partitions.ShouldAllBe(partition => partition.Number("error") == (long)ErrorCode.NotLeaderForPartition);
     }
 
     /// <summary>With the epoch of the segment before, a consumer would be told later that this epoch ended before its position, and would go back.</summary>
@@ -66,12 +66,18 @@ public sealed class FetchTests
     }
 
     /// <summary>A Fetch may overtake the question. librdkafka compares the answer with where it is by then, and would go back.</summary>
-    [Fact]
-    public async Task EndOfAnEpoch_WithEntriesBehindIt_IsRefusedToAConsumerOnce()
+    [Theory]
+    [InlineData("librdkafka", ErrorCode.FencedLeaderEpoch)]
+    [InlineData("confluent-kafka-dotnet", ErrorCode.FencedLeaderEpoch)]
+    [InlineData("kgo", ErrorCode.NoError)]
+    [InlineData("apache-kafka-java", ErrorCode.NoError)]
+    public async Task EndOfAnEpoch_WithEntriesBehindIt_IsRejectedOnceForLibrdkafkaOnly(string software, ErrorCode firstError)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { SegmentEntries = 1 });
         await cluster.CreateKafkaTopicAsync(Topic, partitions: 6, replicas: 1);
         using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
+        await line.SendAsync("ApiVersions", 3, new JsonObject { ["software"] = software, ["version"] = "1" });
+        await line.ReceiveAsync();
         await line.ProduceAsync(Topic, 0);
         await cluster[1].FindLogAsync(logged => logged.Contains("rolled over at 1 ", StringComparison.Ordinal));
         JsonNode withNothingBehind = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 0);
@@ -81,7 +87,7 @@ public sealed class FetchTests
         JsonNode first = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 1);
         JsonNode second = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 1);
 
-        first.Number("error").ShouldBe((long)ErrorCode.FencedLeaderEpoch);
+        first.Number("error").ShouldBe((long)firstError);
         new[] { withNothingBehind, ofATool, second }.ShouldAllBe(answer => answer.Number("error") == 0 && answer.Number("end") == 1);
     }
 }

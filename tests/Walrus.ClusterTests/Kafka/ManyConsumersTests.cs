@@ -52,7 +52,7 @@ public sealed class ManyConsumersTests(ITestOutputHelper output)
     private static async Task<JsonNode> ReadAsync(KafkaLine consumer)
     {
         JsonNode answer = (await consumer.ReceivePartitionsAsync())[0];
-        if (answer.Number("error") == (long)Confluent.Kafka.ErrorCode.LeaderNotAvailable)
+        if (answer.Number("error") == (long)Confluent.Kafka.ErrorCode.NotLeaderForPartition)
         {
             await consumer.SendFetchAsync("news", 1_000, (0, 0));
             answer = (await consumer.ReceivePartitionsAsync())[0];

@@ -12,7 +12,7 @@ internal sealed class SeekHandler(TopicLookup topics, ConsumerGroups groups, Com
 
     private async ValueTask<Reply> SeekAsync(TopicName name, GroupRequest group)
     {
-        TopicSearch search = await topics.FindAsync(name);
+        TopicSearch search = await topics.FindAsync(name, TopicId.None, group.Partition ?? 0);
         if (search.Topic is not { } topic)
         {
             return search.NotFound;

@@ -16,7 +16,7 @@ internal sealed class TrimHandler(TopicLookup topics, CommittedEnds ends, Metada
 
     private async ValueTask<Reply> TrimAsync(TopicName name, int number, SegmentNumber first, long index)
     {
-        TopicSearch search = await topics.FindAsync(name);
+        TopicSearch search = await topics.FindAsync(name, TopicId.None, number, first);
         if (search.Topic is not { } topic)
         {
             return search.NotFound;

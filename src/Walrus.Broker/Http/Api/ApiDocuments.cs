@@ -35,7 +35,8 @@ internal sealed record FiguresDocument(long Node, long? DiskFree, long? DiskSize
 /// <param name="Topics">A page of them.</param>
 /// <param name="Total">All that were asked for.</param>
 /// <param name="Next">The last name of the page, to go on <c>after</c> it; null when there are no more.</param>
-internal sealed record TopicsAnswer(IReadOnlyList<TopicAnswer> Topics, int Total, string? Next);
+/// <param name="Complete">False on a node without a majority, which may not know the newest topics.</param>
+internal sealed record TopicsAnswer(IReadOnlyList<TopicAnswer> Topics, int Total, string? Next, bool Complete = true);
 
 /// <summary><c>topics/NAME</c>, and each topic in a list.</summary>
 internal sealed record TopicAnswer
@@ -137,7 +138,8 @@ internal sealed record DrainDocument(bool Draining);
 /// <param name="Groups">A page of them.</param>
 /// <param name="Total">All that were asked for.</param>
 /// <param name="Times">The times of the points in <see cref="GroupAnswer.History"/>, in milliseconds since 1970.</param>
-internal sealed record GroupsAnswer(IReadOnlyList<GroupAnswer> Groups, int Total, IReadOnlyList<long> Times);
+/// <param name="Complete">False when a coordinator did not respond, so groups may be missing.</param>
+internal sealed record GroupsAnswer(IReadOnlyList<GroupAnswer> Groups, int Total, IReadOnlyList<long> Times, bool Complete);
 
 /// <summary>A consumer group in one topic.</summary>
 /// <param name="Topic">The topic.</param>

@@ -1,5 +1,6 @@
 using Walrus.Broker.Access;
 using Walrus.Broker.Clustering;
+using Walrus.Broker.Commands;
 using Walrus.Broker.Hosting;
 using Walrus.Broker.Http.Watching;
 using Walrus.Broker.Options;
@@ -15,6 +16,7 @@ namespace Walrus.Broker.Http.Api;
 internal sealed class ApiHandler(ClusterNode part, AccessDoor door, ApiCommands commands, ClusterWatch watch, NodeOptions options, TimeProvider time)
 {
     private readonly EntryReader _entries = new(part, watch, time);
+    private readonly TopicLookup _topics = new(part.View, part.CatchUpAsync, time);
 
     /// <summary>Answers a question; errors are answers, too.</summary>
     /// <exception cref="OperationCanceledException">The client has left.</exception>
@@ -50,14 +52,16 @@ internal sealed class ApiHandler(ClusterNode part, AccessDoor door, ApiCommands 
                 int limit = call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax);
                 ILookup<TopicId, GroupSample> groups = Visible(call, sample).ToLookup(static group => group.Key.Topic);
                 int partitions = call.Number("partitions", Limits.PagePartitionsMax, 0, Limits.PagePartitionsMax);
-                return ApiAnswer.Of(
-                    TopicShapes.Page(part.View.State, sample, topic => door.Gate.Shows(call.Session, topic), call.Word("find"), call.Word("after"), limit, partitions, topic => groups[topic].Count()), ApiJson.Plain.TopicsAnswer);
+                TopicsAnswer page = TopicShapes.Page(
+                    part.View.State, sample, topic => door.Gate.Shows(call.Session, topic), call.Word("find"), call.Word("after"),
+                    limit, partitions, topic => groups[topic].Count());
+                return ApiAnswer.Of(page with { Complete = part.View.HasMajority }, ApiJson.Plain.TopicsAnswer);
             case ["topics", var name]:
-                TopicMetadata one = Find(call, name, RequestKind.Describe);
+                TopicMetadata one = await FindAsync(call, name, RequestKind.Describe);
                 ClusterSample now = await watch.LookAsync();
                 return ApiAnswer.Of(TopicShapes.One(part.View.State, now, part.View.State.FindTopic(one.Id) ?? one, Visible(call, now).Count(group => group.Key.Topic == one.Id)), ApiJson.Plain.TopicAnswer);
             case ["topics", var name, "entries"]:
-                return ApiAnswer.Of(await _entries.ReadAsync(call, Find(call, name, RequestKind.Fetch)), ApiJson.Plain.EntriesAnswer);
+                return ApiAnswer.Of(await _entries.ReadAsync(call, await FindAsync(call, name, RequestKind.Fetch)), ApiJson.Plain.EntriesAnswer);
             case ["groups"]:
                 Check(call, new Request { Kind = RequestKind.Groups });
                 return ApiAnswer.Of(ListGroups(call, await watch.LookAsync()), ApiJson.Plain.GroupsAnswer);
@@ -142,7 +146,8 @@ internal sealed class ApiHandler(ClusterNode part, AccessDoor door, ApiCommands 
                 points == 0 ? [] : history.Of(group.Key, points),
                 [.. group.Partitions.Select(static at => new GroupPartitionDocument(at.Partition, at.Position, at.End, at.Lag, at.InFlight, at.End - at.Position - at.Lag))]))],
             all.Length,
-            points == 0 ? [] : history.Times(points)));
+            points == 0 ? [] : history.Times(points),
+            sample.HasAllGroups));
 
         string NameOf(GroupSample group) => sample.State.FindTopic(group.Key.Topic)!.Name.Value;
     }
@@ -160,10 +165,11 @@ internal sealed class ApiHandler(ClusterNode part, AccessDoor door, ApiCommands 
 
     private static TopicName Named(string name) => TopicName.TryParse(name, out TopicName topic) ? topic : throw new ApiException(400, $"'{name}' is not a topic name");
 
-    private TopicMetadata Find(ApiCall call, string name, RequestKind kind)
+    private async Task<TopicMetadata> FindAsync(ApiCall call, string name, RequestKind kind)
     {
         TopicName topic = Named(name);
         Check(call, new Request { Kind = kind, Topic = topic });
-        return part.View.State.FindTopic(topic) is { IsInternal: false } found ? found : throw new ApiException(404, ErrorTexts.UnknownTopic(topic));
+        TopicSearch search = await _topics.FindAsync(topic, TopicId.None, call.Number("partition", 0, 0, int.MaxValue));
+        return search.Topic is { IsInternal: false } found ? found : throw new ApiException(search.IsCertain ? 404 : 503, search.Error);
     }
 }

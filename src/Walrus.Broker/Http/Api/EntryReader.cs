@@ -80,7 +80,7 @@ internal sealed class EntryReader(ClusterNode part, ClusterWatch watch, TimeProv
         if (call.Word("time") is { } moment)
         {
             return !long.TryParse(moment, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long milliseconds) ? throw new ApiException(400, $"time: '{moment}' is no number of milliseconds since 1970")
-                : (await part.Data.Reader.FindTimeAsync(partition, new EntryTimestamp(milliseconds), call.Left))?.Offset ?? await EndAsync(partition, call.Left);
+                : await FindTimeAsync(partition, new EntryTimestamp(milliseconds), call.Left);
         }
 
         string from = call.Word("from") ?? "start";
@@ -90,6 +90,15 @@ internal sealed class EntryReader(ClusterNode part, ClusterWatch watch, TimeProv
             : number >= 0 ? new Offset(number)
             : new Offset(Math.Max(0, (await EndAsync(partition, call.Left)).Value + number));
     }
+
+    private async Task<Offset> FindTimeAsync(PartitionId partition, EntryTimestamp timestamp, CancellationToken left) =>
+        await part.Data.Reader.FindTimeAsync(partition, timestamp, left) switch
+        {
+            { Fate: ReadFate.Entries } match => match.Offset,
+            { Fate: ReadFate.Unavailable } =>
+                throw new ApiException(503, $"cannot search partition {partition.Number} by time: a segment is unavailable; retry later"),
+            _ => await EndAsync(partition, left),
+        };
 
     /// <summary>The leader's word; while it has none, as far as this node knows.</summary>
     private async Task<Offset> EndAsync(PartitionId partition, CancellationToken left)

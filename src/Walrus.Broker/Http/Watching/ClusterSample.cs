@@ -70,6 +70,11 @@ internal sealed class ClusterSample
     /// <summary>All consumer groups, those that are furthest behind first.</summary>
     public ImmutableArray<GroupSample> Groups { get; }
 
+    /// <summary>Whether every group coordinator responded. The coordinators are the leaders of the internal topics.</summary>
+    public bool HasAllGroups => State.Topics.Values
+        .Where(static topic => topic.IsInternal)
+        .All(topic => topic.Partitions.All(partition => Nodes.ContainsKey(partition.Last.Leader.Node)));
+
     /// <summary>Puts together what the nodes say. What a node that does not answer led is where it was <paramref name="before"/>.</summary>
     public static ClusterSample Of(DateTimeOffset at, ClusterMetadata state, IReadOnlyDictionary<NodeId, NodeFigures> nodes, ClusterSample? before)
     {

@@ -16,8 +16,11 @@ internal sealed class DeletionHandler(KafkaContext context) : IKafkaHandler
         List<TopicItems<NewStart>> answers = [];
         foreach (TopicItems<RecordsBefore> topic in ((DeleteRecordsRequest)call.Fields).Topics)
         {
-            (TopicMetadata? found, _) = await context.FindAsync(new TopicReference(Guid.Empty, topic.Topic));
-            NewStart[] starts = await Task.WhenAll(topic.Partitions.Select(before => JudgeAsync(found, before, call.Left)));
+            (TopicMetadata? found, KafkaError error) = await context.FindAsync(
+                new TopicReference(Guid.Empty, topic.Topic), KafkaError.NotLeader, topic.Partitions.Select(static item => item.Partition));
+            NewStart[] starts = found is null
+                ? [.. topic.Partitions.Select(before => new NewStart(before.Partition, -1, error))]
+                : await Task.WhenAll(topic.Partitions.Select(before => JudgeAsync(found, before, call.Left)));
             if (found is not null && starts.Any(static start => start.Error == KafkaError.None))
             {
                 starts = await AdvanceAsync(found, starts);
@@ -29,17 +32,17 @@ internal sealed class DeletionHandler(KafkaContext context) : IKafkaHandler
         return new KafkaReply(new DeleteRecordsAnswer(answers));
     }
 
-    private async Task<NewStart> JudgeAsync(TopicMetadata? topic, RecordsBefore asked, CancellationToken cancellationToken)
+    private async Task<NewStart> JudgeAsync(TopicMetadata topic, RecordsBefore asked, CancellationToken cancellationToken)
     {
         const long All = -1;
-        if (topic is not { IsInternal: false } || topic.Find(new PartitionNumber(asked.Partition)) is null)
+        if (topic.IsInternal || topic.Find(new PartitionNumber(asked.Partition)) is null)
         {
             return new NewStart(asked.Partition, -1, KafkaError.UnknownTopicOrPartition);
         }
 
-        if (await context.Data.Ends.FindAsync(topic.PartitionId(asked.Partition), cancellationToken) is not { } end)
+        if (await context.ConfirmAsync(topic.PartitionId(asked.Partition), cancellationToken) is not { HighWatermark: var end })
         {
-            return new NewStart(asked.Partition, -1, KafkaError.LeaderNotAvailable);
+            return new NewStart(asked.Partition, -1, KafkaError.NotLeader);
         }
 
         return asked.Before > end.Value || asked.Before < All

@@ -15,7 +15,7 @@ internal static class Epochs
     /// </summary>
     /// <param name="partition">The chain of segments.</param>
     /// <param name="epoch">The epoch that is asked for.</param>
-    /// <param name="logEnd">The end of what readers see.</param>
+    /// <param name="logEnd">The end of the leader's log.</param>
     public static (int Epoch, Offset End)? FindEnd(PartitionMetadata partition, int epoch, Offset logEnd)
     {
         if (epoch > NumberOf(partition.Last) || epoch < 0)

@@ -11,6 +11,9 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
     /// <summary>The first version whose clients know zstd.</summary>
     private const short ZstdFrom = 10;
 
+    /// <summary>How long an empty response with an unavailable partition is delayed. The Java consumer retries without a backoff.</summary>
+    private static readonly TimeSpan UnavailableWaitMax = TimeSpan.FromMilliseconds(250);
+
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.Fetch];
 
@@ -28,7 +31,8 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
         {
             FetchRun run = new(context, request, areStored: call.Header.Version >= ZstdFrom);
             await run.ReadAsync(call.Left);
-            TimeSpan left = request.WaitMax - context.Time.GetElapsedTime(began);
+            TimeSpan waitMax = run.HasUnavailable && request.WaitMax > UnavailableWaitMax ? UnavailableWaitMax : request.WaitMax;
+            TimeSpan left = waitMax - context.Time.GetElapsedTime(began);
             if (run.IsEnough || left <= TimeSpan.Zero || call.Hurry.IsCancellationRequested)
             {
                 return new KafkaReply(run.Answer, run);
@@ -39,23 +43,19 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
         }
     }
 
-    /// <summary>Until one of the places has something, or the time is over.</summary>
-    private async Task WaitAsync(IReadOnlyList<(PartitionId Partition, Offset From)> places, TimeSpan left, CancellationToken hurry)
+    /// <summary>Waits until one of the offsets has records or the timeout expires.</summary>
+    private async Task WaitAsync(IReadOnlyList<(PartitionId Partition, Offset From)> offsets, TimeSpan left, CancellationToken hurry)
     {
-        using CancellationTokenSource patience = new(left, context.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, hurry);
-        Task[] waits = [.. places.Select(place => context.Data.Reader.WaitAsync(place.Partition, place.From, either.Token).AsTask())];
-        if (waits.Length > 0)
-        {
-            await Task.WhenAny(waits);
-        }
-
+        using CancellationTokenSource timeout = new(left, context.Time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, hurry);
+        Task[] waits = [.. offsets.Select(at => context.Data.Reader.WaitAsync(at.Partition, at.From, either.Token).AsTask())];
+        await Task.WhenAny(waits.Length > 0 ? waits : [Task.Delay(Timeout.InfiniteTimeSpan, context.Time, either.Token)]);
         await either.CancelAsync();
         await Task.WhenAll(waits).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 }
 
-/// <summary>One look at all partitions of a Fetch. Holds what it has read until it is disposed.</summary>
+/// <summary>One pass over all partitions of a Fetch. Holds the record buffers until it is disposed.</summary>
 /// <param name="context">Where it reads.</param>
 /// <param name="request">What is wanted.</param>
 /// <param name="areStored">The client knows all codecs: batches stay compressed as their producers did it.</param>
@@ -67,142 +67,143 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
     private long _bytes;
     private bool _isUrgent;
 
-    /// <summary>What was found.</summary>
+    /// <summary>The response.</summary>
     public FetchAnswer Answer => new(KafkaError.None, _topics, request.IsReadCommitted);
 
-    /// <summary>Places where nothing is yet.</summary>
+    /// <summary>Offsets that have no committed record yet.</summary>
     public IReadOnlyList<(PartitionId Partition, Offset From)> Waiting => _waiting;
 
-    /// <summary>Whether it is worth an answer now: enough bytes, an error, or nothing to wait for.</summary>
-    public bool IsEnough => _isUrgent || _bytes >= request.BytesMin || _waiting.Count == 0;
+    /// <summary>Whether a partition has no reachable leader or replica.</summary>
+    public bool HasUnavailable { get; private set; }
+
+    /// <summary>Whether to respond now: there are enough bytes, a definite error, or nothing to wait for.</summary>
+    public bool IsEnough => _isUrgent || _bytes >= request.BytesMin || (_waiting.Count == 0 && !HasUnavailable);
 
     /// <summary>Reads the partitions in the order of the request: clients change it each time, so that none starves.</summary>
     public async ValueTask ReadAsync(CancellationToken cancellationToken)
     {
         foreach (FetchTopic topic in request.Topics)
         {
-            (TopicMetadata? found, KafkaError error) = await context.FindAsync(topic.Topic);
+            (TopicMetadata? found, KafkaError error) =
+                await context.FindAsync(topic.Topic, KafkaError.NotLeader, topic.Partitions.Select(static fetch => fetch.Partition));
             List<FetchedPartition> partitions = new(topic.Partitions.Count);
             foreach (FetchPartition partition in topic.Partitions)
             {
-                partitions.Add(found is null ? Refuse(partition, error) : await ReadAsync(found, partition, cancellationToken));
+                partitions.Add(found is null ? Reject(partition, error) : await ReadAsync(found, partition, cancellationToken));
             }
 
             _topics.Add(new FetchedTopic(topic.Topic, partitions));
         }
     }
 
-    /// <summary>What was read may be used for something else.</summary>
+    /// <summary>Returns the record buffers to their pool.</summary>
     public void Dispose()
     {
         _lent.ForEach(static lent => lent.LetGo());
         _lent.Clear();
     }
 
-    private async ValueTask<FetchedPartition> ReadAsync(TopicMetadata topic, FetchPartition asked, CancellationToken cancellationToken)
+    private async ValueTask<FetchedPartition> ReadAsync(TopicMetadata topic, FetchPartition fetch, CancellationToken cancellationToken)
     {
         if (context.Options.Scripted?.Take(ClientRequest.Fetch, topic.Name.Value) is { } scripted)
         {
-            return Refuse(asked, scripted);
+            _isUrgent = true; // An injected error occurs once, so a second pass would lose it.
+            return Reject(fetch, scripted);
         }
 
-        if (topic.Find(new PartitionNumber(asked.Partition)) is not { } known)
+        if (topic.Find(new PartitionNumber(fetch.Partition)) is null)
         {
-            return Refuse(asked, KafkaError.UnknownTopicOrPartition);
+            return Reject(fetch, KafkaError.UnknownTopicOrPartition);
         }
 
-        PartitionId id = topic.PartitionId(asked.Partition);
-        if (await context.CatchUpAsync(id, known, Math.Max(asked.LeaderEpoch, asked.LastEpoch), cancellationToken) is not { } chain)
+        // A high watermark from the local replica could be lower than one that the consumer has already seen.
+        PartitionId id = topic.PartitionId(fetch.Partition);
+        if (await context.ConfirmAsync(id, cancellationToken) is not { } confirmed)
         {
-            return Refuse(asked, KafkaError.LeaderNotAvailable);
+            return Reject(fetch, KafkaError.NotLeader);
         }
 
-        if (Epochs.Check(chain, asked.LeaderEpoch) is var stale and not KafkaError.None)
-        {
-            return Refuse(asked, stale);
-        }
-
-        if (asked.LastEpoch > Epochs.NumberOf(chain.Last))
-        {
-            return Refuse(asked, KafkaError.OffsetOutOfRange); // It has read what never was here.
-        }
-
-        Offset from = new(Math.Max(asked.Offset, 0));
-        if (asked.LastEpoch >= 0 && Epochs.FindEnd(chain, asked.LastEpoch, new Offset(long.MaxValue)) is { } end && (end.End < from || end.Epoch < asked.LastEpoch))
+        if (CheckPosition(fetch, confirmed) is { } invalid)
         {
             _isUrgent = true;
-            return new FetchedPartition(asked.Partition, KafkaError.None) { HighWatermark = chain.Last.Base.Value, LogStart = chain.Start.Value, Diverging = (end.Epoch, end.End.Value) };
+            return invalid;
         }
 
-        // The first partition with something gives a batch whatever its size: else a consumer would stand before a large one for ever.
-        int room = (int)Math.Min(Math.Min(request.BytesMax, KafkaLimits.FetchBytesMax) - _bytes, asked.BytesMax);
-        bool mayRead = _bytes == 0 || room > 0;
-        PartitionRead read = asked.Offset < 0
-            ? new PartitionRead(ReadFate.OutOfRange, [], chain.Start)
-            : mayRead ? await context.Data.Reader.ReadBatchesAsync(id, from, Math.Max(room, 1), areStored, cancellationToken) : new PartitionRead(ReadFate.AtEnd, [], chain.Start);
-        switch (read.Fate)
+        if (fetch.Offset >= confirmed.HighWatermark.Value)
         {
-            case ReadFate.Entries:
-                return await TakeAsync(id, chain, asked, read with { Batches = RecordBatches.Within(read.Batches, room, hasFirst: _bytes == 0) }, cancellationToken);
-            case ReadFate.AtEnd:
-                return await FindNothingAsync(id, asked, cancellationToken);
-            case ReadFate.OutOfRange:
-                return Refuse(asked, KafkaError.OffsetOutOfRange, chain, (await context.FindEndAsync(id, cancellationToken))?.End ?? chain.Last.Base);
-            case ReadFate.Gone:
-                return Refuse(asked, KafkaError.UnknownTopicOrPartition);
-            default:
-                return Refuse(asked, KafkaError.LeaderNotAvailable);
+            _waiting.Add((id, new Offset(fetch.Offset)));
+            return Respond(fetch, confirmed);
         }
+
+        return await ReadRecordsAsync(id, fetch, confirmed, cancellationToken);
     }
 
-    /// <summary>"Out of range" makes a consumer give up its position, so it is said on the leader's word only.</summary>
-    private async ValueTask<FetchedPartition> FindNothingAsync(PartitionId id, FetchPartition asked, CancellationToken cancellationToken)
+    /// <summary>The response for an offset or epoch that does not match the log. Null when the position is valid.</summary>
+    private static FetchedPartition? CheckPosition(FetchPartition fetch, ConfirmedPartition confirmed)
     {
-        if (await context.FindEndAsync(id, cancellationToken) is not var (chain, end))
+        PartitionMetadata chain = confirmed.Chain;
+        if (Epochs.Check(chain, fetch.LeaderEpoch) is var error and not KafkaError.None)
         {
-            return Refuse(asked, KafkaError.LeaderNotAvailable);
+            return new FetchedPartition(fetch.Partition, error);
         }
 
-        if (asked.Offset > end.Value)
+        if (fetch.LastEpoch > Epochs.NumberOf(chain.Last))
         {
-            return Refuse(asked, KafkaError.OffsetOutOfRange, chain, end);
+            return new FetchedPartition(fetch.Partition, KafkaError.OffsetOutOfRange);
         }
 
-        _waiting.Add((id, new Offset(asked.Offset)));
-        return new FetchedPartition(asked.Partition, KafkaError.None) { HighWatermark = end.Value, LogStart = chain.Start.Value };
+        if (Epochs.FindEnd(chain, fetch.LastEpoch, new Offset(long.MaxValue)) is var (epoch, end)
+            && (end.Value < fetch.Offset || epoch < fetch.LastEpoch))
+        {
+            return Respond(fetch, confirmed) with { Diverging = (epoch, end.Value) };
+        }
+
+        bool isInRange = fetch.Offset >= chain.Start.Value && fetch.Offset <= confirmed.LogEnd.Value;
+        return isInRange ? null : Respond(fetch, confirmed, KafkaError.OffsetOutOfRange);
     }
 
-    private async ValueTask<FetchedPartition> TakeAsync(PartitionId id, PartitionMetadata before, FetchPartition asked, PartitionRead read, CancellationToken cancellationToken)
+    private async ValueTask<FetchedPartition> ReadRecordsAsync(
+        PartitionId id, FetchPartition fetch, ConfirmedPartition confirmed, CancellationToken cancellationToken)
     {
+        // The first batch of a response may exceed the limits, so that a large batch cannot block a consumer.
+        bool isFirst = _bytes == 0;
+        int bytesMax = (int)Math.Min(Math.Min(request.BytesMax, KafkaLimits.FetchBytesMax) - _bytes, fetch.BytesMax);
+        if (!isFirst && bytesMax <= 0)
+        {
+            return Respond(fetch, confirmed);
+        }
+
+        Offset from = new(fetch.Offset);
+        PartitionRead read = await context.Data.Reader.ReadBatchesAsync(id, from, Math.Max(bytesMax, 1), areStored, cancellationToken);
+        if (read.Fate != ReadFate.Entries)
+        {
+            return Reject(fetch, read.Fate switch
+            {
+                ReadFate.OutOfRange => KafkaError.OffsetOutOfRange,
+                ReadFate.Gone => KafkaError.UnknownTopicOrPartition,
+                _ => KafkaError.NotLeader,
+            });
+        }
+
         if (read.Lent is { } lent)
         {
             _lent.Add(lent);
         }
 
-        _bytes += read.Batches.Length;
-        Offset from = new(asked.Offset);
-
-        // The read may have waited for a segment that was not there before. With an older epoch the consumer would later take its entries for truncated, and go
-        // back.
-        PartitionMetadata chain = context.View.State.FindPartition(id) ?? before;
-        RecordBatches.WriteLeaderEpoch(MemoryMarshal.AsMemory(read.Batches).Span, Epochs.NumberOf(chain.At(from) ?? chain.Last));
-        return new FetchedPartition(asked.Partition, KafkaError.None)
-        {
-            HighWatermark = ((await context.FindEndAsync(id, cancellationToken))?.End ?? Offset.Max(chain.Last.Base, LeastEnd(from, read.Batches))).Value,
-            LogStart = read.Start.Value,
-            Records = read.Batches,
-        };
+        ReadOnlyMemory<byte> records = RecordBatches.Within(RecordBatches.Until(read.Batches, confirmed.HighWatermark), bytesMax, isFirst);
+        _bytes += records.Length;
+        SegmentMetadata segment = confirmed.Chain.At(from) ?? confirmed.Chain.Last;
+        RecordBatches.WriteLeaderEpoch(MemoryMarshal.AsMemory(records).Span, Epochs.NumberOf(segment));
+        return Respond(fetch, confirmed) with { Records = records };
     }
 
-    /// <summary>
-    /// How far a partition goes at least that has an entry at <paramref name="from"/>. The batches are empty when the answer had no room for them.
-    /// </summary>
-    private static Offset LeastEnd(Offset from, ReadOnlyMemory<byte> batches) =>
-        !batches.IsEmpty && RecordBatches.TryMeasure(batches.Span, out (Offset First, Offset Next) range, out _) ? range.Next : from.Next;
+    private static FetchedPartition Respond(FetchPartition fetch, ConfirmedPartition confirmed, KafkaError error = KafkaError.None) =>
+        new(fetch.Partition, error) { HighWatermark = confirmed.HighWatermark.Value, LogStart = confirmed.Chain.Start.Value };
 
-    private FetchedPartition Refuse(FetchPartition asked, KafkaError error, PartitionMetadata? chain = null, Offset end = default)
+    private FetchedPartition Reject(FetchPartition fetch, KafkaError error)
     {
-        _isUrgent = true;
-        return new FetchedPartition(asked.Partition, error) { HighWatermark = chain is null ? -1 : end.Value, LogStart = chain?.Start.Value ?? -1 };
+        HasUnavailable |= error == KafkaError.NotLeader;
+        _isUrgent |= error != KafkaError.NotLeader;
+        return new FetchedPartition(fetch.Partition, error);
     }
 }

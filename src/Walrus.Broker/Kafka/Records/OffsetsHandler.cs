@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Kafka.Records;
 
-/// <summary>ListOffsets and OffsetForLeaderEpoch: places in partitions, by time and by epoch.</summary>
+/// <summary>ListOffsets and OffsetForLeaderEpoch: finds offsets by timestamp and by leader epoch.</summary>
 internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
 {
     private const short MaxTimestampFrom = 7;
@@ -15,111 +15,118 @@ internal sealed class OffsetsHandler(KafkaContext context) : IKafkaHandler
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields is ListOffsetsRequest list
-        ? new ListOffsetsAnswer(await EachAsync(list.Topics, (topic, query) => FindAsync(topic, query, call)))
-        : new OffsetForLeaderEpochAnswer(await EachAsync(((OffsetForLeaderEpochRequest)call.Fields).Topics, (topic, query) => FindEndAsync(topic, query, call))));
+        ? new ListOffsetsAnswer(await EachAsync(
+            list.Topics,
+            static query => (query.Partition, query.LeaderEpoch),
+            (query, id, confirmed) => FindOffsetAsync(query, id, confirmed, call),
+            static (partition, error) => new FoundOffset(partition, error),
+            call.Left))
+        : new OffsetForLeaderEpochAnswer(await EachAsync(
+            ((OffsetForLeaderEpochRequest)call.Fields).Topics,
+            static query => (query.Partition, query.CurrentEpoch),
+            (query, id, confirmed) => ValueTask.FromResult(FindEpochEnd(query, id, confirmed, call)),
+            static (partition, error) => new EpochEnd(partition, error),
+            call.Left)));
 
-    private async Task<TopicItems<TAnswer>[]> EachAsync<TQuery, TAnswer>(IReadOnlyList<TopicItems<TQuery>> topics, Func<TopicMetadata?, TQuery, Task<TAnswer>> answer)
+    /// <summary>Confirms each partition with its leader first, because a stale result would make a consumer reset its position.</summary>
+    private async Task<TopicItems<TResult>[]> EachAsync<TQuery, TResult>(
+        IReadOnlyList<TopicItems<TQuery>> topics,
+        Func<TQuery, (int Partition, int Epoch)> targetOf,
+        Func<TQuery, PartitionId, ConfirmedPartition, ValueTask<TResult>> find,
+        Func<int, KafkaError, TResult> reject,
+        CancellationToken cancellationToken)
     {
-        TopicItems<TAnswer>[] answers = new TopicItems<TAnswer>[topics.Count];
-        for (int i = 0; i < answers.Length; i++)
+        TopicItems<TResult>[] results = new TopicItems<TResult>[topics.Count];
+        for (int i = 0; i < results.Length; i++)
         {
-            (TopicMetadata? topic, _) = await context.FindAsync(new TopicReference(Guid.Empty, topics[i].Topic));
-            answers[i] = new TopicItems<TAnswer>(topics[i].Topic, await Task.WhenAll(topics[i].Partitions.Select(query => answer(topic, query))));
+            (string name, IReadOnlyList<TQuery> queries) = topics[i];
+            (TopicMetadata? topic, KafkaError error) = await context.FindAsync(
+                new TopicReference(Guid.Empty, name), KafkaError.NotLeader, queries.Select(query => targetOf(query).Partition));
+            results[i] = new TopicItems<TResult>(name, await Task.WhenAll(queries.Select(query => OneAsync(topic, error, query))));
         }
 
-        return answers;
+        return results;
+
+        async Task<TResult> OneAsync(TopicMetadata? topic, KafkaError topicError, TQuery query)
+        {
+            (int partition, int epoch) = targetOf(query);
+            if (topic?.Find(new PartitionNumber(partition)) is null)
+            {
+                return reject(partition, topic is null ? topicError : KafkaError.UnknownTopicOrPartition);
+            }
+
+            PartitionId id = topic.PartitionId(partition);
+            return await context.ConfirmAsync(id, cancellationToken) is not { } confirmed ? reject(partition, KafkaError.NotLeader)
+                : Epochs.Check(confirmed.Chain, epoch) is var error and not KafkaError.None ? reject(partition, error)
+                : await find(query, id, confirmed);
+        }
     }
 
-    private async Task<FoundOffset> FindAsync(TopicMetadata? topic, OffsetQuery query, KafkaCall call)
+    private async ValueTask<FoundOffset> FindOffsetAsync(OffsetQuery query, PartitionId id, ConfirmedPartition confirmed, KafkaCall call)
     {
-        if (topic?.Find(new PartitionNumber(query.Partition)) is not { } known)
-        {
-            return new FoundOffset(query.Partition, KafkaError.UnknownTopicOrPartition);
-        }
-
-        PartitionId partition = topic.PartitionId(query.Partition);
-        if (await context.CatchUpAsync(partition, known, query.LeaderEpoch, call.Left) is not { } chain)
-        {
-            return new FoundOffset(query.Partition, KafkaError.LeaderNotAvailable);
-        }
-
-        if (Epochs.Check(chain, query.LeaderEpoch) is var stale and not KafkaError.None)
-        {
-            return new FoundOffset(query.Partition, stale);
-        }
-
+        PartitionMetadata chain = confirmed.Chain;
         switch (query.Time)
         {
             case OffsetQuery.Latest:
-                return await context.FindEndAsync(partition, call.Left) is var (after, end)
-                    ? new FoundOffset(query.Partition, KafkaError.None, -1, end.Value, Epochs.NumberOf(after.Last))
-                    : new FoundOffset(query.Partition, KafkaError.LeaderNotAvailable);
+                return new FoundOffset(query.Partition, KafkaError.None, -1, confirmed.HighWatermark.Value, Epochs.NumberOf(chain.Last));
             case OffsetQuery.Earliest:
             case OffsetQuery.EarliestLocal when call.Header.Version >= EarliestLocalFrom:
                 return new FoundOffset(query.Partition, KafkaError.None, -1, chain.Start.Value, Epochs.NumberOf(chain.First));
             case OffsetQuery.MaxTimestamp when call.Header.Version >= MaxTimestampFrom:
-                return Answer(query, await FindNewestAsync(partition, call.Left));
+                return Respond(id, await FindNewestAsync(id, call.Left));
             case < 0:
                 return new FoundOffset(query.Partition, KafkaError.UnsupportedVersion);
             default:
-                return Answer(query, await context.Data.Reader.FindTimeAsync(partition, new EntryTimestamp(query.Time), call.Left));
+                return Respond(id, await context.Data.Reader.FindTimeAsync(id, new EntryTimestamp(query.Time), call.Left));
         }
-
-        FoundOffset Answer(OffsetQuery asked, (Offset Offset, EntryTimestamp Time)? found) => found is { } entry
-            ? new FoundOffset(asked.Partition, KafkaError.None, entry.Time.UnixMilliseconds, entry.Offset.Value, Epochs.NumberOf(chain.At(entry.Offset) ?? chain.Last))
-            : new FoundOffset(asked.Partition, KafkaError.None);
     }
 
-    /// <summary>
-    /// The first of the entries with the largest time: halves the times that may be it, for the search goes by the first entry that is not older.
-    /// </summary>
-    private async ValueTask<(Offset Offset, EntryTimestamp Time)?> FindNewestAsync(PartitionId partition, CancellationToken cancellationToken)
+    private FoundOffset Respond(PartitionId id, TimeSearch search) => search.Fate switch
     {
-        (Offset Offset, EntryTimestamp Time)? best = await context.Data.Reader.FindTimeAsync(partition, new EntryTimestamp(0), cancellationToken);
+        ReadFate.Entries when context.View.State.FindPartition(id)?.At(search.Offset) is { } segment =>
+            new FoundOffset(id.Number.Value, KafkaError.None, search.Time.UnixMilliseconds, search.Offset.Value, Epochs.NumberOf(segment)),
+        ReadFate.AtEnd => new FoundOffset(id.Number.Value, KafkaError.None),
+        ReadFate.Gone => new FoundOffset(id.Number.Value, KafkaError.UnknownTopicOrPartition),
+        _ => new FoundOffset(id.Number.Value, KafkaError.NotLeader),
+    };
+
+    /// <summary>Finds the first record with the largest timestamp by a binary search over timestamps.</summary>
+    private async ValueTask<TimeSearch> FindNewestAsync(PartitionId id, CancellationToken cancellationToken)
+    {
+        TimeSearch best = await context.Data.Reader.FindTimeAsync(id, new EntryTimestamp(0), cancellationToken);
         long above = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
-        while (best is { } found && found.Time.UnixMilliseconds + 1 < above)
+        while (best.Fate == ReadFate.Entries && best.Time.UnixMilliseconds < above - 1)
         {
-            long middle = found.Time.UnixMilliseconds + ((above - found.Time.UnixMilliseconds) / 2);
-            if (await context.Data.Reader.FindTimeAsync(partition, new EntryTimestamp(middle), cancellationToken) is { } newer)
+            long middle = best.Time.UnixMilliseconds + ((above - best.Time.UnixMilliseconds) / 2);
+            TimeSearch newer = await context.Data.Reader.FindTimeAsync(id, new EntryTimestamp(middle), cancellationToken);
+            if (newer.Fate == ReadFate.AtEnd)
             {
-                best = newer;
+                above = middle;
             }
             else
             {
-                above = middle;
+                best = newer;
             }
         }
 
         return best;
     }
 
-    private async Task<EpochEnd> FindEndAsync(TopicMetadata? topic, EpochQuery query, KafkaCall call)
+    private static EpochEnd FindEpochEnd(EpochQuery query, PartitionId id, ConfirmedPartition confirmed, KafkaCall call)
     {
-        if (topic?.Find(new PartitionNumber(query.Partition)) is null)
-        {
-            return new EpochEnd(query.Partition, KafkaError.UnknownTopicOrPartition);
-        }
-
-        // First, because "no such epoch" makes a consumer give up its position, and this node may have missed a rollover.
-        PartitionId partition = topic.PartitionId(query.Partition);
-        if (await context.FindEndAsync(partition, call.Left) is not var (chain, end))
-        {
-            return new EpochEnd(query.Partition, KafkaError.LeaderNotAvailable);
-        }
-
-        if (Epochs.Check(chain, query.CurrentEpoch) is var stale and not KafkaError.None)
-        {
-            return new EpochEnd(query.Partition, stale);
-        }
-
-        if (Epochs.FindEnd(chain, query.Epoch, end) is not { } found)
+        if (Epochs.FindEnd(confirmed.Chain, query.Epoch, confirmed.LogEnd) is not var (epoch, end))
         {
             return new EpochEnd(query.Partition, KafkaError.None);
         }
 
-        // Consumers name the current epoch, and answer "fenced" by asking again. A Fetch can only have overtaken the question with entries behind that end.
-        return query.CurrentEpoch >= 0 && found.End < end && call.EpochQuestions?.Refuse(partition, query.Epoch, Epochs.NumberOf(chain.Last)) == true
+        // Only consumers send their current epoch. Their Fetch can have passed the epoch's end only if records follow it.
+        bool mayBeOvertaken = query.CurrentEpoch >= 0 && end < confirmed.HighWatermark;
+        bool isFenced = mayBeOvertaken
+            && call.EpochQuestions is { } guard
+            && guard.IsLibrdkafka(call.Header.Version)
+            && guard.Refuse(id, query.Epoch, Epochs.NumberOf(confirmed.Chain.Last));
+        return isFenced
             ? new EpochEnd(query.Partition, KafkaError.FencedLeaderEpoch)
-            : new EpochEnd(query.Partition, KafkaError.None, found.Epoch, found.End.Value);
+            : new EpochEnd(query.Partition, KafkaError.None, epoch, end.Value);
     }
 }

@@ -19,6 +19,8 @@ internal sealed class ProduceHandler(KafkaContext context, BatchIntake intake) :
     private const byte Zstd = 4;
     private const short ZstdFrom = 7;
 
+    private static readonly TimeSpan CutOffCheckInterval = TimeSpan.FromMilliseconds(500);
+
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.Produce];
 
@@ -60,7 +62,7 @@ internal sealed class ProduceHandler(KafkaContext context, BatchIntake intake) :
 
         if (!TopicName.TryParse(topicName, out TopicName name) || context.Topics.Find(name) is not { } topic || topic.Find(new PartitionNumber(partition.Partition)) is not { } chain)
         {
-            return Refuse(partition, KafkaError.UnknownTopicOrPartition);
+            return Refuse(partition, context.View.HasMajority ? KafkaError.UnknownTopicOrPartition : KafkaError.NotLeader);
         }
 
         if (topic.IsInternal)
@@ -101,14 +103,19 @@ internal sealed class ProduceHandler(KafkaContext context, BatchIntake intake) :
         }
 
         BatchAppend append = new(taken.Batch with { Memory = call.Memory }, request.Acks == AcksAll ? AckPolicy.Quorum : AckPolicy.Leader);
-        return AppendAsync(topic.PartitionId(partition.Partition), append, call.OpenBatches, chain.Start, rules.AppendTime?.UnixMilliseconds ?? -1);
+        return AppendAsync(topic.PartitionId(partition.Partition), append, call.OpenBatches, chain, rules.AppendTime?.UnixMilliseconds ?? -1);
     }
 
-    private async Task<ProducedPartition> AppendAsync(PartitionId partition, BatchAppend append, OpenBatches? open, Offset start, long appendTime)
+    private async Task<ProducedPartition> AppendAsync(
+        PartitionId partition, BatchAppend append, OpenBatches? open, PartitionMetadata chain, long appendTime)
     {
         (ProducerStamp? stamp, int count) = (append.Batch.Producer, append.Batch.Count);
         bool followsOpen = stamp is not null && open?.Add(partition, stamp.Value, count) == true;
-        RoutedAppend end = await context.Data.Router.AppendAsync(partition, append with { TakesUnknownProducers = !followsOpen });
+
+        // A cut-off leader could still acknowledge acks=1, but the majority would discard those records.
+        RoutedAppend end = context.View.IsCutOffFrom(chain)
+            ? new RoutedAppend(RouteFate.Unavailable, default, Reachability.CutOffReason)
+            : await RouteAsync(partition, append with { TakesUnknownProducers = !followsOpen, IsFromKafka = true });
         if (end.Fate == RouteFate.OutOfOrder && followsOpen)
         {
             end = new RoutedAppend(RouteFate.Unavailable, default, "the batch before it is not stored yet");
@@ -116,7 +123,9 @@ internal sealed class ProduceHandler(KafkaContext context, BatchIntake intake) :
 
         if (end.Fate != RouteFate.Acknowledged)
         {
-            return new ProducedPartition(partition.Number.Value, ErrorOf(end.Fate)) { Reason = end.Reason };
+            // NOT_LEADER_OR_FOLLOWER makes clients refresh their metadata. librdkafka also takes it to mean "not stored".
+            bool redirects = end.Fate == RouteFate.Unavailable && context.IsCutOffFrom(partition);
+            return new ProducedPartition(partition.Number.Value, redirects ? KafkaError.NotLeader : ErrorOf(end.Fate)) { Reason = end.Reason };
         }
 
         if (stamp is not null)
@@ -124,7 +133,28 @@ internal sealed class ProduceHandler(KafkaContext context, BatchIntake intake) :
             open?.Acknowledge(partition, stamp.Value, count);
         }
 
-        return new ProducedPartition(partition.Number.Value, KafkaError.None) { BaseOffset = end.Offset.Value, LogStart = start.Value, AppendTime = appendTime };
+        return new ProducedPartition(partition.Number.Value, KafkaError.None)
+        {
+            BaseOffset = end.Offset.Value,
+            LogStart = chain.Start.Value,
+            AppendTime = appendTime,
+        };
+    }
+
+    /// <summary>Stops waiting for the followers once this node is cut off: the client cannot move on before it has a response.</summary>
+    private async ValueTask<RoutedAppend> RouteAsync(PartitionId partition, BatchAppend append)
+    {
+        Task<RoutedAppend> routed = context.Data.Router.AppendAsync(partition, append).AsTask();
+        while (!routed.IsCompleted)
+        {
+            await routed.WaitAsync(CutOffCheckInterval, context.Time, CancellationToken.None).Quietly();
+            if (!routed.IsCompleted && context.IsCutOffFrom(partition))
+            {
+                return new RoutedAppend(RouteFate.Unknown, default, Reachability.CutOffReason);
+            }
+        }
+
+        return await routed;
     }
 
     private static Task<ProducedPartition> Refuse(ProducePartition partition, KafkaError error, string? reason = null) =>

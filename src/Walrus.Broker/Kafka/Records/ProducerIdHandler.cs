@@ -18,6 +18,13 @@ internal sealed class ProducerIdHandler(ProducerIds ids) : IKafkaHandler
         }
 
         (ProducerId? id, _) = await ids.TakeAsync();
-        return new KafkaReply(id is { } given ? new InitProducerIdAnswer(KafkaError.None, given.Value, 0) : new InitProducerIdAnswer(KafkaError.CoordinatorNotAvailable));
+        if (id is { } given)
+        {
+            return new KafkaReply(new InitProducerIdAnswer(KafkaError.None, given.Value, 0));
+        }
+
+        // After COORDINATOR_NOT_AVAILABLE, Java would look up a transaction coordinator that this producer does not have.
+        // Clients retry on an open connection, so closing it makes them try a node that may reach the majority.
+        return new KafkaReply(new InitProducerIdAnswer(KafkaError.CoordinatorLoading)) { EndsConnection = true };
     }
 }

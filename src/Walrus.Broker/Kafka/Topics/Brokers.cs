@@ -8,14 +8,15 @@ internal sealed class Brokers(KafkaContext context)
 {
     private readonly RecentNodes _recent = new(context.Time);
 
-    /// <summary>Nodes that answer or did so a moment ago, this one first: it is named as the controller, and carries out what is asked of one.</summary>
+    /// <summary>Recently reachable nodes, this one first. Without a majority all are listed, so that clients can find it.</summary>
     public IReadOnlyList<KafkaBroker> All(ClientOrigin client)
     {
         NodeId own = context.View.Own.Node;
         return
         [
             .. context.View.State.Nodes.Values
-                .Where(node => node.Status != NodeStatus.Removed && node.Id.Value <= int.MaxValue && _recent.Has(node.Id, context.View.IsLive(node.Id)))
+                .Where(node => node.Status != NodeStatus.Removed && node.Id.Value <= int.MaxValue)
+                .Where(node => _recent.Has(node.Id, context.View.IsLive(node.Id)) || !context.View.HasMajority)
                 .OrderByDescending(node => node.Id == own)
                 .Select(node => Of(node, client)),
         ];

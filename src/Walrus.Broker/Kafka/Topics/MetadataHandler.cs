@@ -15,6 +15,8 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.Metadata, ApiKey.DescribeCluster];
 
+    private int Controller => Brokers.IdOf(ClientRouting.ControllerOf(context.View, context.Time.GetUtcNow()));
+
     /// <inheritdoc/>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call) => call.Fields is DescribeClusterRequest cluster
         ? new ValueTask<KafkaReply>(new KafkaReply(Describe(cluster, call.Client)))
@@ -28,7 +30,7 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
             request.Endpoints == DescribeClusterRequest.Brokers ? KafkaError.None : MismatchedEndpoint,
             DescribeClusterRequest.Brokers,
             context.View.State.Cluster.ToString(),
-            all.Count > 0 ? all[0].Id : -1,
+            Controller,
             all,
             request.WantsRights ? AllClusterRights : MetadataAnswer.RightsNotAsked);
     }
@@ -44,6 +46,8 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         List<MetadataTopic> topics = [];
         if (request.Topics is null)
         {
+            // The response has no top-level error, and clients need it to leave a cut-off node, so a stale list is still returned.
+            _ = await context.Topics.TryCatchUpAsync();
             topics.AddRange(context.View.State.Topics.Values.Where(topic => !topic.IsInternal).Select(topic => Describe(topic, rights)));
         }
         else
@@ -56,12 +60,12 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
 
         IReadOnlyList<KafkaBroker> all = brokers.All(call.Client);
         return new KafkaReply(new MetadataAnswer(
-            all, context.View.State.Cluster.ToString(), all.Count > 0 ? all[0].Id : -1, topics, request.WantsClusterRights ? AllClusterRights : MetadataAnswer.RightsNotAsked));
+            all, context.View.State.Cluster.ToString(), Controller, topics, request.WantsClusterRights ? AllClusterRights : MetadataAnswer.RightsNotAsked));
     }
 
     private async ValueTask<MetadataTopic> FindAsync(TopicReference reference, bool mayCreate, int rights)
     {
-        (TopicMetadata? topic, KafkaError error) = await context.FindAsync(reference);
+        (TopicMetadata? topic, KafkaError error) = await context.FindAsync(reference, KafkaError.LeaderNotAvailable);
         if (topic is not null && !topic.IsInternal)
         {
             return Describe(topic, rights);
@@ -72,11 +76,12 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
             return Unknown(KafkaError.InvalidTopic, reference);
         }
 
-        if (topic is null && reference.Name is not null && mayCreate && context.Options.CreatesTopics)
+        if (error == KafkaError.UnknownTopicOrPartition && reference.Name is not null && mayCreate && context.Options.CreatesTopics)
         {
             // The client asks again until the topic is there.
             CreatedTopic made = await creation.CreateAsync(new NewTopic(reference.Name, -1, -1, [], []), onlyChecks: false);
-            error = made.Error is KafkaError.None or KafkaError.TopicAlreadyExists ? KafkaError.LeaderNotAvailable : made.Error;
+            bool isPending = made.Error is KafkaError.None or KafkaError.TopicAlreadyExists or KafkaError.RequestTimedOut;
+            error = isPending ? KafkaError.LeaderNotAvailable : made.Error;
         }
 
         return Unknown(error == KafkaError.None ? KafkaError.UnknownTopicOrPartition : error, reference);
@@ -85,16 +90,14 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
     private static MetadataTopic Unknown(KafkaError error, TopicReference topic) => new(error, topic.Name, topic.Id, IsInternal: false, [], MetadataAnswer.RightsNotAsked);
 
     private MetadataTopic Describe(TopicMetadata topic, int rights) => new(
-        KafkaError.None, topic.Name.Value, topic.Uuid.Value, topic.IsInternal, [.. topic.Partitions.Select((partition, number) => Describe(number, partition.Last))], rights);
+        KafkaError.None, topic.Name.Value, topic.Uuid.Value, topic.IsInternal, [.. topic.Partitions.Select(Describe)], rights);
 
-    /// <summary>
-    /// Any node takes and gives everything, so a partition whose leader is gone for a moment is named with another node: no client stands still for it.
-    /// </summary>
-    private MetadataPartition Describe(int number, SegmentMetadata open)
+    private MetadataPartition Describe(PartitionMetadata partition, int number)
     {
+        SegmentMetadata open = partition.Last;
         int[] replicas = [.. open.Replicas.Nodes.Select(Brokers.IdOf)];
         int[] live = [.. open.Replicas.Nodes.Where(context.View.IsLive).Select(Brokers.IdOf)];
-        NodeId leader = context.View.IsLive(open.Leader.Node) ? open.Leader.Node : context.View.Own.Node;
+        NodeId leader = ClientRouting.LeaderOf(context.View, partition, context.Time.GetUtcNow());
         return new MetadataPartition(KafkaError.None, number, Brokers.IdOf(leader), Epochs.NumberOf(open), replicas, live, [.. replicas.Except(live)]);
     }
 }

@@ -93,7 +93,7 @@ internal sealed class TopicCreation(KafkaContext context, TopicPlacer placer)
         ImmutableArray<SegmentAssignment>? places = assigned ?? await placer.BeginAsync(more, context.View.State.SettingsOf(topic).ReplicationFactor);
         if (places is not { } placed)
         {
-            return new TopicOutcome(growing.Name, KafkaError.InvalidReplicationFactor, "too few nodes answer");
+            return new TopicOutcome(growing.Name, KafkaError.RequestTimedOut, "too few nodes are reachable; retry later");
         }
 
         try
@@ -137,7 +137,7 @@ internal sealed class TopicCreation(KafkaContext context, TopicPlacer placer)
         int? copies = topic.Replicas == Unsaid ? null : topic.Replicas;
         if (await placer.BeginAsync(partitions, copies) is not { } places)
         {
-            return Refuse(topic, KafkaError.InvalidReplicationFactor, "too few nodes answer");
+            return Refuse(topic, KafkaError.RequestTimedOut, "too few nodes are reachable; retry later");
         }
 
         try

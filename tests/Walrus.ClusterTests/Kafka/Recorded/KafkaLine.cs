@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using Walrus.Kafka.Tests.Layouts;
+using Walrus.Testing;
 using Walrus.Testing.Processes;
 
 namespace Walrus.ClusterTests.Kafka.Recorded;
@@ -86,6 +87,7 @@ internal sealed class KafkaLine : IDisposable
 
         JsonObject answer = new LayoutCodec(version, isFlexible).Read(layout.Answer, from);
         from.Left.ShouldBe(0, "the answer has bytes too many");
+        AllowedKafkaErrors.Check(layout.Name, answer);
         return answer;
     }
 

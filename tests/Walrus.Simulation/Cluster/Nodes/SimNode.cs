@@ -38,7 +38,10 @@ internal sealed class SimNode
         Membership = setting.World.Plan.HasMemberChanges ? new ChangingMembership(this, setting, _links) : new FixedMembership(this, setting);
         _setting = setting = setting with { Life = Membership.Life };
         _disks = new FullDisks(Engine, Life.Node, Clock);
-        View = new ClusterView(Life, _feed, _liveness, _disks.IsFull);
+        View = new ClusterView(Life, _feed, _liveness, _disks.IsFull)
+        {
+            MajorityCheck = () => _group is null || GroupMembers.DescribeIsolation(_group.Status.Members, View!.IsLive) is null,
+        };
         _raft = new RaftClient(ClusterChannels.Proposals, new MetadataAnswers(), Clock);
         Proposer = setting.Mistake.Proposer(new RaftProposer(_raft, _feed), setting);
         _data = new NodeData(this, setting, () => _group is { Status.IsLeader: true });

@@ -1,0 +1,25 @@
+namespace Walrus.Cluster;
+
+/// <summary>Decides which partitions a node can still serve when it loses its peers.</summary>
+internal static class Reachability
+{
+    /// <summary>The error text for a request that is rejected because of <see cref="IsCutOffFrom"/>.</summary>
+    public const string CutOffReason = "this node cannot reach a majority of the cluster; retry on another node";
+
+    /// <summary>
+    /// True when this node reaches neither the leader with an ack quorum nor the majority that could replace them. The other nodes may
+    /// already have a new leader, so clients should go there instead of waiting here.
+    /// </summary>
+    public static bool IsCutOffFrom(this IClusterView view, PartitionMetadata partition)
+    {
+        SegmentMetadata last = partition.Last;
+        int live = 0;
+        foreach (NodeId node in last.Replicas.Nodes)
+        {
+            live += view.IsLive(node) ? 1 : 0;
+        }
+
+        bool isWritable = last.Status == SegmentStatus.Open && live >= last.Replicas.AckQuorum && view.IsLive(last.Leader.Node);
+        return !isWritable && !view.HasMajority;
+    }
+}
