@@ -44,7 +44,8 @@ public static class SegmentPlacement
     /// <param name="current">The segment that ends.</param>
     /// <param name="replicationFactor">Copies of the next one.</param>
     /// <param name="keepsLeader">
-    /// For internal topics, whose leader has a state in memory and consumers that hold entries by it: it stays where it is as long as it may lead.
+    /// Keeps the leader while it is eligible: for internal topics, whose leader holds state in memory, and for
+    /// <see cref="OpenSegmentFacts.NeedsStableLeader"/>.
     /// </param>
     public static SegmentAssignment? AfterRollover(PlacementFacts facts, SegmentMetadata current, int replicationFactor, bool keepsLeader = false)
     {

@@ -36,7 +36,7 @@ public static class RolloverPolicy
                 ?? Room(segment, settings, placement, cannotWrite)
                 ?? (tidied < Limits.TidyRolloversPerLookMax ? Tidy(state, own.Node, (facts, segment), settings, placement) : null);
             bool isLong = reason is RolloverReason.Entries or RolloverReason.Bytes; // It has as much as it may, and nothing is wrong with its leader.
-            bool keepsLeader = isLong && state.FindTopic(facts.Partition.Topic) is { IsInternal: true };
+            bool keepsLeader = isLong && (facts.NeedsStableLeader || state.FindTopic(facts.Partition.Topic) is { IsInternal: true });
             if (reason is { } why && SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader) is { } next)
             {
                 tidied += why is RolloverReason.Entries or RolloverReason.Bytes or RolloverReason.LeaderFull or RolloverReason.FollowerFull ? 0 : 1;
@@ -158,4 +158,10 @@ public readonly record struct OpenSegmentFacts(PartitionId Partition, SegmentNum
     /// True when the leader has entries that too few replicas take, because they have no room or do not answer: a rollover would wait for them in vain.
     /// </summary>
     public bool IsStuck { get; init; }
+
+    /// <summary>
+    /// True when a Kafka producer without idempotence wrote to the segment. If leadership moved, its requests to the new leader could
+    /// overtake those still queued at the old one, and no node could detect that.
+    /// </summary>
+    internal bool NeedsStableLeader { get; init; }
 }

@@ -32,7 +32,7 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
     /// <summary>The link was too full for an entry. A shorter one of the same run may find room, and must not be taken before it.</summary>
     public void NotTaken(PeerMessage request)
     {
-        if (request.Kind == Kind && AppendRequestCodec.TryRead(request.Payload.Span, out AppendRequestHeader header))
+        if (AppendRequestCodec.TryRead(request.Payload.Span, out AppendRequestHeader header))
         {
             _broken.Add(Sender(request), header.Partition, header.Run, AppendFate.Busy);
         }
@@ -46,7 +46,8 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
         }
 
         SegmentMetadata? last = view.State.FindPartition(header.Partition)?.Last;
-        return Reply(IsOpenHere(last, header.Segment) ? await appender.AppendAsync(header.Partition, append) : new AppendOutcome(AppendFate.NotLeader), last);
+        AppendOutcome outcome = FindRejection(request, header, last) ?? await appender.AppendAsync(header.Partition, append);
+        return ReplyInRun(request, header, outcome, last);
     }
 
     private async ValueTask<PeerReply> TakeSequencedAsync(PeerMessage request)
@@ -68,18 +69,22 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
         }
 
         SegmentMetadata? last = view.State.FindPartition(header.Partition)?.Last;
-        NodeLife sender = Sender(request);
-        if (_broken.Find(sender, header.Partition, header.Run) is { } reason)
-        {
-            return Reply(new AppendOutcome(reason), last);
-        }
+        AppendOutcome outcome = FindRejection(request, header, last)
+            ?? await appender.AppendAsync(header.Partition, new ReadOnlySequence<byte>(request.Payload[AppendRequestCodec.HeaderBytes..]));
+        return ReplyInRun(request, header, outcome, last);
+    }
 
-        AppendOutcome outcome = IsOpenHere(last, header.Segment)
-            ? await appender.AppendAsync(header.Partition, new ReadOnlySequence<byte>(request.Payload[AppendRequestCodec.HeaderBytes..]))
-            : new AppendOutcome(AppendFate.NotLeader);
-        if (outcome.Fate is AppendFate.NotLeader or AppendFate.RollingOver or AppendFate.Busy)
+    private AppendOutcome? FindRejection(in PeerMessage request, in AppendRequestHeader header, SegmentMetadata? last) =>
+        _broken.Find(Sender(request), header.Partition, header.Run) is { } reason ? new AppendOutcome(reason)
+        : IsOpenHere(last, header.Segment) ? null
+        : new AppendOutcome(AppendFate.NotLeader);
+
+    /// <summary>A rejection also rejects the rest of its run, which would otherwise overtake the retry.</summary>
+    private PeerReply ReplyInRun(in PeerMessage request, in AppendRequestHeader header, in AppendOutcome outcome, SegmentMetadata? last)
+    {
+        if (outcome.Fate.IsRefusal())
         {
-            _broken.Add(sender, header.Partition, header.Run, outcome.Fate);
+            _broken.Add(Sender(request), header.Partition, header.Run, outcome.Fate);
         }
 
         return Reply(outcome, last);

@@ -21,6 +21,11 @@ internal sealed class BrokenRuns(TimeProvider time)
     /// <summary>An entry of the run was refused.</summary>
     public void Add(NodeLife sender, PartitionId partition, long run, AppendFate fate)
     {
+        if (run == 0)
+        {
+            return; // Idempotent batches, and all batches from older builds, belong to no run.
+        }
+
         // Runs of one life have rising numbers. A refusal of an earlier one may come late, when its sender has stopped waiting for it.
         Refusal refused = new(run, fate, time.GetTimestamp());
         _ = _last.AddOrUpdate((sender, partition), static (_, refused) => refused, static (_, known, refused) => known.Run > refused.Run ? known : refused, refused);

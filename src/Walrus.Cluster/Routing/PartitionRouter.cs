@@ -95,7 +95,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in BatchAppend append)
     {
-        if (!_sequencedGates.IsClosed(partition))
+        bool isSequenced = append.Batch.Producer is not null;
+        RouteGates<PartitionId> gates = isSequenced ? _sequencedGates : _gates;
+        if ((isSequenced || !_runs.IsUnderWay(partition)) && !gates.IsClosed(partition))
         {
             // As in PendingBatch: another leader may have the one before.
             bool mayOvertake = append.TakesUnknownProducers && append.Batch.Producer is { } stamp && Producers.IsUnderWay(partition, stamp.Id);
@@ -105,7 +107,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
             }
         }
 
-        return Submit(_sequencedGates, new PendingBatch(this, partition, append));
+        return Submit(gates, new PendingBatch(this, partition, append));
     }
 
     /// <summary>Ends what waits, as not done. Answers that are on their way end as unknown.</summary>

@@ -24,11 +24,8 @@ internal sealed class PendingBatch : PendingCall
 
     public override MessageKind Kind => AppendService.BatchKind;
 
-    /// <summary>
-    /// A producer's numbers say where it belongs; a client that sends others without waiting for the answers has chosen that they may change places when one
-    /// fails.
-    /// </summary>
-    public override bool HasOwnOrder => true;
+    /// <summary>Sequence numbers order an idempotent producer's batches. Other batches need an <see cref="AppendRun"/>.</summary>
+    public override bool HasOwnOrder => _append.Batch.Producer is not null;
 
     public override ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender) => appender.AppendAsync(Partition, Append);
 

@@ -8,6 +8,7 @@ namespace Walrus.Cluster.Replication;
 internal sealed partial class SegmentLeader
 {
     private LeaderSequences? _sequences;
+    private volatile bool _needsStableLeader;
 
     /// <summary>Whether nothing is let in any more, for good.</summary>
     public bool IsEnded => _fence.IsEnded;
@@ -30,6 +31,11 @@ internal sealed partial class SegmentLeader
         {
             ReadyBatch batch = append.Batch;
             return AppendSequenced(stamp, batch.Count, log => log.AppendAsync(batch), append.Acks, append.TakesUnknownProducers);
+        }
+
+        if (append.IsFromKafka)
+        {
+            _needsStableLeader = true;
         }
 
         return Log is { } log ? Append(log, append) : new ValueTask<AppendOutcome>(new AppendOutcome(_fence.IsEnded ? AppendFate.NotLeader : AppendFate.Unprepared));

@@ -79,6 +79,7 @@ internal sealed partial class SegmentLeader
         : new OpenSegmentFacts(Lease.Partition, Lease.Segment, Lease.Epoch, end - Lease.Base, log.Statistics.Bytes)
         {
             IsStuck = IsStuck && Committed < end,
+            NeedsStableLeader = _needsStableLeader,
 
             // With another store a replica cannot vouch for this segment, so that one copy less counts if the leader dies.
             HasReplicaLostItsStore = Stores.Any(had => now.FindNode(had.Node)?.StoreNumber > had.Store),
