@@ -42,7 +42,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Liveness = new PeerLiveness();
         _dismissal = new Dismissal(own);
         _disks = new FullDisks(parts.Engine, own.Node, parts.Time);
-        View = new ClusterView(own, _feed, Liveness, _disks.IsFull);
+        View = new ClusterView(own, _feed, Liveness, _disks.IsFull) { MajorityCheck = () => _group is null || Isolation is null };
         (parts.Logging as NamingLoggers)?.Follow(View);
         _raft = new RaftClient(ClusterChannels.Proposals, new MetadataAnswers(), parts.Time);
         Proposer = new RaftProposer(_raft, _feed);

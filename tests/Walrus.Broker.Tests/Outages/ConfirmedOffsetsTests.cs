@@ -63,7 +63,7 @@ public sealed class ConfirmedOffsetsTests
 
         await cluster.IsolateAsync(leader);
 
-        (await cluster.CallAsync(leader, "Metadata", 9, "")).FirstPartition().Number("leader").ShouldBe(leader);
+        (await cluster.CallAsync(leader, "Metadata", 9, TopicOnly)).FirstPartition().Number("leader").ShouldBe(leader);
         (await cluster.CallAsync(leader, "Produce", 9, Produce(acks: -1))).Error().ShouldBe(KafkaError.None);
         (await cluster.CallAsync(leader, "Fetch", 11, Fetch(0))).FirstPartition().Number("highWatermark").ShouldBe(2);
     }

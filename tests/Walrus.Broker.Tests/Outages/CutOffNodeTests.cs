@@ -39,11 +39,20 @@ public sealed class CutOffNodeTests(CutOffNodeTests.Outage outage) : IClassFixtu
     [Fact]
     public async Task Metadata_OnACutOffLeader_NamesAnotherListedNode()
     {
-        JsonNode response = await outage.Cluster.CallAsync(outage.Node, "Metadata", 9, "");
+        JsonNode response = await outage.Cluster.CallAsync(outage.Node, "Metadata", 9, TopicOnly);
 
         long leader = response.FirstPartition().Number("leader");
         leader.ShouldNotBe(outage.Node);
         response["nodes"]!.AsArray().Select(node => node!.Number("id")).ShouldContain(leader);
+    }
+
+    [Fact]
+    public async Task FindCoordinator_OnACutOffNode_NamesAnotherNode()
+    {
+        JsonNode response = await outage.Cluster.CallAsync(outage.Node, "FindCoordinator", 2, "'key':'g'");
+
+        response.Error().ShouldBe(KafkaError.None);
+        response.Number("node").ShouldNotBe(outage.Node);
     }
 
     [Theory]

@@ -13,6 +13,9 @@ internal static class WireCluster
 {
     public const string Topic = "orders";
 
+    /// <summary>The fields of a Metadata request for <see cref="Topic"/>.</summary>
+    public const string TopicOnly = "'topics':[{'name':'orders'}]";
+
     /// <summary>The <c>topics</c> field of a request for one partition.</summary>
     public static string Partition(string fields, string topic = Topic, int index = 0) =>
         $"'topics':[{{'name':'{topic}','partitions':[{{'index':{index},{fields}}}]}}]";

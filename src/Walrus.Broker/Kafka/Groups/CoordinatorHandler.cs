@@ -14,7 +14,7 @@ internal sealed class CoordinatorHandler(KafkaContext context, Brokers brokers, 
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
         FindCoordinatorRequest request = (FindCoordinatorRequest)call.Fields;
-        if (request.Kind == FindCoordinatorRequest.Group && context.View.State.FindTopic(GroupTopic.Name) is null)
+        if (request.Kind == FindCoordinatorRequest.Group && context.View.HasMajority && context.View.State.FindTopic(GroupTopic.Name) is null)
         {
             await creation.EnsureAsync(GroupTopic.Name, GroupTopic.Partitions, GroupTopic.Configuration);
         }
@@ -22,9 +22,14 @@ internal sealed class CoordinatorHandler(KafkaContext context, Brokers brokers, 
         return new KafkaReply(new FindCoordinatorAnswer([.. request.Keys.Select(key => Find(request.Kind, key, call.Client))]));
     }
 
+    /// <summary>A node without a majority names a node on the other side, which relays to the real coordinator.</summary>
+    private NodeId? CoordinatorOf(string group) => context.View.HasMajority
+        ? GroupHost.LeaderOf(context.View, group)?.Node
+        : ClientRouting.FindUnreachable(context.View, context.Time.GetUtcNow());
+
     private FoundCoordinator Find(sbyte kind, string key, ClientOrigin client) => kind switch
     {
-        FindCoordinatorRequest.Group when GroupHost.LeaderOf(context.View, key) is { } leader && context.View.State.FindNode(leader.Node) is { } node =>
+        FindCoordinatorRequest.Group when CoordinatorOf(key) is { } id && context.View.State.FindNode(id) is { } node =>
             new FoundCoordinator(key, KafkaError.None, brokers.Of(node, client)),
         FindCoordinatorRequest.Group => new FoundCoordinator(key, KafkaError.CoordinatorNotAvailable, null, "the group's coordinator is changing"),
 

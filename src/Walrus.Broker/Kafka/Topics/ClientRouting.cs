@@ -31,7 +31,7 @@ internal static class ClientRouting
     /// A node that may be part of the majority. Reporting "no leader" would not do: clients keep requesting metadata on the connection
     /// that they already have.
     /// </summary>
-    private static NodeId FindUnreachable(IClusterView view, DateTimeOffset now)
+    public static NodeId FindUnreachable(IClusterView view, DateTimeOffset now)
     {
         NodeMetadata[] nodes = [.. view.State.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && !view.IsLive(node.Id))];
         return nodes.Length == 0 ? view.Own.Node : nodes[now.ToUnixTimeSeconds() / RotationSeconds % nodes.Length].Id;
