@@ -15,6 +15,9 @@ internal sealed class InstantPeers : ISegmentPeers
     /// <summary>What a replica answers that is to be completed; null for no answer.</summary>
     public Func<NodeId, CompleteHeader, SealAnswer?> Complete { get; set; } = static (_, _) => null;
 
+    /// <summary>A replica's response to a search by time; null for none.</summary>
+    public Func<NodeId, TimeAnswer?> FindTime { get; set; } = static _ => null;
+
     public ValueTask<SealAnswer?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken) => new(Promise(node, request));
 
     public ValueTask<CopyContent?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken) => new((CopyContent?)null);
@@ -27,7 +30,7 @@ internal sealed class InstantPeers : ISegmentPeers
 
     public ValueTask<CopyAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => new((CopyAges?)null);
 
-    public ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => new((TimeAnswer?)null);
+    public ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => new(FindTime(node));
 
     public ValueTask<SealAnswer?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
         new(Complete(node, header));

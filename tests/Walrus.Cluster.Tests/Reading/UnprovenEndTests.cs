@@ -114,6 +114,24 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         (await FindAsync(ends)).ShouldBeNull();
     }
 
+    [Theory]
+    [InlineData(true, true, ReadFate.Entries)]
+    [InlineData(false, true, ReadFate.AtEnd)]
+    [InlineData(false, false, ReadFate.Unavailable)]
+    public async Task FindTime_OnAFollowerWithoutAMatch_DependsOnTheConfirmedLeader(bool leaderHasMatch, bool isConfirmed, ReadFate fate)
+    {
+        EntryTimestamp timestamp = new(1_000);
+        _peers.FindTime = node => new TimeAnswer(node.Value == 1 && leaderHasMatch ? (new Offset(7), timestamp) : null);
+        _peers.Stand = _ => Task.FromResult<bool?>(isConfirmed);
+        using ReadLog log = ReadLog.Of(new NodeId(2), NullLoggerFactory.Instance);
+        PartitionReader reader = new(ClusterOf(AckPolicy.Quorum).ViewOf(2), _peers, _replicas, log, _time);
+
+        Task<TimeSearch> search = reader.FindTimeAsync(Logs, timestamp, CancellationToken.None).AsTask();
+        await Wait.Until(() => search.IsCompleted, _time, Limits.ReadPause);
+
+        (await search).Fate.ShouldBe(fate);
+    }
+
     private async Task<Offset?> FindAsync(CommittedEnds ends)
     {
         Task<Offset?> end = ends.FindAsync(Logs, CancellationToken.None).AsTask();

@@ -17,7 +17,6 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
-import org.apache.kafka.streams.kstream.Consumed;
 
 /**
  * Usage: Traffic BOOTSTRAP CHECKPOINT...
@@ -100,12 +99,14 @@ public class Traffic {
     private static void startStreams(Properties config) {
         config.put("application.id", "prefix-counter");
         config.put("state.dir", "state");
+        config.put("default.key.serde", Serdes.IntegerSerde.class);
+        config.put("default.value.serde", Serdes.LongSerde.class);
         config.put("commit.interval.ms", "500");
         config.put("dsl.store.suppliers.class", "org.apache.kafka.streams.state.BuiltInDslStoreSuppliers$InMemoryDslStoreSuppliers");
 
         // Repeated records leave the prefix unchanged. A lost record stops it, and no later checkpoint passes.
         StreamsBuilder builder = new StreamsBuilder();
-        builder.stream("numbers", Consumed.with(Serdes.Integer(), Serdes.Long()))
+        builder.<Integer, Long>stream("numbers")
             .repartition()
             .groupByKey()
             .reduce((last, number) -> number == last + 1 ? number : last)
