@@ -15,5 +15,5 @@ internal readonly record struct TopicSearch(TopicName Name, TopicMetadata? Topic
     /// <summary>The error text of <see cref="NotFound"/>.</summary>
     public string Error => IsCertain
         ? ErrorTexts.UnknownTopic(Name)
-        : ErrorTexts.Unavailable($"cannot look up topic {Name.Value} because the metadata has no leader; retry or use another node");
+        : ErrorTexts.Unavailable($"topic {Name.Value} is not known here in its current state, and the metadata has no leader; retry later");
 }
