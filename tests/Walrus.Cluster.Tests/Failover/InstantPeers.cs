@@ -30,7 +30,8 @@ internal sealed class InstantPeers : ISegmentPeers
 
     public ValueTask<CopyAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken) => new((CopyAges?)null);
 
-    public ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) => new(FindTime(node));
+    public ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken) =>
+        new(FindTime(node));
 
     public ValueTask<SealAnswer?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
         new(Complete(node, header));

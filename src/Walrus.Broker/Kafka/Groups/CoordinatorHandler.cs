@@ -14,7 +14,9 @@ internal sealed class CoordinatorHandler(KafkaContext context, Brokers brokers, 
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
         FindCoordinatorRequest request = (FindCoordinatorRequest)call.Fields;
-        if (request.Kind == FindCoordinatorRequest.Group && context.View.HasMajority && context.View.State.FindTopic(GroupTopic.Name) is null)
+        if (request.Kind == FindCoordinatorRequest.Group
+            && context.View.HasMajority
+            && context.View.State.FindTopic(GroupTopic.Name) is null)
         {
             await creation.EnsureAsync(GroupTopic.Name, GroupTopic.Partitions, GroupTopic.Configuration);
         }
