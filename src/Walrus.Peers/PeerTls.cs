@@ -29,6 +29,9 @@ public sealed class PeerTls : IDisposable
     /// <summary>When the node's own certificate expires.</summary>
     public DateTimeOffset Expires => new(_now.Own.NotAfter);
 
+    /// <summary>The subjects of the trusted certificate authorities.</summary>
+    public IEnumerable<string> AuthoritySubjects => _now.Authorities.Select(static authority => authority.Subject);
+
     /// <summary>
     /// Reads PEM files: the node's certificate and those that lead from it to an authority, its private key without a password, and the authorities to trust.
     /// </summary>

@@ -41,6 +41,7 @@ public static partial class Limits
     /// </summary>
     public static readonly TimeSpan RateWaitMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a password that was right is taken by HTTP without being checked again; a new one holds at the latest then.</summary>
+    /// <summary>No longer used.</summary>
+    [Obsolete("A password change applies to the next HTTP request.")]
     public static readonly TimeSpan HttpLoginKept = TimeSpan.FromMinutes(1);
 }

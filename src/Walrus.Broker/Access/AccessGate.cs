@@ -3,10 +3,7 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Access;
 
-/// <summary>
-/// Stands before every command: what a client may not do ends here. Reads the newest metadata that the node has; costs a comparison while access is open and a
-/// look-up afterwards.
-/// </summary>
+/// <summary>Authorizes native and HTTP requests against this node's current access table.</summary>
 internal sealed class AccessGate(Func<AccessTable> newest, bool recovers, AuditLog audit)
 {
     /// <summary>The largest request before login. Equal to the default of Kafka's <c>sasl.server.max.receive.size</c>.</summary>
@@ -18,7 +15,7 @@ internal sealed class AccessGate(Func<AccessTable> newest, bool recovers, AuditL
     public AccessTable Table => newest();
 
     /// <summary>Whether the client must log in before it is served.</summary>
-    public bool NeedsLogin(ClientSession session) => session.User is null && Table.Mode == AccessMode.Required && !MayAll(session);
+    public bool NeedsLogin(ClientSession session) => session.NeedsLogin(Table) && !MayAll(session);
 
     /// <summary>The size limit of the client's next request, given the front end's own <paramref name="limit"/>.</summary>
     public int RequestBytesMax(ClientSession session, int limit) => NeedsLogin(session) ? Math.Min(limit, PreLoginBytesMax) : limit;
@@ -33,9 +30,15 @@ internal sealed class AccessGate(Func<AccessTable> newest, bool recovers, AuditL
         }
 
         RequestRight right = _rights[(int)request.Kind];
-        if (right.Operation == Operation.None)
+        if (request.Kind is not (RequestKind.Auth or RequestKind.Invalid) && session.NeedsLogin(table))
         {
-            return session.User is null && request.Kind is not (RequestKind.Auth or RequestKind.Invalid) ? AccessErrors.LogIn : null;
+            audit.NotLoggedIn(session, request.Kind.ToString());
+            return AccessErrors.LogIn;
+        }
+
+        if (right.Operation == Operation.None || (request.Kind == RequestKind.Groups && ShowsCluster(session)))
+        {
+            return null;
         }
 
         string topic = request.Topic.Value;
@@ -66,7 +69,10 @@ internal sealed class AccessGate(Func<AccessTable> newest, bool recovers, AuditL
     public bool Shows(ClientSession session, CursorName group) => ShowsGroup(session, group.Value);
 
     /// <summary>The same for one of Kafka's clients, whose names may be any text.</summary>
-    public bool ShowsGroup(ClientSession session, string group) => MayAll(session) || session.Sees(Table, ResourceKind.Group, group);
+    public bool ShowsGroup(ClientSession session, string group) => ShowsCluster(session) || session.Sees(Table, ResourceKind.Group, group);
+
+    /// <summary>Whether the client may describe the cluster. As in Kafka, that includes listing all groups.</summary>
+    public bool ShowsCluster(ClientSession session) => MayAll(session) || session.Sees(Table, ResourceKind.Cluster, Grant.ClusterName);
 
     /// <summary>Whether this node lets the client do everything, whatever is granted, until its next start.</summary>
     public bool MayAll(ClientSession session) => recovers && session.IsLocal;

@@ -20,7 +20,9 @@ internal static class AccessText
     public static AccessDocument Of(AccessTable table) => new(
         table.Mode == AccessMode.Open ? Open : Required,
         [.. table.Users.Values.Select(user => new UserDocument(
-            user.Name, user.IsAdministrator, [.. user.Credentials.Select(credential => credential.Mechanism.NameOf())], user.SentBytesMax, user.ReceivedBytesMax))],
+            user.Name, user.IsAdministrator,
+            [.. user.Credentials.Select(credential => credential.Mechanism.NameOf()).Order(StringComparer.Ordinal)],
+            user.SentBytesMax, user.ReceivedBytesMax))],
         [.. table.Grants.Select(Of)]);
 
     /// <summary>All of it with the users' keys, as a change that makes the same in an empty cluster.</summary>
@@ -39,10 +41,11 @@ internal static class AccessText
             }),
         ],
         Grants = [.. table.Grants.Select(Of)],
+        RevokedUsers = table.Revocations.IsEmpty ? null : [.. table.Revocations.Keys.Where(table.IsRevoked)],
     };
 
     /// <summary>The changes that a patch asks for, over a table; or what is wrong with it.</summary>
-    public static (ImmutableArray<AccessChange> Changes, string? Problem) Read(AccessPatch patch, AccessTable table)
+    public static (ImmutableArray<AccessChange> Changes, string? Problem) Read(AccessPatch patch, AccessTable table, FormatLevel level)
     {
         ImmutableArray<AccessChange>.Builder changes = ImmutableArray.CreateBuilder<AccessChange>();
         string? problem = null;
@@ -53,10 +56,13 @@ internal static class AccessText
 
         foreach (string name in patch.DropUsers ?? [])
         {
-            problem ??= table.Users.ContainsKey(name) ? null : $"there is no user {name}";
-            changes.Add(new DropUser(name));
+            // A user of certificates or tokens may be known only from its grants.
+            bool isKnown = table.Users.ContainsKey(name) || (name != Grant.Any && table.Grants.Any(grant => grant.User == name));
+            problem ??= isKnown ? null : $"there is no user {name}";
+            changes.AddRange(AccessChanges.DeleteUser(table, name, level));
         }
 
+        changes.AddRange((patch.RevokedUsers ?? []).SelectMany(name => AccessChanges.DeleteUser(table, name, level)));
         foreach ((GrantDocument grant, bool isNew) in (patch.Grants ?? []).Select(grant => (grant, true)).Concat((patch.DropGrants ?? []).Select(grant => (grant, false))))
         {
             if (Read(grant) is { IsValid: true } read)
@@ -89,6 +95,7 @@ internal static class AccessText
     {
         Names("users set", patch.Users?.Select(user => user.Name)),
         Names("users deleted", patch.DropUsers),
+        Names("users revoked", patch.RevokedUsers),
         Names("granted", patch.Grants?.Select(Describe)),
         Names("taken back", patch.DropGrants?.Select(Describe)),
         patch.Mode is null ? null : $"access {patch.Mode}",
@@ -114,7 +121,8 @@ internal static class AccessText
         };
         if (patch.Credentials is { } credentials)
         {
-            user = credentials.Aggregate(user with { Credentials = [] }, (present, next) => present.With(
+            // Reversed, so that the first one in the list becomes the newest.
+            user = credentials.Reverse().Aggregate(user with { Credentials = [] }, (present, next) => present.With(
                 new ScramCredential(ScramMechanisms.Find(next.Mechanism), next.Iterations, [.. next.Salt], [.. next.StoredKey], [.. next.ServerKey])));
         }
 

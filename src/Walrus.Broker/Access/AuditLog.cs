@@ -11,9 +11,13 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
 
     public void LoggedIn(ClientSession session, string mechanism) => LogLoggedIn(_log, session.User!, session.Host, mechanism);
 
-    public void LoginFailed(ClientSession session, string mechanism) => LogLoginFailed(_log, session.Host, mechanism);
+    public void LoginFailed(ClientSession session, string mechanism, string reason) =>
+        LogLoginFailed(_log, session.Host, mechanism, reason);
 
     public void TokenRefused(string why) => LogTokenRefused(_log, why);
+
+    public void NotLoggedIn(ClientSession session, string request) =>
+        Refused(session, session.User is null ? $"send {request}" : $"send {request}: the login has expired or the user was deleted");
 
     public void Refused(ClientSession session, string what) => LogRefused(_log, session.User ?? "a client without a login", session.Host, what);
 
@@ -22,8 +26,8 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     [LoggerMessage(1700, LogLevel.Debug, "{User} at {Host} logged in by {Mechanism}")]
     private static partial void LogLoggedIn(ILogger logger, string user, string host, string mechanism);
 
-    [LoggerMessage(1701, LogLevel.Warning, "A login by {Mechanism} from {Host} failed: wrong name or password")]
-    private static partial void LogLoginFailed(ILogger logger, string host, string mechanism);
+    [LoggerMessage(1701, LogLevel.Warning, "A login by {Mechanism} from {Host} failed: {Reason}")]
+    private static partial void LogLoginFailed(ILogger logger, string host, string mechanism, string reason);
 
     [LoggerMessage(1704, LogLevel.Warning, "A token was refused: {Why}")]
     private static partial void LogTokenRefused(ILogger logger, string why);

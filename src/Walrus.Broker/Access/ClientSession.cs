@@ -4,12 +4,10 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Access;
 
-/// <summary>
-/// What a connection knows of its client: where it is, which user it has proved to be, and what was decided about it. For one request at a time.
-/// </summary>
+/// <summary>A connection's client: its address, its login and its cached authorization decisions. Serves one request at a time.</summary>
 /// <param name="host">The client's address, as grants name it.</param>
-/// <param name="isLocal">It is on this machine.</param>
-/// <param name="isSecure">Other machines on the way cannot read along: TLS, or the connection does not leave this one.</param>
+/// <param name="isLocal">The client connected over the loopback.</param>
+/// <param name="isSecure">The connection uses TLS or the loopback.</param>
 internal sealed class ClientSession(string host, bool isSecure, bool isLocal = false)
 {
     private const int DecisionsMax = 1024;
@@ -18,15 +16,16 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     private readonly Dictionary<(Operation, ResourceKind, string), bool> _decisions = [];
     private AccessTable _table = AccessTable.Empty;
     private (Operation Operation, ResourceKind Resource, string? Name, bool IsAllowed) _last;
-    private string? _user;
-    private DateTimeOffset _ends = DateTimeOffset.MaxValue;
-    private TimeProvider? _time;
+    private volatile Identity? _identity;
     private long _uncounted;
 
-    /// <summary>That of a connection, whose client has not logged in.</summary>
-    public static ClientSession Of(ConnectionContext connection, bool hasTls)
+    /// <summary>Creates an anonymous session.</summary>
+    public static ClientSession Of(ConnectionContext connection, bool hasTls) =>
+        Of((connection.RemoteEndPoint as IPEndPoint)?.Address, hasTls);
+
+    /// <summary>Creates an anonymous session.</summary>
+    public static ClientSession Of(IPAddress? address, bool hasTls)
     {
-        IPAddress? address = (connection.RemoteEndPoint as IPEndPoint)?.Address;
         address = address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address;
         bool isLocal = address is not null && IPAddress.IsLoopback(address);
         return new ClientSession(address?.ToString() ?? NoAddress, hasTls || isLocal, isLocal);
@@ -41,17 +40,17 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     /// <summary>True when the client is on this machine.</summary>
     public bool IsLocal => isLocal;
 
-    /// <summary>The user; null before a login, and when the token that it came with has ended.</summary>
-    public string? User => _time is null || _time.GetUtcNow() < _ends ? _user : null;
+    /// <summary>The user of the last login, even if that has ended; null for an anonymous client. See <see cref="NeedsLogin"/>.</summary>
+    public string? User => _identity?.User;
 
-    /// <summary>How long the login holds; null for as long as the connection.</summary>
-    public TimeSpan? Rest => _time is null ? null : _ends - _time.GetUtcNow();
+    /// <summary>The terms of the last login.</summary>
+    public LoginTerms Terms => _identity?.Terms ?? default;
 
-    /// <summary>The login that has begun and not ended.</summary>
-    public ILoginExchange? Login { get; set; }
+    /// <summary>The time until the login expires; null when it does not.</summary>
+    public TimeSpan? Rest => _identity?.Rest;
 
-    /// <summary>How the client wants to log in.</summary>
-    public string Mechanism { get; set; } = "";
+    /// <summary>The SASL exchange in progress.</summary>
+    public SaslExchange? Login { get; set; }
 
     /// <summary>A Kafka client of the oldest kind: until it has logged in, its frames hold the bare messages of the mechanism.</summary>
     public bool SendsBareTokens { get; set; }
@@ -62,24 +61,30 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     /// <summary>Takes what <see cref="WasSent"/> has gathered.</summary>
     public long TakeSent() => Volatile.Read(ref _uncounted) == 0 ? 0 : Interlocked.Exchange(ref _uncounted, 0);
 
-    /// <summary>The client has proved who it is, for good or until <paramref name="ends"/>.</summary>
-    public void Enter(string user, DateTimeOffset? ends = null, TimeProvider? time = null)
+    /// <summary>Records a successful login. <paramref name="time"/> is the clock for <see cref="LoginTerms.Expires"/>.</summary>
+    public void Enter(string user, LoginTerms terms = default, TimeProvider? time = null)
     {
-        _user = user;
-        _ends = ends ?? DateTimeOffset.MaxValue;
-        _time = ends is null ? null : time;
+        _identity = new Identity(user, terms, time);
         Forget();
     }
 
     /// <summary>
-    /// Whether the client may do that, by <paramref name="table"/>, which is the newest. What was decided before holds until the table changes; then nothing is
-    /// allocated.
+    /// True for an anonymous client when access is required, and for a login that has expired or whose user was deleted. An ended login
+    /// never falls back to anonymous access, which in an open cluster would widen it. Thread-safe.
     /// </summary>
+    public bool NeedsLogin(AccessTable table) => _identity is { } identity ? !identity.IsValid(table) : table.Mode == AccessMode.Required;
+
+    /// <summary>Authorizes an operation. Decisions are cached until the table changes, and a cached one allocates nothing.</summary>
     public bool May(AccessTable table, Operation operation, ResourceKind resource, string name)
     {
+        if (NeedsLogin(table))
+        {
+            return false;
+        }
+
         if (User is not { } user)
         {
-            return table.Mode == AccessMode.Open;
+            return true;
         }
 
         if (!ReferenceEquals(table, _table))
@@ -88,7 +93,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
             _table = table;
         }
 
-        // Most clients ask the same again, with the same text: that spares the hash of a name for each request.
+        // Most requests repeat the previous one with the same string instance, which saves hashing the name.
         if (ReferenceEquals(name, _last.Name) && operation == _last.Operation && resource == _last.Resource)
         {
             return _last.IsAllowed;
@@ -96,7 +101,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
 
         if (!_decisions.TryGetValue((operation, resource, name), out bool isAllowed))
         {
-            isAllowed = table.Rules.Allows(user, host, operation, resource, name);
+            isAllowed = table.Rules.Allows(user, Terms.Subject, host, operation, resource, name);
             if (_decisions.Count < DecisionsMax)
             {
                 _decisions.Add((operation, resource, name), isAllowed);
@@ -107,17 +112,44 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
         return isAllowed;
     }
 
-    /// <summary>Whether the client may know that something is there. From any thread: remembers nothing.</summary>
+    /// <summary>Whether the client may describe a resource. Thread-safe: bypasses the cache.</summary>
     public bool Sees(AccessTable table, ResourceKind resource, string name) =>
-        User is { } user ? table.Rules.Allows(user, host, Operation.Describe, resource, name) : table.Mode == AccessMode.Open;
+        !NeedsLogin(table) && (User is not { } user || table.Rules.Allows(user, Terms.Subject, host, Operation.Describe, resource, name));
 
     /// <summary>Whether the client may do that to anything of the kind.</summary>
     public bool MayAny(AccessTable table, Operation operation, ResourceKind resource) =>
-        User is { } user ? table.Rules.AllowsAny(user, host, operation, resource) : table.Mode == AccessMode.Open;
+        !NeedsLogin(table) && (User is not { } user || table.Rules.AllowsAny(user, Terms.Subject, host, operation, resource));
 
     private void Forget()
     {
         _decisions.Clear();
         _last = default;
+    }
+
+    private sealed class Identity(string user, LoginTerms terms, TimeProvider? time)
+    {
+        private volatile AccessTable? _checked;
+        private volatile bool _hasEnded;
+
+        public string User => user;
+
+        public LoginTerms Terms => terms;
+
+        public TimeSpan? Rest => terms.Expires is { } expires ? expires - time!.GetUtcNow() : null;
+
+        public bool IsValid(AccessTable table)
+        {
+            if (!ReferenceEquals(table, _checked))
+            {
+                if (!terms.HoldIn(table, user))
+                {
+                    _hasEnded = true;
+                }
+
+                _checked = table;
+            }
+
+            return !_hasEnded && !(Rest <= TimeSpan.Zero);
+        }
     }
 }

@@ -18,7 +18,7 @@ internal readonly record struct RequestRight(Operation Operation, ResourceKind R
         [RequestKind.Invalid] = default,
         [RequestKind.Auth] = default,
         [RequestKind.Topics] = default, // The answer holds what the client may describe.
-        [RequestKind.Groups] = default,
+        [RequestKind.Groups] = new(Operation.Describe, ResourceKind.Topic, "describe"),
         [RequestKind.Put] = new(Operation.Write, ResourceKind.Topic, "write to"),
         [RequestKind.Produce] = new(Operation.Write, ResourceKind.Topic, "write to"),
         [RequestKind.Append] = new(Operation.Write, ResourceKind.Topic, "write to"),

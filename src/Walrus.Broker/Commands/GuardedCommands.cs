@@ -41,7 +41,7 @@ internal sealed class GuardedCommands(CommandDispatcher commands, AccessDoor doo
             }
         }
 
-        LoginStep step = await door.Desk.NextAsync(session, login.Mechanism ?? "SCRAM", login.Message);
+        LoginStep step = await door.Desk.NextAsync(session, login.Message);
         return step.State switch
         {
             LoginState.GoesOn => Reply.Entry(Encoding.ASCII.GetBytes($"{LoginWords.Continue} {Convert.ToBase64String(step.Token)}")),

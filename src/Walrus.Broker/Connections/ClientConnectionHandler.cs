@@ -23,6 +23,7 @@ internal sealed partial class ClientConnectionHandler(
     NodeCluster cluster,
     Lazy<ConnectionServices> services,
     Lazy<KafkaConnectionServices> kafka,
+    Lazy<AccessDoor> access,
     NodeOptions options,
     ConnectionSlots slots,
     FileDescriptors descriptors,
@@ -85,9 +86,9 @@ internal sealed partial class ClientConnectionHandler(
             if (secured.Stream is not null)
             {
                 spoken = await ListenAsync(secured.Pipes, stopping);
-                if (ClientTls.UserOf(secured) is { } user)
+                if (secured.Certificate is { } certificate)
                 {
-                    session.Enter(user);
+                    access.Value.Desk.LogIn(session, certificate, options.ClientCertificates?.Rules);
                 }
             }
             else if (tls.IsRequired && spoken is SpokenProtocol.Text or SpokenProtocol.Kafka)

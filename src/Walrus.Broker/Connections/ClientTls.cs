@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Hosting;
 using Walrus.Broker.Links;
@@ -11,8 +10,11 @@ namespace Walrus.Broker.Connections;
 /// <summary>
 /// TLS at the ports for clients and for HTTP: one port takes both kinds of connections, told apart by their first bytes, unless plain ones are refused.
 /// </summary>
-internal sealed class ClientTls : IDisposable
+internal sealed partial class ClientTls : IDisposable
 {
+    /// <summary>The subject of a CA created by <c>walrus-cli certs</c>, which signs for one cluster only.</summary>
+    private const string DedicatedAuthority = "CN=Walrus authority";
+
     private readonly NodeCertificates? _certificates;
     private readonly TimeProvider _time;
 
@@ -23,6 +25,11 @@ internal sealed class ClientTls : IDisposable
         _time = time;
         IsRequired = options.ClientTls is not null && !options.ClientTlsTakesPlain;
         _certificates = options.ClientTls is { } files ? NodeCertificates.ForClients(files, time, log) : null;
+        if (options.ClientCertificates is null
+            && _certificates?.Tls.AuthoritySubjects.FirstOrDefault(static subject => subject != DedicatedAuthority) is { } shared)
+        {
+            LogUnrestricted(log, shared);
+        }
     }
 
     /// <summary>True when plain connections of clients are refused.</summary>
@@ -49,9 +56,10 @@ internal sealed class ClientTls : IDisposable
     /// <exception cref="NodeStartException">They cannot be used: those that were read before stay.</exception>
     public void Reread() => _certificates?.Reread();
 
-    /// <summary>The user that a client's certificate stands for; null without one.</summary>
-    public static string? UserOf(in SecuredTransport transport) => transport.Certificate?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) is { Length: > 0 } name ? name : null;
-
     /// <inheritdoc/>
     public void Dispose() => _certificates?.Dispose();
+
+    [LoggerMessage(1707, LogLevel.Warning, "Every client certificate issued under '{Authority}' logs in as its common name, including "
+        + "CN=admin. If that CA also issues certificates for other purposes, restrict the subjects with --client-cert-rules")]
+    private static partial void LogUnrestricted(ILogger logger, string authority);
 }

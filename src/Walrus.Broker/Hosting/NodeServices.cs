@@ -46,13 +46,15 @@ internal static class NodeServices
         services.AddSingleton(provider => new ClientTls(options, time, provider.GetRequiredService<ILogger<NodeCertificates>>()));
         services.AddSingleton(new WindowLimits { EntryBytesMax = options.FrameBytesMax });
         services.AddSingleton(provider => new FrameIdleWatch(provider.GetRequiredService<TimeProvider>(), options.FrameIdleMax));
-        TokenDesk? tokens = options.Tokens is { } issued ? new TokenDesk(issued, issued.KeysFile is { } keys ? TokenKeys.Read(keys) : null) : null;
+        Func<ILoggerFactory, TokenDesk?> tokens = TokenKeys.Prepare(options.Tokens, time);
         services.AddSingleton(provider => new Lazy<AccessDoor>(() =>
         {
             NodeCluster cluster = provider.GetRequiredService<NodeCluster>();
-            return AccessDoor.Of(() => cluster.Part!.View.State, options.RecoversAccess, tokens, provider.GetRequiredService<ILoggerFactory>(), time);
+            ILoggerFactory loggers = provider.GetRequiredService<ILoggerFactory>();
+            return AccessDoor.Of(() => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time);
         }));
-        services.AddSingleton(provider => new Lazy<HttpLogin>(() => new HttpLogin(provider.GetRequiredService<Lazy<AccessDoor>>().Value, time)));
+        services.AddSingleton(provider => new Lazy<HttpLogin>(() =>
+            new HttpLogin(provider.GetRequiredService<Lazy<AccessDoor>>().Value, options.ClientCertificates?.Rules, time)));
         services.AddSingleton(provider => new Lazy<ConnectionServices>(() => Shared(provider)));
         services.AddSingleton(provider => new Lazy<KafkaConnectionServices>(() => ForKafka(provider)));
         services.AddSingleton<ClientConnectionHandler>();

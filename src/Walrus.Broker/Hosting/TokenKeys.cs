@@ -1,21 +1,71 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
+using Walrus.Broker.Access;
+using Walrus.Broker.Options;
 
 namespace Walrus.Broker.Hosting;
 
-/// <summary>The keys of a service that makes tokens, from a file.</summary>
-internal static class TokenKeys
+/// <summary>The JSON Web Key Set of <c>--token-keys</c>. The file is read for every token, and parsed when it has changed.</summary>
+internal sealed partial class TokenKeys(string file, TokenKeySet initial, ILogger<TokenKeys> log) : ITokenKeys
 {
-    /// <summary>Reads a JSON Web Key Set.</summary>
+    private readonly Lock _lock = new();
+    private TokenKeySet _keys = initial;
+    private string? _text;
+    private string? _problem;
+
+    /// <summary>Checks the key file at startup, and returns a factory for the token validator.</summary>
     /// <exception cref="NodeStartException">The file cannot be read, or holds no keys.</exception>
-    public static IReadOnlyList<SecurityKey> Read(string file)
+    public static Func<ILoggerFactory, TokenDesk?> Prepare(TokenOptions? options, TimeProvider time)
     {
+        if (options?.KeysFile is not { } file)
+        {
+            return loggers => options is null ? null
+                : new TokenDesk(options, new IssuerKeys(options.Issuer, time, loggers.CreateLogger<IssuerKeys>()));
+        }
+
         try
         {
-            return new JsonWebKeySet(File.ReadAllText(file)).GetSigningKeys() is { Count: > 0 } keys ? [.. keys] : throw new NodeStartException($"--token-keys: '{file}' holds no keys");
+            TokenKeySet keys = Parse(File.ReadAllText(file));
+            return loggers => new TokenDesk(options, new TokenKeys(file, keys, loggers.CreateLogger<TokenKeys>()));
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception failure) when (IsBadFile(failure))
         {
-            throw new NodeStartException($"--token-keys: '{file}' holds no keys: {fault.Message}", fault);
+            throw new NodeStartException($"--token-keys: '{file}' holds no keys: {failure.Message}", failure);
         }
     }
+
+    /// <inheritdoc/>
+    public ValueTask<TokenKeySet> GetAsync(bool reload) => ValueTask.FromResult(Load());
+
+    private static TokenKeySet Parse(string text) => new JsonWebKeySet(text).GetSigningKeys() is { Count: > 0 } keys
+        ? new TokenKeySet([.. keys])
+        : throw new InvalidDataException("The key set is empty.");
+
+    private static bool IsBadFile(Exception failure) =>
+        failure is IOException or UnauthorizedAccessException or ArgumentException or InvalidDataException;
+
+    private TokenKeySet Load()
+    {
+        lock (_lock)
+        {
+            try
+            {
+                string text = File.ReadAllText(file);
+                (_keys, _text, _problem) = (text == _text ? _keys : Parse(text), text, null);
+            }
+            catch (Exception failure) when (IsBadFile(failure))
+            {
+                if (_problem != failure.Message)
+                {
+                    _problem = failure.Message;
+                    LogUnusable(log, file, _problem);
+                }
+            }
+
+            return _keys;
+        }
+    }
+
+    [LoggerMessage(1706, LogLevel.Warning, "--token-keys: {File} cannot be used. The previous keys stay in use. {Problem}")]
+    private static partial void LogUnusable(ILogger logger, string file, string problem);
 }

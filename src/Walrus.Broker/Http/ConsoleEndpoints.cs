@@ -105,7 +105,8 @@ internal sealed class ConsoleEndpoints(
         switch (call)
         {
             case { Method: "GET", Path: ["live"] }:
-                await new LiveStream(_api.Value, time).WriteAsync(context, call, lifetime.ApplicationStopping);
+                await new LiveStream(_api.Value, login.Value.WatchForEnd(session), time)
+                    .WriteAsync(context, call, lifetime.ApplicationStopping);
                 return true;
             case { Method: "POST", Path: ["login"] }:
                 await WriteAsync(context, await LogInAsync(context, call));
@@ -129,7 +130,7 @@ internal sealed class ConsoleEndpoints(
         {
             LoginDocument claim = call.Read(ApiJson.Plain.LoginDocument);
             return !call.Session.IsSecure ? ApiAnswer.Error(403, "Passwords are taken over TLS only, or from this machine: start the node with --certs-dir (docs/security.md)")
-                : await login.Value.TryEnterAsync(context, call.Session, claim.User, claim.Password) ? ApiAnswer.Done
+                : await login.Value.TryEnterAsync(context, claim.User, claim.Password) ? ApiAnswer.Done
                 : ApiAnswer.Error(401, "wrong name or password");
         }
         catch (ApiException wrong)

@@ -1,12 +1,14 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Walrus.Broker.Clustering;
 using Walrus.Broker.Hosting;
 using Walrus.Broker.Metrics;
 
 namespace Walrus.Broker.Http;
 
 /// <summary>The HTTP side of a node: <c>/healthz</c>, <c>/readyz</c> and <c>/metrics</c>, GET and HEAD only, and everything of the console.</summary>
-internal sealed class HttpEndpoints(NodeStanding standing, PrometheusExporter exporter, Lazy<HttpLogin> login, ConsoleEndpoints console)
+internal sealed class HttpEndpoints(
+    NodeStanding standing, NodeCluster cluster, PrometheusExporter exporter, Lazy<HttpLogin> login, ConsoleEndpoints console)
 {
     private const string PlainText = "text/plain; charset=utf-8";
     private const string PrometheusText = "text/plain; version=0.0.4; charset=utf-8";
@@ -51,7 +53,14 @@ internal sealed class HttpEndpoints(NodeStanding standing, PrometheusExporter ex
 
     private async Task WriteMetricsAsync(HttpContext context)
     {
-        if (standing.Health.IsReady && !await login.Value.MayDescribeAsync(context)) // Before that no rights are known, and there are only figures of this process.
+        if (cluster.Part is null)
+        {
+            // Users and grants are not loaded yet, so no request can be authorized.
+            await WriteHealthAsync(context, isGood: false, standing.Health.Reason);
+            return;
+        }
+
+        if (!await login.Value.MayDescribeAsync(context))
         {
             await WriteAsync(context, context.Response.StatusCode, PlainText, "log in as a user that may describe the cluster\n");
             return;

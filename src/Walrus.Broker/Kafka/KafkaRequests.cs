@@ -37,7 +37,7 @@ internal static class KafkaRequests
             Relaying(new GroupsHandler(node.Data.KafkaGroups)),
         ], KafkaGate.Keys);
         node.Data.KafkaRelay.Serve(dispatcher);
-        return new KafkaGate(dispatcher, context, door);
+        return new KafkaGate(dispatcher, context, door, new AccessUpdater(node.View, node.Proposer, node.CatchUpAsync, time));
 
         RelayingHandler Relaying(IKafkaHandler here) => new(here, context, departure);
     }

@@ -90,6 +90,9 @@ internal sealed record NodeOptions
     /// <summary>Clients may come without TLS, too.</summary>
     public bool ClientTlsTakesPlain { get; init; }
 
+    /// <summary>Maps the subjects of client certificates to users; null uses the common name.</summary>
+    public ClientCertificateOptions? ClientCertificates { get; init; }
+
     /// <summary>Nodes may come without TLS, too, and are dialled without it when they do not understand it.</summary>
     public bool PeerTlsTakesPlain { get; init; }
 

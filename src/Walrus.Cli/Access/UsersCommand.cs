@@ -47,7 +47,7 @@ internal static class UsersCommand
             session, new UserPatch(result.GetRequiredValue(limited)) { IsNew = false, SentBytesMax = result.GetValue(sent), ReceivedBytesMax = result.GetValue(received) }, cancellationToken));
 
         var deleted = Name();
-        var delete = new Command("delete", "Delete a user and its grants") { deleted };
+        var delete = new Command("delete", "Delete a user and its allow grants, and end its access") { deleted };
         runner.BindConnected(delete, async (session, result, cancellationToken) =>
         {
             await session.Client.ChangeAccessAsync(new AccessPatch { DropUsers = [result.GetRequiredValue(deleted)] }, cancellationToken);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Security.Cryptography;
 using Walrus.Cli.Terminal;
 using Walrus.Client;
@@ -42,7 +43,7 @@ internal sealed class LoginOptions
             var (authorities, certificate) = (Said(_authorities, "WALRUS_CA"), Said(_certificate, "WALRUS_CERT"));
             if (authorities is not null || certificate is not null)
             {
-                security = security.WithFiles(authorities, certificate, Said(_key, "WALRUS_KEY"));
+                security = security.WithFiles(authorities, certificate, ShadowedKey(result) ?? Said(_key, "WALRUS_KEY"));
             }
 
             if (Said(_token, "WALRUS_TOKEN_FILE") is { } token)
@@ -68,6 +69,13 @@ internal sealed class LoginOptions
             throw new CliException(ExitCode.Usage, fault.Message);
         }
     }
+
+    /// <summary><c>put</c> has a <c>--key</c> of its own, which hides the global option and so receives the TLS key too.</summary>
+    private string? ShadowedKey(ParseResult result) => result.CommandResult.Children.OfType<OptionResult>()
+        .Where(given => given.Option != _key && given.Option.Name == _key.Name)
+        .SelectMany(static given => given.Tokens)
+        .Select(static token => token.Value)
+        .FirstOrDefault(PrivateKeyFile.Exists);
 
     private static string? Password(string? file, CliContext context, string user, bool isNeeded) =>
         file is not null ? PasswordFile.Read(file)

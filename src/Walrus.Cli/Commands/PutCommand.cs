@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Walrus.Cli.Terminal;
 using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
@@ -15,7 +16,12 @@ internal static class PutCommand
     {
         var topic = Arguments.Topic();
         var payload = new Argument<string?>("PAYLOAD") { Description = "The entry; - reads it from standard input, byte for byte", Arity = ArgumentArity.ZeroOrOne };
-        var key = new Option<string?>("--key", "-k") { Description = "The entry's key; equal keys go to the same partition", HelpName = "KEY" };
+        var key = new Option<string[]>("--key", "-k")
+        {
+            Description = "The entry's key; equal keys go to the same partition. With --cert, a --key that names a PEM key is the TLS key",
+            HelpName = "KEY",
+            Arity = ArgumentArity.OneOrMore,
+        };
         var headers = new Option<string[]>("--header", "-H") { Description = "A header; may be given several times", HelpName = "NAME=VALUE" };
         var isNull = new Option<bool>("--null") { Description = "An entry without a value, in place of PAYLOAD: a tombstone" };
         var retryFor = GlobalOptions.DurationOption("--retry-for", "Try again for so long when the broker fails, without storing the entry twice; Walrus itself does not know how");
@@ -34,7 +40,7 @@ internal static class PutCommand
             var entry = new EntryData
             {
                 Value = bytes,
-                Key = result.GetValue(key) is { } word ? Encoding.UTF8.GetBytes(word) : default(ReadOnlyMemory<byte>?),
+                Key = KeyOf(result.GetValue(key) ?? [], hasCertificate: session.Settings.Security.Certificate is not null),
                 Headers = [.. (result.GetValue(headers) ?? []).Select(HeaderOf)],
             };
             return await RunAsync(session, result.GetRequiredValue(topic), entry, result.GetValue(retryFor), cancellationToken);
@@ -69,6 +75,14 @@ internal static class PutCommand
         session.Results.Done(topic);
         return ExitCode.Done;
     }
+
+    private static ReadOnlyMemory<byte>? KeyOf(string[] keys, bool hasCertificate) =>
+        keys.Where(key => !(hasCertificate && PrivateKeyFile.Exists(key))).ToArray() switch
+        {
+            [] => default(ReadOnlyMemory<byte>?),
+            [var key] => Encoding.UTF8.GetBytes(key),
+            _ => throw new CliException(ExitCode.Usage, "--key: an entry has only one key"),
+        };
 
     private static void Check(string? payload, bool isNull, string[] headers, Action<string> addError)
     {

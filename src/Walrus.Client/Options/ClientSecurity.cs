@@ -31,9 +31,12 @@ public sealed record ClientSecurity
     /// <summary>The client's own certificate with its key, for clusters that tell users by theirs; null for none.</summary>
     public X509Certificate2? Certificate { get; init; }
 
+    /// <summary>The intermediate certificates that are sent with <see cref="Certificate"/>; null for none.</summary>
+    public X509Certificate2Collection? Intermediates { get; init; }
+
     /// <summary>With files as <c>walrus-cli certs</c> makes them. Any of them turns TLS on.</summary>
     /// <param name="authorities">PEM: the authorities to trust; null for those of the machine.</param>
-    /// <param name="certificate">PEM: the client's certificate; null for none.</param>
+    /// <param name="certificate">PEM: the client's certificate, followed by any intermediates; null for none.</param>
     /// <param name="key">PEM: its key without a password; null when it is in the same file.</param>
     /// <exception cref="CryptographicException">A file holds something else.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
@@ -46,7 +49,23 @@ public sealed record ClientSecurity
             trusted.ImportFromPemFile(authorities);
         }
 
-        return this with { UseTls = true, Authorities = trusted ?? Authorities, Certificate = certificate is null ? Certificate : X509Certificate2.CreateFromPemFile(certificate, key) };
+        ClientSecurity security = this with { UseTls = true, Authorities = trusted ?? Authorities };
+        if (certificate is null)
+        {
+            return security;
+        }
+
+        X509Certificate2 own = X509Certificate2.CreateFromPemFile(certificate, key);
+        if (OperatingSystem.IsWindows())
+        {
+            // Schannel rejects the ephemeral key of a PEM import. A PKCS #12 import stores the key until the certificate is disposed.
+            using X509Certificate2 ephemeral = own;
+            own = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
+        }
+
+        X509Certificate2Collection chain = [];
+        chain.ImportFromPemFile(certificate);
+        return security with { Certificate = own, Intermediates = [.. chain.Skip(1)] };
     }
 
     /// <summary>What a handshake with a broker at <paramref name="host"/> uses.</summary>
@@ -61,7 +80,7 @@ public sealed record ClientSecurity
 
         if (Certificate is { } own)
         {
-            options.ClientCertificateContext = SslStreamCertificateContext.Create(own, null, offline: true);
+            options.ClientCertificateContext = SslStreamCertificateContext.Create(own, Intermediates, offline: true);
         }
 
         return options;

@@ -18,7 +18,7 @@ internal sealed class Connection : IDisposable
     private volatile bool _isClosed;
     private volatile Exception? _abortCause;
 
-    private bool _hasToken;
+    private ClientSecurity _security = ClientSecurity.None;
 
     private Connection(Wire wire, RequestQueue queue, WakeSignal work, TimeProvider time)
     {
@@ -51,7 +51,7 @@ internal sealed class Connection : IDisposable
                 await Login.RunAsync(wire, address, user, password, cancellationToken).ConfigureAwait(false);
             }
 
-            return new Connection(wire, queue, work, options.TimeProvider) { _hasToken = options.Security.Token is not null };
+            return new Connection(wire, queue, work, options.TimeProvider) { _security = options.Security };
         }
         catch (AuthenticationException untrusted)
         {
@@ -200,12 +200,17 @@ internal sealed class Connection : IDisposable
         }
 
         HasAnswered = true;
-        if (_hasToken && response.Kind == ResponseKind.Error && response.ErrorMessage == AccessErrors.LogIn)
+        bool needsLogin = response.Kind == ResponseKind.Error && response.ErrorMessage == AccessErrors.LogIn;
+        if (needsLogin && _security.Token is not null)
         {
             throw new LoginEndedException();
         }
 
         _queue.Accept(Answer.From(response), now);
+        if (needsLogin && (_security.Password is not null || _security.Certificate is not null))
+        {
+            throw new LoginEndedException(); // The user was deleted. If it is created again, only a new connection can log in.
+        }
     }
 
     /// <summary>Whether a full broker says so; it does to every new connection, asked or not.</summary>

@@ -5,13 +5,18 @@ namespace Walrus.Kafka;
 /// <param name="Offset">The next offset that the group reads.</param>
 /// <param name="LeaderEpoch">Of the last record read; -1 when the client does not say.</param>
 /// <param name="Metadata">The client's own text beside it.</param>
-public readonly record struct CommittedPosition(int Partition, long Offset, int LeaderEpoch, string? Metadata);
+public readonly record struct CommittedPosition(int Partition, long Offset, int LeaderEpoch, string? Metadata)
+{
+    /// <summary>In an OffsetFetch response: why this partition has no offset.</summary>
+    public KafkaError Error { get; init; }
+}
 
 /// <summary>OffsetCommit (8).</summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="Member">The member that commits; generation -1 from outside of the group.</param>
 /// <param name="Topics">The positions.</param>
 public sealed record OffsetCommitRequest(string Group, MemberReference Member, IReadOnlyList<TopicItems<CommittedPosition>> Topics)
+    : IKafkaRequest
 {
     /// <summary>Reads the fields.</summary>
     public static OffsetCommitRequest Read(ref KafkaReader from)

@@ -3,7 +3,7 @@ namespace Walrus.Kafka;
 /// <summary>OffsetDelete (47).</summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="Topics">The partitions whose positions go.</param>
-public sealed record OffsetDeleteRequest(string Group, IReadOnlyList<TopicItems<int>> Topics)
+public sealed record OffsetDeleteRequest(string Group, IReadOnlyList<TopicItems<int>> Topics) : IKafkaRequest
 {
     /// <summary>Reads the fields.</summary>
     public static OffsetDeleteRequest Read(ref KafkaReader from)
@@ -12,6 +12,14 @@ public sealed record OffsetDeleteRequest(string Group, IReadOnlyList<TopicItems<
         from.EndStruct();
         return request;
     }
+
+    /// <inheritdoc/>
+    public void Write(KafkaWriter to)
+    {
+        to.Text(Group);
+        to.Topics(Topics, static (at, partition) => at.Int32(partition));
+        to.EndStruct();
+    }
 }
 
 /// <summary>The answer to OffsetDelete.</summary>
@@ -19,6 +27,17 @@ public sealed record OffsetDeleteRequest(string Group, IReadOnlyList<TopicItems<
 /// <param name="Topics">What became of each position.</param>
 public sealed record OffsetDeleteAnswer(KafkaError Error, IReadOnlyList<TopicItems<PartitionError>> Topics) : IKafkaAnswer
 {
+    /// <summary>Reads the fields, as a client does.</summary>
+    public static OffsetDeleteAnswer Read(ref KafkaReader from)
+    {
+        KafkaError error = (KafkaError)from.Int16();
+        _ = from.Int32();
+        OffsetDeleteAnswer response = new(error, TopicItems<PartitionError>.ReadAll(
+            ref from, static (ref KafkaReader at) => new PartitionError(at.Int32(), (KafkaError)at.Int16())));
+        from.EndStruct();
+        return response;
+    }
+
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
     {

@@ -114,8 +114,7 @@ public sealed record OffsetFetchAnswer(IReadOnlyList<GroupPositions> Groups) : I
     private static CommittedPosition ReadPosition(ref KafkaReader from)
     {
         CommittedPosition position = new(from.Int32(), from.Int64(), from.Int32(), from.NullableText());
-        _ = from.Int16(); // Errors are those of the whole group.
-        return position;
+        return position with { Error = (KafkaError)from.Int16() };
     }
 
     private static void WriteTopics(
@@ -129,6 +128,6 @@ public sealed record OffsetFetchAnswer(IReadOnlyList<GroupPositions> Groups) : I
         }
 
         at.Text(position.Metadata);
-        at.Error(error);
+        at.Error(error == KafkaError.None ? position.Error : error);
     });
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Kafka;
 
 /// <summary>DescribeUserScramCredentials (50).</summary>
-/// <param name="Users">Null for all.</param>
+/// <param name="Users">Null or empty for all.</param>
 public sealed record DescribeScramUsersRequest(IReadOnlyList<string>? Users)
 {
     /// <summary>Reads the fields.</summary>

@@ -138,6 +138,9 @@ public enum KafkaError : short
     /// <summary>The user has no password.</summary>
     ResourceNotFound = 91,
 
+    /// <summary>A request names the same resource twice.</summary>
+    DuplicateResource = 92,
+
     /// <summary>The group still has members.</summary>
     NonEmptyGroup = 68,
 

@@ -87,6 +87,7 @@ internal static class CommandLine
             : parsed.GetValue(flags.CertificatesDirectory) is { } forNodes ? PeerTlsFiles.In(forNodes) : null,
         ClientTls = parsed.GetValue(flags.CertificatesDirectory) is { } forClients ? PeerTlsFiles.In(forClients) : null,
         ClientTlsTakesPlain = parsed.GetValue(flags.ClientTlsTakesPlain) == OnOff.On,
+        ClientCertificates = parsed.GetValue(flags.ClientCertificateRules),
         PeerTlsTakesPlain = parsed.GetValue(flags.PeerTlsTakesPlain) == OnOff.On,
         Tokens = parsed.GetValue(flags.TokenIssuer) is { } issuer
             ? new TokenOptions(issuer, parsed.GetValue(flags.TokenAudience)!, parsed.GetValue(flags.TokenUserClaim)!, parsed.GetValue(flags.TokenKeys))

@@ -73,6 +73,11 @@ internal sealed class Flags
 
     public Option<OnOff> ClientTlsTakesPlain { get; } = TakesPlain("--client-tls", "Whether clients may come without TLS, too: accept, while a cluster changes over; require.");
 
+    public Option<ClientCertificateOptions?> ClientCertificateRules { get; } = Flag<ClientCertificateOptions?>(
+        "--client-cert-rules", "RULES",
+        "Maps client certificates to users, like Kafka's ssl.principal.mapping.rules (default: every subject maps to its common name).",
+        null, "NONE, or a list of DEFAULT and rules such as RULE:CN=([^,]+),O=Acme/$1/", ClientCertificateOptions.TryParse);
+
     public Option<OnOff> PeerTlsTakesPlain { get; } = TakesPlain("--peer-tls", "The same for other nodes.");
 
     public Option<string?> AdminPasswordFile { get; } = OptionalPath(
@@ -175,7 +180,9 @@ internal sealed class Flags
         NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, NoHttp, Console, Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort, RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, Join, InitialPeers,
         Listeners.Bound, Listeners.Advertised, AdminUser,
-        ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory, ClientTlsTakesPlain, PeerTlsTakesPlain, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim, TokenKeys, RecoverAccess, Version,
+        ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
+        ClientTlsTakesPlain, ClientCertificateRules, PeerTlsTakesPlain, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
+        TokenKeys, RecoverAccess, Version,
     ];
 
     private static bool TryNodeId(string text, out long id) =>

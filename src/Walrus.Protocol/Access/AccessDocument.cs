@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary>The answer to ACCESS, an extension: which clients are served, and what each may do.</summary>
@@ -33,8 +35,12 @@ public sealed record AccessPatch
     /// <summary>Users that are made or changed.</summary>
     public IReadOnlyList<UserPatch>? Users { get; init; }
 
-    /// <summary>Names of users that go, with the grants that name them.</summary>
+    /// <summary>Users to delete, with their allow grants. An unknown name is an error.</summary>
     public IReadOnlyList<string>? DropUsers { get; init; }
+
+    /// <summary>Like <see cref="DropUsers"/>, but the names need not be known. A backup lists its deleted users here.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? RevokedUsers { get; init; }
 
     /// <summary>Grants that hold from now on.</summary>
     public IReadOnlyList<GrantDocument>? Grants { get; init; }

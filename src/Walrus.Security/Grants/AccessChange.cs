@@ -13,8 +13,11 @@ public abstract record AccessChange
 /// <summary>A user is there from now on as given, whole.</summary>
 public sealed record SetUser(User User) : AccessChange;
 
-/// <summary>A user is gone, with all grants that name it: a later one of that name begins without any.</summary>
+/// <summary>Deletes a user and all its grants. Superseded by <see cref="RevokeUser"/> from format level 2.</summary>
 public sealed record DropUser(string Name) : AccessChange;
+
+/// <summary>Deletes a user and its allow grants, and revokes the name. Deny grants remain. Needs format level 2.</summary>
+public sealed record RevokeUser(string Name) : AccessChange;
 
 /// <summary>A grant holds from now on.</summary>
 public sealed record AddGrant(Grant Grant) : AccessChange;
@@ -71,9 +74,28 @@ public static class AccessChanges
         return (refusal == AccessRefusal.None ? after with { Version = table.Version + 1 } : table, refusal);
     }
 
+    /// <summary>The changes that delete a user in a cluster at <paramref name="level"/>.</summary>
+    public static IEnumerable<AccessChange> DeleteUser(AccessTable table, string name, FormatLevel level)
+    {
+        if (level >= FormatLevel.Two)
+        {
+            return [new RevokeUser(name)];
+        }
+
+        // Level 1 cannot store a revocation, so the name's certificates and tokens still log in. Deny what they would still be allowed.
+        IEnumerable<Grant> denials = table.Grants
+            .Where(grant => grant.IsDenied ? grant.User == name : grant.User == Grant.Any || SubjectName.Normalize(grant.User) is not null)
+            .Select(grant => grant.IsDenied ? grant : DenyAll(grant.Resource));
+        return [new DropUser(name), .. denials.Distinct().Select(static grant => new AddGrant(grant))];
+
+        Grant DenyAll(ResourceKind kind) => new(
+            name, Grant.Any, kind, kind == ResourceKind.Cluster ? Grant.ClusterName : Grant.Any, NamePattern.Literal, Operation.All, true);
+    }
+
     private static bool IsValid(AccessChange change) => change switch
     {
         SetUser set => set.User.IsValid,
+        RevokeUser revoke => Grant.IsText(revoke.Name) && revoke.Name != Grant.Any,
         AddGrant add => add.Grant.IsValid,
         SetMode set => set.Mode is AccessMode.Open or AccessMode.Required,
         _ => true,
@@ -81,11 +103,34 @@ public static class AccessChanges
 
     private static AccessTable Apply(AccessTable table, AccessChange change) => change switch
     {
-        SetUser set => table with { Users = table.Users.SetItem(set.User.Name, set.User) },
+        SetUser set => Set(table, set.User),
+        RevokeUser revoke => Revoke(table, revoke.Name),
         DropUser drop => table with { Users = table.Users.Remove(drop.Name), Grants = [.. table.Grants.Where(grant => grant.User != drop.Name)] },
         AddGrant add => table with { Grants = table.Grants.Add(add.Grant) },
         DropGrant drop => table with { Grants = table.Grants.Remove(drop.Grant) },
         SetMode set => table with { Mode = set.Mode },
         _ => table,
     };
+
+    private static AccessTable Set(AccessTable table, User user)
+    {
+        long validFrom = table.Users.GetValueOrDefault(user.Name) is { } old && (old.Credentials.IsEmpty || !user.Credentials.IsEmpty)
+            ? old.LoginsValidFrom
+            : table.Version + 1;
+        return table with { Users = table.Users.SetItem(user.Name, user with { LoginsValidFrom = validFrom }) };
+    }
+
+    private static AccessTable Revoke(AccessTable table, string name)
+    {
+        ImmutableSortedDictionary<string, long> revocations =
+            table.IsRevoked(name) ? table.Revocations : table.Revocations.SetItem(name, table.Version + 1);
+        return table with
+        {
+            Users = table.Users.Remove(name),
+            Grants = table.Grants.Except(table.Grants.Where(grant => grant.User == name && !grant.IsDenied)),
+            Revocations = revocations.Count > AccessTable.RevocationsMax
+                ? revocations.Remove(revocations.MinBy(static entry => entry.Value).Key)
+                : revocations,
+        };
+    }
 }

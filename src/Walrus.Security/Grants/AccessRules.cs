@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Walrus.Security;
 
 /// <summary>
@@ -11,6 +13,8 @@ public sealed class AccessRules
     private readonly Dictionary<(ResourceKind, string), Grant[]> _literal;
     private readonly Dictionary<(ResourceKind, string), Grant[]> _prefixed;
     private readonly int[] _prefixLengths;
+    private readonly Dictionary<string, string?> _subjects;
+    private readonly Dictionary<string, string> _hosts;
 
     internal AccessRules(AccessTable table)
     {
@@ -18,10 +22,20 @@ public sealed class AccessRules
         _literal = table.Grants.Where(grant => grant.Pattern == NamePattern.Literal).GroupBy(grant => (grant.Resource, grant.Name)).ToDictionary(group => group.Key, group => group.ToArray());
         _prefixed = table.Grants.Where(grant => grant.Pattern == NamePattern.Prefix).GroupBy(grant => (grant.Resource, grant.Name)).ToDictionary(group => group.Key, group => group.ToArray());
         _prefixLengths = [.. _prefixed.Keys.Select(key => key.Item2.Length).Distinct().Order()];
+
+        // Subjects and IPv6 addresses have several spellings. Grants keep theirs, and are compared in the canonical one.
+        _subjects = table.Grants.Select(static grant => grant.User).Distinct(StringComparer.Ordinal)
+            .ToDictionary(static user => user, SubjectName.Normalize, StringComparer.Ordinal);
+        _hosts = table.Grants.Select(static grant => grant.Host).Distinct(StringComparer.Ordinal)
+            .ToDictionary(static host => host, NormalizeHost, StringComparer.Ordinal);
     }
 
     /// <summary>Whether <paramref name="user"/>, from the address <paramref name="host"/>, may do that.</summary>
-    public bool Allows(string user, string host, Operation operation, ResourceKind resource, string name)
+    public bool Allows(string user, string host, Operation operation, ResourceKind resource, string name) =>
+        Allows(user, subject: null, host, operation, resource, name);
+
+    /// <summary>Also applies the grants that name the <paramref name="subject"/> of the client's certificate.</summary>
+    public bool Allows(string user, string? subject, string host, Operation operation, ResourceKind resource, string name)
     {
         if (_table.Users.GetValueOrDefault(user) is { IsAdministrator: true })
         {
@@ -31,7 +45,7 @@ public sealed class AccessRules
         bool isAllowed = false;
         foreach (Grant grant in About(resource, name))
         {
-            if ((grant.User != user && grant.User != Grant.Any) || (grant.Host != host && grant.Host != Grant.Any))
+            if (!Names(grant, user, subject) || (_hosts[grant.Host] != host && grant.Host != Grant.Any))
             {
                 continue;
             }
@@ -49,9 +63,23 @@ public sealed class AccessRules
 
     /// <summary>Whether the user may do that to anything of the kind: how a tool finds out whether it is worth asking.</summary>
     public bool AllowsAny(string user, string host, Operation operation, ResourceKind resource) =>
+        AllowsAny(user, subject: null, host, operation, resource);
+
+    /// <summary>Also applies the grants that name the <paramref name="subject"/> of the client's certificate.</summary>
+    public bool AllowsAny(string user, string? subject, string host, Operation operation, ResourceKind resource) =>
         _table.Users.GetValueOrDefault(user) is { IsAdministrator: true }
-        || _table.Grants.Any(grant => grant.Resource == resource && !grant.IsDenied && Includes(grant.Operation, operation) && grant.User is var holder && (holder == user || holder == Grant.Any)
-            && Allows(user, host, operation, resource, grant.Name == Grant.Any ? "" : grant.Name));
+        || _table.Grants.Any(grant => grant.Resource == resource && !grant.IsDenied && Includes(grant.Operation, operation)
+            && Names(grant, user, subject) && Allows(user, subject, host, operation, resource, grant.Name == Grant.Any ? "" : grant.Name));
+
+    private static string NormalizeHost(string host) =>
+        !host.Contains(':', StringComparison.Ordinal) || !IPAddress.TryParse(host, out IPAddress? address) ? host
+        : (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
+
+    /// <summary>An allow must name the whole subject. A deny may name a part of it, so it is not lost to a missing attribute.</summary>
+    private bool Names(in Grant grant, string user, string? subject) =>
+        grant.User == user || grant.User == Grant.Any
+        || (subject is not null && _subjects[grant.User] is { } named
+            && (named == subject || (grant.IsDenied && SubjectName.Contains(subject, named))));
 
     private IEnumerable<Grant> About(ResourceKind resource, string name) =>
         _prefixLengths.Where(length => length <= name.Length).SelectMany(length => _prefixed.GetValueOrDefault((resource, name[..length]), []))

@@ -15,6 +15,9 @@ public enum AccessMode : byte
 /// <summary>The users and grants of a cluster. Never changes; a change makes another one.</summary>
 public sealed record AccessTable
 {
+    /// <summary>How many deleted names a table remembers. Beyond that the oldest is forgotten, so a deletion never fails.</summary>
+    public const int RevocationsMax = 50_000;
+
     private readonly Lazy<AccessRules> _rules;
 
     private AccessTable() => _rules = new Lazy<AccessRules>(() => new AccessRules(this));
@@ -25,6 +28,7 @@ public sealed record AccessTable
         Version = other.Version;
         Users = other.Users;
         Grants = other.Grants;
+        Revocations = other.Revocations;
         _rules = new Lazy<AccessRules>(() => new AccessRules(this));
     }
 
@@ -43,18 +47,28 @@ public sealed record AccessTable
     /// <summary>The grants, each once.</summary>
     public ImmutableSortedSet<Grant> Grants { get; init; } = [];
 
+    /// <summary>For each deleted name, the version that last deleted it. An entry remains when the name is created again.</summary>
+    public ImmutableSortedDictionary<string, long> Revocations { get; init; } =
+        ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
+
     /// <summary>Decides by this table.</summary>
     public AccessRules Rules => _rules.Value;
 
-    /// <summary>True when there is an administrator that can log in.</summary>
+    /// <summary>True when there is an administrator.</summary>
     public bool HasAdministrator => Users.Values.Any(user => user.IsAdministrator);
 
     /// <summary>The stored keys of a user; null when there are none.</summary>
     public ScramCredential? FindCredential(string user, ScramMechanism mechanism) => Users.GetValueOrDefault(user)?.Find(mechanism);
 
+    /// <summary>Whether the name was deleted and not created again. Its certificates and tokens are then rejected.</summary>
+    /// <remarks>A name that no stored user can have, such as a token's <c>system:app</c>, is enabled again by an allow grant.</remarks>
+    public bool IsRevoked(string name) => Revocations.ContainsKey(name) && !Users.ContainsKey(name)
+        && (new User(name).IsValid || !Grants.Any(grant => grant.User == name && !grant.IsDenied));
+
     /// <inheritdoc/>
     public bool Equals(AccessTable? other) =>
-        other is not null && Mode == other.Mode && Version == other.Version && Users.Values.SequenceEqual(other.Users.Values) && Grants.SequenceEqual(other.Grants);
+        other is not null && Mode == other.Mode && Version == other.Version && Users.Values.SequenceEqual(other.Users.Values)
+        && Grants.SequenceEqual(other.Grants) && Revocations.SequenceEqual(other.Revocations);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Mode, Version, Users.Count, Grants.Count);

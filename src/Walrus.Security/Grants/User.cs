@@ -6,7 +6,7 @@ namespace Walrus.Security;
 /// <param name="Name">The name: any text without control characters, up to <see cref="Limits.UserNameBytesMax"/> bytes.</param>
 public sealed record User(string Name)
 {
-    /// <summary>The stored keys, at most one for each mechanism. Without any the user logs in with a certificate or a token.</summary>
+    /// <summary>At most one credential per mechanism, the newest first. Empty for a user of certificates or tokens.</summary>
     public ImmutableArray<ScramCredential> Credentials { get; init; } = [];
 
     /// <summary>True for administrators, who may do everything.</summary>
@@ -17,6 +17,15 @@ public sealed record User(string Name)
 
     /// <summary>Bytes a second that they may be sent; null for no bound.</summary>
     public long? ReceivedBytesMax { get; init; }
+
+    /// <summary>The credential that was set last. Passwords sent in clear text are checked against it.</summary>
+    public ScramCredential? NewestCredential => Credentials.FirstOrDefault();
+
+    /// <summary>
+    /// The table version that created this user or deleted its last credential. Older logins have ended. Like the connections that it
+    /// concerns, the value is local to a process: it is neither stored nor compared.
+    /// </summary>
+    internal long LoginsValidFrom { get; init; }
 
     /// <summary>True when all of it may be stored.</summary>
     public bool IsValid =>
@@ -29,9 +38,9 @@ public sealed record User(string Name)
     /// <summary>The keys for a mechanism; null when there are none.</summary>
     public ScramCredential? Find(ScramMechanism mechanism) => Credentials.FirstOrDefault(credential => credential.Mechanism == mechanism);
 
-    /// <summary>This user with those keys in place of what it had for their mechanism.</summary>
+    /// <summary>Replaces the credential of one mechanism and makes it the newest.</summary>
     public User With(ScramCredential credential) =>
-        this with { Credentials = [.. Credentials.Where(other => other.Mechanism != credential.Mechanism).Append(credential).OrderBy(other => other.Mechanism)] };
+        this with { Credentials = [credential, .. Credentials.Where(other => other.Mechanism != credential.Mechanism)] };
 
     /// <inheritdoc/>
     public bool Equals(User? other) =>

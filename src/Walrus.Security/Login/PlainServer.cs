@@ -10,15 +10,19 @@ public sealed class PlainServer(CredentialLookup find, ScramCredential decoy) : 
     /// <inheritdoc/>
     public LoginStep Next(ReadOnlySpan<byte> message)
     {
-        string[] parts = _isOver ? [] : (ScramText.Read(message) ?? "").Split('\0');
+        bool isFirst = !_isOver;
         _isOver = true;
-        if (parts is not [var wanted, { Length: > 0 } user, { Length: > 0 } password] || (wanted.Length > 0 && wanted != user))
-        {
-            return LoginStep.Failed;
-        }
-
-        return IsRight(user, password) ? new LoginStep(LoginState.Done, [], user) : LoginStep.Failed;
+        return isFirst && Parse(message) is var (user, password) && IsRight(user, password)
+            ? new LoginStep(LoginState.Done, [], user)
+            : LoginStep.Failed;
     }
+
+    /// <summary>Parses the message. Null when it is malformed or requests another user's identity.</summary>
+    public static (string User, string Password)? Parse(ReadOnlySpan<byte> message) =>
+        ScramText.Read(message)?.Split('\0') is [var identity, { Length: > 0 } user, { Length: > 0 } password]
+        && (identity.Length == 0 || identity == user)
+            ? (user, password)
+            : null;
 
     /// <summary>Whether it is the user's password.</summary>
     public bool IsRight(string user, string password)

@@ -67,6 +67,11 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
             return LoginStep.Failed;
         }
 
+        if (find(_user, mechanism) != _credential)
+        {
+            return LoginStep.Failed; // The credential was changed or deleted during the exchange.
+        }
+
         byte[] said = ScramText.Bytes($"{_begun},{message[..proofAt]}");
         byte[] key = mechanism.Sign(_credential.StoredKey.AsSpan(), said);
         for (int i = 0; i < key.Length; i++)

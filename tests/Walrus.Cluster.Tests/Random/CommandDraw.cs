@@ -58,7 +58,7 @@ internal sealed class CommandDraw(System.Random random)
             user.Name, Chance(80) ? Grant.Any : "10.0.0.1", (ResourceKind)random.Next(2, 6), Names[random.Next(Names.Length)], (NamePattern)random.Next(3, 5), (Operation)random.Next(1, 13), Chance(10));
         AccessChange change = random.Next(6) switch
         {
-            0 => new DropUser(user.Name),
+            0 => state.Level >= FormatLevel.Two ? new RevokeUser(user.Name) : new DropUser(user.Name),
             1 => new AddGrant(grant),
             2 => new DropGrant(state.Access.Grants.Count > 0 ? state.Access.Grants[random.Next(state.Access.Grants.Count)] : grant),
             3 => new SetMode(Chance(50) ? AccessMode.Open : AccessMode.Required),

@@ -7,7 +7,7 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Access;
 
 /// <summary>Logins without a network, while the clock stands still.</summary>
-public sealed class LoginDeskTests : IDisposable
+public sealed class LoginDeskTests
 {
     private const string Name = "shop";
     private const string Password = "right";
@@ -23,8 +23,6 @@ public sealed class LoginDeskTests : IDisposable
         ClusterMetadata metadata = ClusterMetadata.Empty with { Access = table };
         _desk = new LoginDesk(() => metadata, tokens: null, new AuditLog(NullLoggerFactory.Instance), _time);
     }
-
-    public void Dispose() => _desk.Dispose();
 
     [Fact]
     public async Task WrongPasswords_AThousand_WaitForTheirAnswer_AndNobodyWaitsForThem()
@@ -42,7 +40,7 @@ public sealed class LoginDeskTests : IDisposable
         string mechanism = ScramMechanism.Sha256.NameOf();
         ScramClient client = new(ScramMechanism.Sha256, user, password, "nonce");
         session.Login = _desk.Begin(mechanism);
-        LoginStep asked = await _desk.NextAsync(session, mechanism, client.First);
-        return (await _desk.NextAsync(session, mechanism, client.Prove(asked.Token))).State;
+        LoginStep asked = await _desk.NextAsync(session, client.First);
+        return (await _desk.NextAsync(session, client.Prove(asked.Token))).State;
     }
 }

@@ -13,6 +13,7 @@ public sealed class RightTests
 {
     private const string Topic = "orders";
     private const string Group = "billing";
+    private const string Secret = "secret";
 
     private static readonly TopicReference Named = new(Guid.Empty, Topic);
     private static readonly MemberReference Member = new("m", null, 1);
@@ -88,9 +89,62 @@ public sealed class RightTests
         CheckAll([.. needs.Select(need => To(need.Item1, need.Item2))], table =>
         {
             KafkaRights may = new(Client(), table);
-            return KafkaGate.RefusedWhole(request, may) is null && KafkaParts.Split(request, may, static _ => null).Add is null;
+            return KafkaGate.RefusedWhole(request, 2, may) is null && KafkaParts.Split(request, may, default).Add is null;
         });
     }
+
+    [Theory]
+    [MemberData(nameof(KafkaKeys))]
+    public void KafkaRequest_WithAllowedAndForbiddenItems_KeepsExactlyTheAllowedOnes(ApiKey key)
+    {
+        (object? request, (Operation, ResourceKind)[] needs) = Kafka[key];
+        if (WithForbiddenItem(request) is not { } mixed)
+        {
+            ItemsOf(request).ShouldBeEmpty("a request with a list of resources needs a mixed case");
+            return;
+        }
+
+        KafkaRights may = new(Client(), Table([.. needs.Select(need => To(need.Item1, need.Item2))]));
+        KafkaGate.RefusedWhole(mixed, 8, may).ShouldBeNull();
+        FilteredRequest filtered = KafkaParts.Split(mixed, may, default);
+        ItemsOf(filtered.Request).ShouldHaveSingleItem().ShouldBe(ItemsOf(request).Single());
+        filtered.Add.ShouldNotBeNull();
+    }
+
+    [Fact]
+    public void KafkaRequest_WithAnUnresolvedTopicId_DoesNotReachTheHandler()
+    {
+        DeleteTopicsRequest request = new([new TopicReference(Guid.AllBitsSet, null)], default);
+        FilteredRequest filtered = KafkaParts.Split(request, new(Client(), Table([])), new TopicIds(null, KafkaError.UnknownTopicId));
+        ItemsOf(filtered.Request).ShouldBeEmpty();
+        ((DeleteTopicsAnswer)filtered.Add!(new DeleteTopicsAnswer([]))).Topics.Single().Error.ShouldBe(KafkaError.UnknownTopicId);
+    }
+
+    private static IEnumerable<object> ItemsOf(object? request) => (request?.GetType().GetProperties() ?? [])
+        .Where(property => property.Name is "Topics" or "Groups" or "Keys" or "Resources")
+        .SelectMany(property => (property.GetValue(request) as System.Collections.IEnumerable)?.Cast<object>() ?? []);
+
+    private static object? WithForbiddenItem(object? request) => request switch
+    {
+        ProduceRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
+        FetchRequest one => one with { Topics = [new(new(Guid.Empty, Secret), []), .. one.Topics] },
+        ListOffsetsRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
+        MetadataRequest one => one with { Topics = [new(Guid.Empty, Secret), .. one.Topics!] },
+        OffsetCommitRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
+        OffsetFetchRequest one => one with { Groups = [new(Secret, null), .. one.Groups] },
+        OffsetDeleteRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
+        FindCoordinatorRequest one => one with { Keys = [Secret, .. one.Keys] },
+        DescribeGroupsRequest one => one with { Groups = [Secret, .. one.Groups] },
+        DeleteGroupsRequest one => one with { Groups = [Secret, .. one.Groups] },
+        CreateTopicsRequest one => one with { Topics = [new(Secret, 1, 1, [], []), .. one.Topics] },
+        DeleteTopicsRequest one => one with { Topics = [new(Guid.Empty, Secret), .. one.Topics] },
+        DeleteRecordsRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
+        CreatePartitionsRequest one => one with { Topics = [new(Secret, 2, null), .. one.Topics] },
+        OffsetForLeaderEpochRequest one => one with { Topics = [new(Secret, []), .. one.Topics] },
+        DescribeConfigsRequest one => one with { Resources = [new(ConfigResource.Topic, Secret, null), .. one.Resources] },
+        AlterConfigsRequest one => one with { Resources = [new(ConfigResource.Topic, Secret, []), .. one.Resources] },
+        _ => null,
+    };
 
     private static void CheckAll(Grant[] needed, Predicate<AccessTable> isAllowed)
     {

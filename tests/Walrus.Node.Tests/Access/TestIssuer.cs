@@ -11,8 +11,9 @@ namespace Walrus.Node.Tests.Access;
 /// <summary>A service on this machine that makes tokens and shows its keys, as OpenID Connect has it.</summary>
 internal sealed class TestIssuer : IAsyncDisposable
 {
-    private readonly RSA _key = RSA.Create(2048);
     private readonly WebApplication _service;
+    private RSA _key = RSA.Create(2048);
+    private string _keyId = "one";
 
     private TestIssuer()
     {
@@ -31,7 +32,7 @@ internal sealed class TestIssuer : IAsyncDisposable
         get
         {
             JsonWebKey key = JsonWebKeyConverter.ConvertFromRSASecurityKey(new RsaSecurityKey(_key.ExportParameters(includePrivateParameters: false)));
-            return $$"""{"keys":[{"kty":"RSA","use":"sig","kid":"one","n":"{{key.N}}","e":"{{key.E}}"}]}""";
+            return $$"""{"keys":[{"kty":"RSA","use":"sig","kid":"{{_keyId}}","n":"{{key.N}}","e":"{{key.E}}"}]}""";
         }
     }
 
@@ -55,8 +56,15 @@ internal sealed class TestIssuer : IAsyncDisposable
             NotBefore = DateTime.UtcNow.AddDays(-1),
             IssuedAt = DateTime.UtcNow.AddDays(-1),
             Expires = ends ?? DateTime.UtcNow.AddHours(1),
-            SigningCredentials = new SigningCredentials(new RsaSecurityKey(key ?? _key) { KeyId = "one" }, SecurityAlgorithms.RsaSha256),
+            SigningCredentials = new SigningCredentials(new RsaSecurityKey(key ?? _key) { KeyId = _keyId }, SecurityAlgorithms.RsaSha256),
         });
+    }
+
+    /// <summary>Replaces the signing key, and withdraws the old one.</summary>
+    public void Rotate(string keyId)
+    {
+        _key.Dispose();
+        (_key, _keyId) = (RSA.Create(2048), keyId);
     }
 
     public async ValueTask DisposeAsync()

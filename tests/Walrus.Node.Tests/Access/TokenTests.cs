@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using Confluent.Kafka;
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Broker.Access;
 using Walrus.Broker.Options;
 using Walrus.Client;
 using Walrus.Protocol;
@@ -98,9 +100,86 @@ public sealed class TokenTests : IAsyncLifetime
         using TempDirectory folder = new();
         string keys = folder.File("keys.json");
         await File.WriteAllTextAsync(keys, _issuer.Keys);
-        Broker.Access.TokenDesk desk = new(_issuer.Options, Broker.Hosting.TokenKeys.Read(keys));
+        TokenDesk desk =
+            Broker.Hosting.TokenKeys.Prepare(_issuer.Options with { KeysFile = keys }, _time)(NullLoggerFactory.Instance)!;
         (await desk.CheckAsync(_issuer.Make("shop"))).Token!.Value.User.ShouldBe("shop");
     }
+
+    [Theory]
+    [InlineData("one")]
+    [InlineData("two")]
+    public async Task Token_SignedWithTheIssuersNewKey_WorksAtTheFirstTry(string keyId)
+    {
+        (await _node.StatusAsync(Bearer())).ShouldBe(HttpStatusCode.OK);
+        _issuer.Rotate(keyId);
+        (await _node.StatusAsync(Bearer())).ShouldBe(HttpStatusCode.OK);
+    }
+
+    [Fact]
+    public async Task IssuerKeys_UnderManyReloads_ShareOneFetch_AndDropAWithdrawnKeyInTime()
+    {
+        ManualTime time = new();
+        IssuerKeys keys = new(_issuer.Options.Issuer, time, NullLogger<IssuerKeys>.Instance);
+        await keys.GetAsync(reload: false);
+        Task<TokenKeySet>[] reloads = [.. Enumerable.Range(0, 100).Select(_ => keys.GetAsync(reload: true).AsTask())];
+        (await keys.GetAsync(reload: false)).Keys.Single().KeyId.ShouldBe("one");
+        time.Advance(IssuerKeys.FetchInterval);
+        (await Task.WhenAll(reloads)).Distinct().ShouldHaveSingleItem();
+
+        _issuer.Rotate("two");
+        time.Advance(IssuerKeys.MaxAge);
+        (await keys.GetAsync(reload: false)).Keys.Single().KeyId.ShouldBe("two");
+    }
+
+    [Fact]
+    public async Task KeyFile_Rewritten_IsReloaded_UnlessItIsBroken()
+    {
+        using TempDirectory folder = new();
+        string file = folder.File("keys.json");
+        await File.WriteAllTextAsync(file, _issuer.Keys);
+        TokenDesk desk = Broker.Hosting.TokenKeys.Prepare(_issuer.Options with { KeysFile = file }, _time)(NullLoggerFactory.Instance)!;
+        string old = _issuer.Make("shop");
+        await File.WriteAllTextAsync(file, "{\"keys\":[");
+        (await desk.CheckAsync(old)).Token.ShouldNotBeNull();
+
+        _issuer.Rotate("two");
+        await File.WriteAllTextAsync(file, _issuer.Keys);
+
+        (await desk.CheckAsync(old)).Token.ShouldBeNull();
+        (await desk.CheckAsync(_issuer.Make("shop"))).Token.ShouldNotBeNull();
+    }
+
+    [Fact]
+    public async Task Token_OfADeletedUser_IsRejected()
+    {
+        await _node.ChangeAsync(new AccessPatch { DropUsers = ["shop"] });
+        (await _node.StatusAsync(Bearer())).ShouldBe(HttpStatusCode.Unauthorized);
+    }
+
+    [Theory]
+    [InlineData("expired")]
+    [InlineData("deleted")]
+    [InlineData("new password")]
+    public async Task LiveStream_WhoseLoginEnds_IsClosed(string cause)
+    {
+        using HttpClient http = new();
+        http.DefaultRequestHeaders.Authorization = cause == "new password" ? SecuredNode.Basic("admin") : Bearer();
+        using StreamReader events = new(await http.GetStreamAsync(new Uri($"http://{_node.Host.Http}/api/v1/live?of=topics")));
+
+        if (cause == "expired")
+        {
+            _time.Shift = TimeSpan.FromHours(2);
+        }
+        else
+        {
+            await _node.ChangeAsync(
+                cause == "deleted" ? new() { DropUsers = ["shop"] } : new() { Users = [SecuredNode.User("admin", "new")] });
+        }
+
+        await events.ReadToEndAsync().WaitAsync(Wait.Bound);
+    }
+
+    private AuthenticationHeaderValue Bearer() => new("Bearer", _issuer.Make("shop"));
 
     private WalrusClient Connect(Func<string> token) => new(new WalrusClientOptions
     {

@@ -42,7 +42,7 @@ public sealed class ConsoleRulesTests
         ImmutableArray<byte> key = [1, 2, 3];
         string cookie = LoginCookie.Write("тема.a", now.AddHours(1), key);
 
-        LoginCookie.Read(cookie, now, user => user == "тема.a" ? key : null).ShouldBe("тема.a");
+        LoginCookie.Read(cookie, now, user => user == "тема.a" ? key : null).ShouldBe(("тема.a", now.AddHours(1)));
         LoginCookie.Read(cookie, now.AddHours(1), _ => key).ShouldBeNull();
         LoginCookie.Read(cookie, now, _ => [1, 2, 4]).ShouldBeNull();
         LoginCookie.Read(cookie, now, _ => null).ShouldBeNull();

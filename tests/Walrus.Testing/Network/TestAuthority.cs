@@ -35,7 +35,7 @@ public sealed class TestAuthority : IDisposable
     public string File { get; }
 
     /// <summary>A certificate that is valid from yesterday to tomorrow, or was until <paramref name="until"/>.</summary>
-    public TestCertificate Issue(string name, string host, DateTimeOffset? until = null)
+    public TestCertificate Issue(string name, string host, DateTimeOffset? until = null, X509Extension? extension = null)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateRequest request = new($"CN={name}", key, HashAlgorithmName.SHA256);
@@ -50,6 +50,11 @@ public sealed class TestAuthority : IDisposable
         }
 
         request.CertificateExtensions.Add(names.Build());
+        if (extension is not null)
+        {
+            request.CertificateExtensions.Add(extension);
+        }
+
         byte[] serial = NextSerial();
         using X509Certificate2 certificate = request.Create(_own, From, until ?? DateTimeOffset.UtcNow.AddDays(1), serial);
         return new TestCertificate(Write($"{_serial}.crt", certificate.ExportCertificatePem() + "\n"), Write($"{_serial}.key", key.ExportPkcs8PrivateKeyPem()));

@@ -6,11 +6,14 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Commands.Operators;
 
-/// <summary>
-/// <c>ACCESS json</c>: changes users and grants. Made for the newest table: when another client changes it at the same moment, the change is worked out again.
-/// </summary>
-internal sealed class SetAccessHandler(IClusterView view, IMetadataProposer proposer, AuditLog audit, TimeProvider time) : ICommandHandler
+/// <summary><c>ACCESS json</c>: changes users and grants.</summary>
+internal sealed class SetAccessHandler(AccessUpdater updater, AuditLog audit) : ICommandHandler
 {
+    public SetAccessHandler(IClusterView view, IMetadataProposer proposer, AuditLog audit, TimeProvider time)
+        : this(new AccessUpdater(view, proposer, static _ => ValueTask.FromResult(true), time), audit)
+    {
+    }
+
     public RequestKind Kind => RequestKind.SetAccess;
 
     public ValueTask<Reply> HandleAsync(in Request request) => throw new InvalidOperationException("Changes of users and grants need the client's session, for the audit log.");
@@ -19,27 +22,21 @@ internal sealed class SetAccessHandler(IClusterView view, IMetadataProposer prop
 
     private async ValueTask<Reply> ChangeAsync(ClientSession session, AccessPatch patch)
     {
-        MetadataChanges changes = new(proposer, time);
-        while (true)
+        string? problem = null;
+        MetadataResult? result = await updater.UpdateAsync(session, state =>
         {
-            AccessTable table = view.State.Access;
-            (ImmutableArray<AccessChange> wanted, string? problem) = AccessText.Read(patch, table);
-            if (problem is not null)
-            {
-                return Reply.Error(AccessErrors.InvalidAccess(problem));
-            }
-
-            bool isOutdated = false;
-            Reply reply = await changes.ChangeAsync(new ChangeAccess(table.Version, wanted), static _ => Reply.Ok, refusal => isOutdated = refusal == MetadataRefusal.AccessChanged);
-            if (!isOutdated || ReferenceEquals(view.State.Access, table))
-            {
-                if (reply.Outcome == ReplyOutcome.Ok)
-                {
-                    audit.Changed(session, AccessText.Describe(patch));
-                }
-
-                return reply;
-            }
+            (ImmutableArray<AccessChange> changes, problem) = AccessText.Read(patch, state.Access, state.Level);
+            return problem is null ? changes : [];
+        });
+        if (problem is null && result is { IsSuccess: true })
+        {
+            audit.Changed(session, AccessText.Describe(patch));
+            return Reply.Ok;
         }
+
+        return Reply.Error(
+            problem is not null ? AccessErrors.InvalidAccess(problem)
+            : result is { } rejected ? RefusalTexts.Describe(rejected)
+            : ErrorTexts.OutcomeUnknown("the cluster's leader did not respond in time"));
     }
 }

@@ -63,7 +63,7 @@ internal sealed class ApiHandler(ClusterNode part, AccessDoor door, ApiCommands 
             case ["topics", var name, "entries"]:
                 return ApiAnswer.Of(await _entries.ReadAsync(call, await FindAsync(call, name, RequestKind.Fetch)), ApiJson.Plain.EntriesAnswer);
             case ["groups"]:
-                Check(call, new Request { Kind = RequestKind.Groups });
+                Check(call, new Request { Kind = RequestKind.Topics }); // Needs only a login: the list is filtered.
                 return ApiAnswer.Of(ListGroups(call, await watch.LookAsync()), ApiJson.Plain.GroupsAnswer);
             default:
                 return null;
@@ -104,7 +104,7 @@ internal sealed class ApiHandler(ClusterNode part, AccessDoor door, ApiCommands 
     private SessionDocument DescribeSession(ClientSession session)
     {
         ClusterMetadata state = part.View.State;
-        bool needsLogin = session.User is null && state.Access.Mode == AccessMode.Required && !door.Gate.MayAll(session);
+        bool needsLogin = door.Gate.NeedsLogin(session);
         NodeId own = part.View.Own.Node;
         return new SessionDocument(
             own.Value, needsLogin ? "" : state.FindNode(own)?.Name ?? $"node-{own}", needsLogin ? "" : state.Cluster.ToString(), needsLogin ? "" : NodeVersion.Text, session.User, needsLogin, options.Console != ConsoleMode.ReadOnly);

@@ -7,12 +7,12 @@ namespace Walrus.Broker.Http.Api;
 /// Answers <c>live?of=…</c>: documents of the API as server-sent events, each when it has changed, looked at once a second. The event's name is the number of
 /// the document in the question. Ends with the node, so that an open page does not keep it from stopping.
 /// </summary>
-internal sealed class LiveStream(ApiHandler api, TimeProvider time)
+internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeProvider time)
 {
     /// <summary>Empty events that keep proxies from closing a quiet stream.</summary>
     private const int SilentTurnsMax = 15;
 
-    /// <summary>Writes until the client leaves or <paramref name="stopping"/> is cancelled.</summary>
+    /// <summary>Writes until the client leaves, its login ends or <paramref name="stopping"/> is cancelled.</summary>
     public async Task WriteAsync(HttpContext context, ApiCall call, CancellationToken stopping)
     {
         string[] asked = [.. call.Query.GetValueOrDefault("of").OfType<string>().Take(Limits.LiveDocumentsMax)];
@@ -25,7 +25,7 @@ internal sealed class LiveStream(ApiHandler api, TimeProvider time)
         try
         {
             await context.Response.WriteAsync("retry: 1000\n\n", either.Token);
-            for (int silent = 0; ; silent++)
+            for (int silent = 0; !hasLoginEnded(); silent++)
             {
                 for (int index = 0; index < calls.Length; index++)
                 {

@@ -22,7 +22,7 @@ internal static class LoginCookie
     }
 
     /// <summary>Whose login it is; null when it is over, or was not made with the user's key of now.</summary>
-    public static string? Read(string? cookie, DateTimeOffset now, Func<string, ImmutableArray<byte>?> keyOf)
+    public static (string User, DateTimeOffset Expires)? Read(string? cookie, DateTimeOffset now, Func<string, ImmutableArray<byte>?> keyOf)
     {
         if (cookie?.Split('.') is not [var name, var end, var signature] || !Base64Url.IsValid(name) || !long.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds) || seconds <= now.ToUnixTimeSeconds())
         {
@@ -30,7 +30,11 @@ internal static class LoginCookie
         }
 
         string user = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(name));
-        return keyOf(user) is { } key && CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(signature), Encoding.ASCII.GetBytes(Sign($"{name}.{end}", key))) ? user : null;
+        return keyOf(user) is { } key
+            && CryptographicOperations.FixedTimeEquals(
+                Encoding.ASCII.GetBytes(signature), Encoding.ASCII.GetBytes(Sign($"{name}.{end}", key)))
+            ? (user, DateTimeOffset.FromUnixTimeSeconds(seconds))
+            : null;
     }
 
     private static string Sign(string claim, ImmutableArray<byte> key) => Base64Url.EncodeToString(HMACSHA256.HashData(HMACSHA256.HashData(key.AsSpan(), Purpose), Encoding.ASCII.GetBytes(claim)));

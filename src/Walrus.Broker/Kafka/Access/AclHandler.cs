@@ -6,17 +6,20 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Kafka.Access;
 
-/// <summary>Kafka's requests about access control lists and passwords, over the same table as all other doors.</summary>
-internal sealed class AclHandler(KafkaContext context, AuditLog audit)
+/// <summary>The ACL and SCRAM credential APIs. They use the same table as the other front ends.</summary>
+internal sealed class AclHandler(KafkaContext context, AccessUpdater updater, AuditLog audit)
 {
     private const string UserKind = "User:";
 
     /// <summary>Whether it is a request for this.</summary>
     public static bool Takes(object request) => request is DescribeAclsRequest or CreateAclsRequest or DeleteAclsRequest or DescribeScramUsersRequest or AlterScramUsersRequest;
 
-    /// <summary>Carries it out. The client has been found to be allowed to.</summary>
+    /// <summary>Executes an authorized request.</summary>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
     {
+        DescribeAclsRequest when !await context.Topics.TryCatchUpAsync() => new DescribeAclsAnswer(KafkaError.RequestTimedOut, []),
+        DescribeScramUsersRequest when !await context.Topics.TryCatchUpAsync() =>
+            new DescribeScramUsersAnswer(KafkaError.RequestTimedOut, []),
         DescribeAclsRequest describe => new DescribeAclsAnswer(KafkaError.None, [.. context.View.State.Access.Grants.Where(grant => Means(describe.Filter, grant)).Select(EntryOf)]),
         CreateAclsRequest create => await CreateAsync(call, create),
         DeleteAclsRequest delete => await DeleteAsync(call, delete),
@@ -28,70 +31,63 @@ internal sealed class AclHandler(KafkaContext context, AuditLog audit)
     private async Task<CreateAclsAnswer> CreateAsync(KafkaCall call, CreateAclsRequest request)
     {
         Grant?[] grants = [.. request.Entries.Select(GrantOf)];
-        KafkaError error = await ChangeAsync(call, [.. grants.OfType<Grant>().Select(static grant => new AddGrant(grant))]);
-        return new CreateAclsAnswer([.. grants.Select(grant => grant is null ? (KafkaError.InvalidRequest, "No such rule can be.") : (error, (string?)null))]);
+        KafkaError error = await ChangeAsync(call, _ => [.. grants.OfType<Grant>().Select(static grant => new AddGrant(grant))]);
+        return new CreateAclsAnswer([.. grants.Select(grant =>
+            grant is null ? (KafkaError.InvalidRequest, "The ACL is invalid.") : (error, (string?)null))]);
     }
 
     private async Task<DeleteAclsAnswer> DeleteAsync(KafkaCall call, DeleteAclsRequest request)
     {
-        ImmutableSortedSet<Grant> present = context.View.State.Access.Grants;
-        Grant[][] found = [.. request.Filters.Select(filter => present.Where(grant => Means(filter, grant)).ToArray())];
-        KafkaError error = await ChangeAsync(call, [.. found.SelectMany(static grants => grants).Distinct().Select(static grant => new DropGrant(grant))]);
+        Grant[][] found = [.. request.Filters.Select(static _ => Array.Empty<Grant>())];
+        KafkaError error = await ChangeAsync(call, table =>
+        {
+            found = [.. request.Filters.Select(filter => table.Grants.Where(grant => Means(filter, grant)).ToArray())];
+            return [.. found.SelectMany(static grants => grants).Distinct().Select(static grant => new DropGrant(grant))];
+        });
         return new DeleteAclsAnswer([.. found.Select(grants => (error, (IReadOnlyList<AclEntry>)(error == KafkaError.None ? [.. grants.Select(EntryOf)] : [])))]);
     }
 
     private DescribeScramUsersAnswer Describe(DescribeScramUsersRequest request)
     {
         ImmutableSortedDictionary<string, User> users = context.View.State.Access.Users;
-        return new DescribeScramUsersAnswer(KafkaError.None, [.. (request.Users ?? [.. users.Values.Where(static user => user.Credentials.Length > 0).Select(static user => user.Name)]).Select(name =>
+        IEnumerable<string> names = request.Users is { Count: > 0 } named ? named
+            : users.Values.Where(static user => user.Credentials.Length > 0).Select(static user => user.Name);
+        return new DescribeScramUsersAnswer(KafkaError.None, [.. names.Select(name =>
             users.GetValueOrDefault(name) is { Credentials.Length: > 0 } user
-                ? new ScramUser(name, KafkaError.None, [.. user.Credentials.Select(static credential => ((sbyte)credential.Mechanism, credential.Iterations))])
+                ? new ScramUser(name, KafkaError.None,
+                    [.. user.Credentials.Select(static key => ((sbyte)key.Mechanism, key.Iterations)).Order()])
                 : new ScramUser(name, KafkaError.ResourceNotFound, []))]);
     }
 
     private async Task<AlterScramUsersAnswer> AlterAsync(KafkaCall call, AlterScramUsersRequest request)
     {
-        ImmutableSortedDictionary<string, User> users = context.View.State.Access.Users;
-        Dictionary<string, (User? User, KafkaError Error)> changed = new(StringComparer.Ordinal);
-        foreach (ScramDeletion deletion in request.Deletions)
+        ScramAlteration[] users = ScramAlteration.Of(request);
+        (User? User, KafkaError Error)[] results = new (User?, KafkaError)[users.Length];
+        KafkaError error = await ChangeAsync(call, table =>
         {
-            User? user = users.GetValueOrDefault(deletion.User);
-            changed[deletion.User] = user?.Find((ScramMechanism)deletion.Mechanism) is { } credential
-                ? (user with { Credentials = user.Credentials.Remove(credential) }, KafkaError.None)
-                : (null, KafkaError.ResourceNotFound);
-        }
-
-        foreach (ScramUpsertion upsertion in request.Upsertions)
-        {
-            User user = changed.GetValueOrDefault(upsertion.User).User ?? users.GetValueOrDefault(upsertion.User) ?? new User(upsertion.User);
-            ScramMechanism mechanism = (ScramMechanism)upsertion.Mechanism;
-            bool isKnown = mechanism is ScramMechanism.Sha256 or ScramMechanism.Sha512 && upsertion.Iterations is >= Limits.PasswordIterationsMin and <= Limits.PasswordIterationsMax;
-            User? with = isKnown ? user.With(ScramCredential.OfStretched(mechanism, upsertion.Stretched.Span, upsertion.Salt.Span, upsertion.Iterations)) : null;
-            changed[upsertion.User] = with is { IsValid: true } ? (with, KafkaError.None) : (null, KafkaError.UnacceptableCredential);
-        }
-
-        KafkaError error = await ChangeAsync(call, [.. changed.Values.Select(static item => item.User).OfType<User>().Select(static user => new SetUser(user))]);
-        return new AlterScramUsersAnswer([.. changed.Select(item => (item.Key, item.Value.Error == KafkaError.None ? error : item.Value.Error, (string?)null))]);
+            results = [.. users.Select(user => user.ApplyTo(table))];
+            return [.. results.Select(static result => result.User).OfType<User>().Select(static user => new SetUser(user))];
+        });
+        string? reason = error == KafkaError.PolicyViolation ? "No administrator password would remain, or too many users." : null;
+        return new AlterScramUsersAnswer([.. users.Zip(results, (user, result) =>
+            result.Error == KafkaError.None ? (user.Name, error, reason) : (user.Name, result.Error, null))]);
     }
 
-    private async ValueTask<KafkaError> ChangeAsync(KafkaCall call, ImmutableArray<AccessChange> changes)
+    private async ValueTask<KafkaError> ChangeAsync(KafkaCall call, Func<AccessTable, ImmutableArray<AccessChange>> plan)
     {
-        if (changes.IsEmpty)
-        {
-            return KafkaError.None;
-        }
-
-        (MetadataResult? result, KafkaError error) = await context.ProposeAsync(new ChangeAccess(context.View.State.Access.Version, changes));
-        if (error == KafkaError.None)
+        ImmutableArray<AccessChange> changes = [];
+        MetadataResult? result = await updater.UpdateAsync(call.Session, state => changes = plan(state.Access));
+        if (result is { IsSuccess: true } && !changes.IsEmpty)
         {
             audit.Changed(call.Session, $"{call.Header.Range.Key}, {changes.Length} changes");
         }
 
-        return result?.Refusal switch
+        return result switch
         {
-            MetadataRefusal.AccessChanged => KafkaError.RequestTimedOut, // Clients ask again.
-            MetadataRefusal.NoAdministrator or MetadataRefusal.TooManyGrants => KafkaError.PolicyViolation,
-            _ => error,
+            null => KafkaError.RequestTimedOut,
+            { IsSuccess: true } => KafkaError.None,
+            { Refusal: MetadataRefusal.NoAdministrator or MetadataRefusal.TooManyGrants } => KafkaError.PolicyViolation,
+            _ => KafkaError.InvalidRequest,
         };
     }
 

@@ -17,7 +17,6 @@ internal sealed class KafkaLogin(LoginDesk desk)
     {
         string[] offered = [.. desk.Mechanisms.Where(mechanism => session.IsSecure || !LoginDesk.NeedsTls(mechanism))];
         session.Login = offered.Contains(request.Mechanism, StringComparer.Ordinal) ? desk.Begin(request.Mechanism) : null;
-        session.Mechanism = request.Mechanism;
         session.SendsBareTokens = session.Login is not null && request.IsBare;
         return session.Login is null
             ? new KafkaReply(new SaslHandshakeAnswer(KafkaError.UnsupportedSaslMechanism, offered)) { EndsConnection = true }
@@ -31,7 +30,7 @@ internal sealed class KafkaLogin(LoginDesk desk)
             return new KafkaReply(new SaslAuthenticateAnswer(KafkaError.IllegalSaslState, default)) { EndsConnection = true };
         }
 
-        LoginStep step = await desk.NextAsync(session, session.Mechanism, token.ToArray());
+        LoginStep step = await desk.NextAsync(session, token.ToArray());
         session.SendsBareTokens = session.SendsBareTokens && step.State == LoginState.GoesOn;
         return step.State == LoginState.Failed
             ? new KafkaReply(new SaslAuthenticateAnswer(KafkaError.SaslAuthenticationFailed, default, AccessErrors.WrongNameOrPassword)) { EndsConnection = true }

@@ -3,89 +3,182 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Kafka.Access;
 
-/// <summary>
-/// Takes out of a request what its client may not do, and puts an error for each into the answer. A request that is allowed whole stays the object that it is.
-/// </summary>
+/// <summary>A request without its forbidden items.</summary>
+/// <param name="Request">The items to execute. The original object when all are allowed.</param>
+/// <param name="Add">Adds an error for each removed item to the response; null when none was removed.</param>
+internal readonly record struct FilteredRequest(object Request, Func<IKafkaAnswer, IKafkaAnswer>? Add);
+
+/// <summary>Authorizes each item of a request, and filters the lists in a response.</summary>
 internal static class KafkaParts
 {
-    /// <summary>The part that may be carried out, and what completes its answer; null when nothing was taken out.</summary>
-    public static (object Request, Func<IKafkaAnswer, IKafkaAnswer>? Add) Split(object request, KafkaRights may, Func<Guid, string?> nameById)
-    {
-        const KafkaError No = KafkaError.TopicAuthorizationFailed;
-        string? NameOf(TopicReference topic) => topic.Name ?? nameById(topic.Id);
-        bool MayCreate(string topic) => may.Cluster(Operation.Create) || may.Topic(Operation.Create, topic);
-        bool MaySee(Operation operation, TopicReference topic) => NameOf(topic) is not { } name || may.Topic(operation, name);
-        bool MayConfigure(Operation operation, ConfigResource type, string name) => type == ConfigResource.Topic ? may.Topic(operation, name) : may.Cluster(operation);
-        static KafkaError ConfigError(ConfigResource type) => type == ConfigResource.Topic ? No : KafkaError.ClusterAuthorizationFailed;
+    private const KafkaError TopicDenied = KafkaError.TopicAuthorizationFailed;
+    private const KafkaError GroupDenied = KafkaError.GroupAuthorizationFailed;
+    private const int NoRights = MetadataAnswer.RightsNotAsked;
 
-        switch (request)
-        {
-            case ProduceRequest produce when Out(produce.Topics, topic => may.Topic(Operation.Write, topic.Topic)) is var (rest, refused):
-                return (produce with { Topics = rest }, answer => new ProduceAnswer([.. ((ProduceAnswer)answer).Topics, .. Errors(refused, static item => new ProducedPartition(item.Partition, No))]));
-            case FetchRequest fetch when Out(fetch.Topics, topic => MaySee(Operation.Read, topic.Topic)) is var (rest, refused):
-                return (fetch with { Topics = rest }, answer => (FetchAnswer)answer with
-                {
-                    Topics = [.. ((FetchAnswer)answer).Topics, .. refused.Select(static topic => new FetchedTopic(topic.Topic, [.. topic.Partitions.Select(static item => new FetchedPartition(item.Partition, No))]))],
-                });
-            case ListOffsetsRequest list when Out(list.Topics, topic => may.Topic(Operation.Describe, topic.Topic)) is var (rest, refused):
-                return (list with { Topics = rest }, answer => new ListOffsetsAnswer([.. ((ListOffsetsAnswer)answer).Topics, .. Errors(refused, static item => new FoundOffset(item.Partition, No))]));
-            case OffsetForLeaderEpochRequest epochs when Out(epochs.Topics, topic => may.Topic(Operation.Describe, topic.Topic)) is var (rest, refused):
-                return (epochs with { Topics = rest }, answer => new OffsetForLeaderEpochAnswer([.. ((OffsetForLeaderEpochAnswer)answer).Topics, .. Errors(refused, static item => new EpochEnd(item.Partition, No))]));
-            case DeleteRecordsRequest delete when Out(delete.Topics, topic => may.Topic(Operation.Delete, topic.Topic)) is var (rest, refused):
-                return (delete with { Topics = rest }, answer => new DeleteRecordsAnswer([.. ((DeleteRecordsAnswer)answer).Topics, .. Errors(refused, static item => new NewStart(item.Partition, -1, No))]));
-            case MetadataRequest { Topics: { } topics } metadata when Out(topics, topic => MaySee(Operation.Describe, topic)) is var (rest, refused):
-                return (metadata with { Topics = rest }, answer => (MetadataAnswer)answer with
-                {
-                    Topics = [.. ((MetadataAnswer)answer).Topics, .. refused.Select(static topic => new MetadataTopic(No, topic.Name, topic.Id, IsInternal: false, [], MetadataAnswer.RightsNotAsked))],
-                });
-            case MetadataRequest { MayCreate: true, Topics: { } topics } metadata when !topics.All(topic => topic.Name is not { } name || MayCreate(name)):
-                return (metadata with { MayCreate = false }, null);
-            case CreateTopicsRequest create when Out(create.Topics, topic => MayCreate(topic.Name)) is var (rest, refused):
-                return (create with { Topics = rest }, answer => new CreateTopicsAnswer([.. ((CreateTopicsAnswer)answer).Topics, .. refused.Select(static topic => new CreatedTopic(topic.Name, No))]));
-            case DeleteTopicsRequest delete when Out(delete.Topics, topic => MaySee(Operation.Delete, topic)) is var (rest, refused):
-                return (delete with { Topics = rest }, answer => new DeleteTopicsAnswer([.. ((DeleteTopicsAnswer)answer).Topics, .. refused.Select(static topic => new DeletedTopic(topic, No))]));
-            case CreatePartitionsRequest create when Out(create.Topics, topic => may.Topic(Operation.Alter, topic.Name)) is var (rest, refused):
-                return (create with { Topics = rest }, answer => new CreatePartitionsAnswer([.. ((CreatePartitionsAnswer)answer).Topics, .. refused.Select(static topic => new TopicOutcome(topic.Name, No))]));
-            case DescribeConfigsRequest describe when Out(describe.Resources, resource => MayConfigure(Operation.DescribeConfigs, resource.Type, resource.Name)) is var (rest, refused):
-                return (describe with { Resources = rest }, answer => (DescribeConfigsAnswer)answer with
-                {
-                    Resources = [.. ((DescribeConfigsAnswer)answer).Resources, .. refused.Select(static resource => new DescribedResource(ConfigError(resource.Type), resource.Type, resource.Name, []))],
-                });
-            case AlterConfigsRequest alter when Out(alter.Resources, resource => MayConfigure(Operation.AlterConfigs, resource.Type, resource.Name)) is var (rest, refused):
-                return (alter with { Resources = rest }, answer => new AlterConfigsAnswer(
-                    [.. ((AlterConfigsAnswer)answer).Resources, .. refused.Select(static resource => new AlteredResource(resource.Type, resource.Name, ConfigError(resource.Type)))]));
-            case FindCoordinatorRequest { Kind: FindCoordinatorRequest.Group } find when Out(find.Keys, group => may.Group(Operation.Describe, group)) is var (rest, refused):
-                return (find with { Keys = rest }, answer => new FindCoordinatorAnswer(
-                    [.. ((FindCoordinatorAnswer)answer).Found, .. refused.Select(static group => new FoundCoordinator(group, KafkaError.GroupAuthorizationFailed, null))]));
-            default:
-                return (request, null);
-        }
-    }
+    /// <summary>Removes the forbidden items from a request.</summary>
+    /// <param name="request">The decoded request.</param>
+    /// <param name="may">The client's rights.</param>
+    /// <param name="ids">The request's topic IDs. An unresolved one is removed too: a handler might resolve it a moment later.</param>
+    public static FilteredRequest Split(object request, KafkaRights may, TopicIds ids) =>
+        SplitRecords(request, may, ids) ?? SplitTopics(request, may, ids) ?? SplitGroups(request, may) ?? new(request, null);
 
-    /// <summary>Lists without what the client may not know of, and its rights where it asked for them.</summary>
-    public static IKafkaAnswer Show(IKafkaAnswer answer, object request, KafkaRights may) => answer switch
+    /// <summary>Removes what the client may not describe from a response, and fills in its authorized operations.</summary>
+    public static IKafkaAnswer Show(IKafkaAnswer response, object request, KafkaRights may) => response switch
     {
         MetadataAnswer metadata => metadata with
         {
-            Topics =
-            [
-                .. metadata.Topics.Where(topic => request is MetadataRequest { Topics: not null } || (topic.Name is { } name && may.Topic(Operation.Describe, name)))
-                    .Select(topic => topic is { Rights: not MetadataAnswer.RightsNotAsked, Name: { } name } ? topic with { Rights = may.BitsOf(name) } : topic),
-            ],
-            ClusterRights = metadata.ClusterRights == MetadataAnswer.RightsNotAsked ? metadata.ClusterRights : may.BitsOfCluster(),
+            Topics = [.. metadata.Topics
+                .Where(topic => request is MetadataRequest { Topics: not null } || may.Topic(Operation.Describe, topic.Name!))
+                .Select(topic => topic is { Rights: not NoRights, Name: { } name } ? topic with { Rights = may.BitsOf(name) } : topic)],
+            ClusterRights = metadata.ClusterRights == NoRights ? NoRights : may.BitsOfCluster(),
         },
-        DescribeClusterAnswer { Rights: not MetadataAnswer.RightsNotAsked } cluster => cluster with { Rights = may.BitsOfCluster() },
-        ListGroupsAnswer list => list with { Groups = [.. list.Groups.Where(group => may.Group(Operation.Describe, group.Group))] },
-        _ => answer,
+        DescribeClusterAnswer { Rights: not NoRights } cluster => cluster with { Rights = may.BitsOfCluster() },
+        ListGroupsAnswer list when !may.Cluster(Operation.Describe) =>
+            list with { Groups = [.. list.Groups.Where(group => may.Group(Operation.Describe, group.Group))] },
+        DescribeGroupsAnswer described => new DescribeGroupsAnswer(
+            [.. described.Groups.Select(group => group.Rights == NoRights ? group : group with { Rights = may.BitsOfGroup(group.Group) })]),
+        OffsetFetchAnswer offsets => ShowOffsets(offsets, (OffsetFetchRequest)request, may),
+        _ => response,
     };
 
-    /// <summary>The items that are allowed and those that are not; null, the usual case, when all are.</summary>
-    private static (IReadOnlyList<T> Allowed, IReadOnlyList<T> Refused)? Out<T>(IReadOnlyList<T> items, Func<T, bool> isAllowed)
+    /// <summary>A result for each partition of <paramref name="topics"/>.</summary>
+    public static TopicItems<TOut>[] Errors<TIn, TOut>(IEnumerable<TopicItems<TIn>> topics, Func<TIn, TOut> errorOf) =>
+        [.. topics.Select(topic => new TopicItems<TOut>(topic.Topic, [.. topic.Partitions.Select(errorOf)]))];
+
+    private static FilteredRequest? SplitRecords(object request, KafkaRights may, TopicIds ids) => request switch
     {
-        bool[] allowed = [.. items.Select(isAllowed)];
-        return Array.TrueForAll(allowed, static item => item) ? null : ([.. items.Where((_, at) => allowed[at])], [.. items.Where((_, at) => !allowed[at])]);
+        ProduceRequest produce when Divide(produce.Topics, may, Operation.Write) is var (rest, denied) =>
+            Filtered<ProduceAnswer>(produce with { Topics = rest }, response => response with
+            {
+                Topics = [.. response.Topics, .. Errors(denied, static item => new ProducedPartition(item.Partition, TopicDenied))],
+            }),
+        FetchRequest fetch when Divide(fetch.Topics, topic => ids.Allows(may, Operation.Read, topic.Topic)) is var (rest, denied) =>
+            Filtered<FetchAnswer>(fetch with { Topics = rest }, response => response with
+            {
+                Topics = [.. response.Topics, .. denied.Select(topic => new FetchedTopic(
+                    topic.Topic, [.. topic.Partitions.Select(item => new FetchedPartition(item.Partition, ids.ErrorOf(topic.Topic)))]))],
+            }),
+        ListOffsetsRequest list when Divide(list.Topics, may, Operation.Describe) is var (rest, denied) =>
+            Filtered<ListOffsetsAnswer>(list with { Topics = rest }, response =>
+                new([.. response.Topics, .. Errors(denied, static item => new FoundOffset(item.Partition, TopicDenied))])),
+        OffsetForLeaderEpochRequest epochs when Divide(epochs.Topics, may, Operation.Describe) is var (rest, denied) =>
+            Filtered<OffsetForLeaderEpochAnswer>(epochs with { Topics = rest }, response =>
+                new([.. response.Topics, .. Errors(denied, static item => new EpochEnd(item.Partition, TopicDenied))])),
+        DeleteRecordsRequest delete when Divide(delete.Topics, may, Operation.Delete) is var (rest, denied) =>
+            Filtered<DeleteRecordsAnswer>(delete with { Topics = rest }, response =>
+                new([.. response.Topics, .. Errors(denied, static item => new NewStart(item.Partition, -1, TopicDenied))])),
+        _ => null,
+    };
+
+    private static FilteredRequest? SplitTopics(object request, KafkaRights may, TopicIds ids) => request switch
+    {
+        MetadataRequest { Topics: { } topics } metadata
+            when Divide(topics, topic => ids.Allows(may, Operation.Describe, topic)) is var (rest, denied) =>
+            Filtered<MetadataAnswer>(metadata with { Topics = rest }, response => response with
+            {
+                Topics = [.. response.Topics, .. denied.Select(topic =>
+                    new MetadataTopic(ids.ErrorOf(topic), topic.Name, topic.Id, IsInternal: false, [], NoRights))],
+            }),
+        CreateTopicsRequest create when Divide(create.Topics, topic => may.CreateTopic(topic.Name)) is var (rest, denied) =>
+            Filtered<CreateTopicsAnswer>(create with { Topics = rest }, response =>
+                new([.. response.Topics, .. denied.Select(static topic => new CreatedTopic(topic.Name, TopicDenied))])),
+        DeleteTopicsRequest delete when Divide(delete.Topics, topic => ids.Allows(may, Operation.Delete, topic)) is var (rest, denied) =>
+            Filtered<DeleteTopicsAnswer>(delete with { Topics = rest }, response =>
+                new([.. response.Topics, .. denied.Select(topic => new DeletedTopic(topic, ids.ErrorOf(topic)))])),
+        CreatePartitionsRequest create when Divide(create.Topics, topic => may.Topic(Operation.Alter, topic.Name)) is var (rest, denied) =>
+            Filtered<CreatePartitionsAnswer>(create with { Topics = rest }, response =>
+                new([.. response.Topics, .. denied.Select(static topic => new TopicOutcome(topic.Name, TopicDenied))])),
+        DescribeConfigsRequest describe
+            when Divide(describe.Resources, item => Allows(may, Operation.DescribeConfigs, item.Type, item.Name)) is var (rest, denied) =>
+            Filtered<DescribeConfigsAnswer>(describe with { Resources = rest }, response => response with
+            {
+                Resources = [.. response.Resources, .. denied.Select(static item =>
+                    new DescribedResource(ErrorOf(item.Type), item.Type, item.Name, []))],
+            }),
+        AlterConfigsRequest alter
+            when Divide(alter.Resources, item => Allows(may, Operation.AlterConfigs, item.Type, item.Name)) is var (rest, denied) =>
+            Filtered<AlterConfigsAnswer>(alter with { Resources = rest }, response => new(
+                [.. response.Resources, .. denied.Select(static item => new AlteredResource(item.Type, item.Name, ErrorOf(item.Type)))])),
+        _ => null,
+    };
+
+    private static FilteredRequest? SplitGroups(object request, KafkaRights may) => request switch
+    {
+        FindCoordinatorRequest { Kind: FindCoordinatorRequest.Group } find =>
+            SplitKeys(find, key => may.Group(Operation.Describe, key), GroupDenied),
+        FindCoordinatorRequest { Kind: FindCoordinatorRequest.Transaction } find =>
+            SplitKeys(find, key => may.Transaction(Operation.Describe, key), KafkaError.TransactionalIdAuthorizationFailed),
+        OffsetCommitRequest commit when Divide(commit.Topics, may, Operation.Read) is var (rest, denied) =>
+            Filtered<OffsetCommitAnswer>(commit with { Topics = rest }, response =>
+                new([.. response.Topics, .. Errors(denied, static item => new PartitionError(item.Partition, TopicDenied))])),
+        OffsetDeleteRequest delete when Divide(delete.Topics, may, Operation.Read) is var (rest, denied) =>
+            Filtered<OffsetDeleteAnswer>(delete with { Topics = rest }, response => response.Error != KafkaError.None ? response
+                : new(KafkaError.None, [.. response.Topics, .. Errors(denied, static item => new PartitionError(item, TopicDenied))])),
+        OffsetFetchRequest fetch when Divide(fetch.Groups, query => may.Group(Operation.Describe, query.Group)) is var (rest, denied) =>
+            Filtered<OffsetFetchAnswer>(fetch with { Groups = rest }, response =>
+                new([.. response.Groups, .. denied.Select(static query => new GroupPositions(query.Group, GroupDenied, []))])),
+        DescribeGroupsRequest describe when Divide(describe.Groups, group => may.Group(Operation.Describe, group)) is var (rest, denied) =>
+            Filtered<DescribeGroupsAnswer>(describe with { Groups = rest }, response => new(
+                [.. response.Groups, .. denied.Select(static group => new DescribedGroup(GroupDenied, group, "", "", "", [], NoRights))])),
+        DeleteGroupsRequest delete when Divide(delete.Groups, group => may.Group(Operation.Delete, group)) is var (rest, denied) =>
+            Filtered<DeleteGroupsAnswer>(delete with { Groups = rest }, response =>
+                new([.. response.Groups, .. denied.Select(static group => new DeletedGroup(group, GroupDenied))])),
+        _ => null,
+    };
+
+    private static FilteredRequest? SplitKeys(FindCoordinatorRequest find, Func<string, bool> isAllowed, KafkaError error) =>
+        Divide(find.Keys, isAllowed) is var (rest, denied)
+            ? Filtered<FindCoordinatorAnswer>(find with { Keys = rest }, response =>
+                new([.. response.Found, .. denied.Select(key => new FoundCoordinator(key, error, null))]))
+            : null;
+
+    /// <summary>A forbidden topic is omitted, unless the request names it. Its errors are then built from the request alone.</summary>
+    private static OffsetFetchAnswer ShowOffsets(OffsetFetchAnswer response, OffsetFetchRequest request, KafkaRights may)
+    {
+        Dictionary<string, IReadOnlyList<TopicPartitions>?> named = request.Groups
+            .DistinctBy(static query => query.Group, StringComparer.Ordinal)
+            .ToDictionary(static query => query.Group, static query => query.Topics, StringComparer.Ordinal);
+        return new OffsetFetchAnswer([.. response.Groups.DistinctBy(static group => group.Group, StringComparer.Ordinal).Select(Show)]);
+
+        GroupPositions Show(GroupPositions group) => group.Error == GroupDenied ? group : group with
+        {
+            Topics =
+            [
+                .. group.Topics.Where(topic => may.Topic(Operation.Describe, topic.Topic)),
+                .. NoOffsets((named[group.Group] ?? []).Where(topic => !may.Topic(Operation.Describe, topic.Topic)), TopicDenied),
+            ],
+        };
     }
 
-    private static IEnumerable<TopicItems<TOut>> Errors<TIn, TOut>(IEnumerable<TopicItems<TIn>> topics, Func<TIn, TOut> errorOf) =>
-        topics.Select(topic => new TopicItems<TOut>(topic.Topic, [.. topic.Partitions.Select(errorOf)]));
+    /// <summary>OffsetFetch results that report <paramref name="error"/> for each partition.</summary>
+    public static TopicItems<CommittedPosition>[] NoOffsets(IEnumerable<TopicPartitions> topics, KafkaError error) =>
+    [
+        .. topics.Select(topic => new TopicItems<CommittedPosition>(
+            topic.Topic, [.. topic.Partitions.Select(partition => new CommittedPosition(partition, -1, -1, "") { Error = error })])),
+    ];
+
+    private static bool Allows(KafkaRights may, Operation operation, ConfigResource type, string name) =>
+        type == ConfigResource.Topic ? may.Topic(operation, name) : may.Cluster(operation);
+
+    private static KafkaError ErrorOf(ConfigResource type) =>
+        type == ConfigResource.Topic ? TopicDenied : KafkaError.ClusterAuthorizationFailed;
+
+    private static FilteredRequest Filtered<T>(object request, Func<T, T> add)
+        where T : IKafkaAnswer => new(request, response => add((T)response));
+
+    private static (TopicItems<T>[] Allowed, TopicItems<T>[] Denied)? Divide<T>(
+        IReadOnlyList<TopicItems<T>> topics, KafkaRights may, Operation operation) =>
+        Divide(topics, topic => may.Topic(operation, topic.Topic));
+
+    /// <summary>Null when all items are allowed.</summary>
+    private static (T[] Allowed, T[] Denied)? Divide<T>(IReadOnlyList<T> items, Func<T, bool> isAllowed)
+    {
+        if (items.All(isAllowed))
+        {
+            return null;
+        }
+
+        ILookup<bool, T> parts = items.ToLookup(isAllowed);
+        return ([.. parts[true]], [.. parts[false]]);
+    }
 }

@@ -12,6 +12,10 @@ internal readonly record struct KafkaRights(ClientSession Session, AccessTable T
     private static readonly Operation[] OfCluster =
         [Operation.Create, Operation.Alter, Operation.Describe, Operation.ClusterAction, Operation.DescribeConfigs, Operation.AlterConfigs, Operation.IdempotentWrite];
 
+    private static readonly Operation[] OfGroups = [Operation.Read, Operation.Delete, Operation.Describe];
+
+    public bool CreateTopic(string name) => Cluster(Operation.Create) || Topic(Operation.Create, name);
+
     public bool Topic(Operation operation, string name) => Session.May(Table, operation, ResourceKind.Topic, name);
 
     public bool Group(Operation operation, string name) => Session.May(Table, operation, ResourceKind.Group, name);
@@ -27,6 +31,13 @@ internal readonly record struct KafkaRights(ClientSession Session, AccessTable T
     {
         KafkaRights may = this;
         return OfTopics.Where(operation => may.Topic(operation, topic)).Sum(static operation => 1 << (int)operation);
+    }
+
+    /// <inheritdoc cref="BitsOf"/>
+    public int BitsOfGroup(string group)
+    {
+        KafkaRights may = this;
+        return OfGroups.Where(operation => may.Group(operation, group)).Sum(static operation => 1 << (int)operation);
     }
 
     /// <inheritdoc cref="BitsOf"/>

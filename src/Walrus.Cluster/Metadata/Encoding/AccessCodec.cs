@@ -9,6 +9,9 @@ internal static class AccessCodec
     private const int ScramMechanismsMax = 2;
     private const int KeyBytesMax = 64;
 
+    /// <summary>Set in a table's mode byte when revocations follow the grants. Only a level 2 command creates them.</summary>
+    private const int HasRevocations = 0x80;
+
     private enum ChangeKind : byte
     {
         SetUser = 1,
@@ -16,6 +19,7 @@ internal static class AccessCodec
         AddGrant = 3,
         DropGrant = 4,
         SetMode = 5,
+        RevokeUser = 6,
     }
 
     public static MetadataWriter Write(this MetadataWriter into, ChangeAccess command) => into.Number(command.Expected).List(command.Changes, Write);
@@ -25,18 +29,31 @@ internal static class AccessCodec
     /// <summary>A whole table.</summary>
     public static void Write(this MetadataWriter into, AccessTable table)
     {
-        into.Byte((byte)table.Mode);
+        into.Byte((byte)((int)table.Mode | (table.Revocations.IsEmpty ? 0 : HasRevocations)));
         into.Number(table.Version);
         into.List(table.Users.Values, Write);
         into.List(table.Grants, Write);
+        if (!table.Revocations.IsEmpty)
+        {
+            into.List(table.Revocations, static (to, entry) => to.Name(entry.Key).Number(entry.Value));
+        }
     }
 
     public static AccessTable ReadAccess(this ref MetadataReader from)
     {
-        AccessTable table = AccessTable.Empty with { Mode = (AccessMode)from.Byte(), Version = from.Number() };
+        byte mode = from.Byte();
+        AccessTable table = AccessTable.Empty with { Mode = (AccessMode)(mode & ~HasRevocations), Version = from.Number() };
         ImmutableArray<User> users = from.List(Limits.UsersMax, ReadUser);
         ImmutableArray<Grant> grants = from.List(Limits.GrantsMax, ReadGrant);
         table = table with { Users = table.Users.SetItems(users.Select(static user => KeyValuePair.Create(user.Name, user))), Grants = table.Grants.Union(grants) };
+        if ((mode & HasRevocations) != 0)
+        {
+            ImmutableArray<KeyValuePair<string, long>> revocations =
+                from.List(AccessTable.RevocationsMax, static (ref MetadataReader at) => KeyValuePair.Create(at.Name(), at.Number()));
+            table = table with { Revocations = table.Revocations.SetItems(revocations) };
+            from.Require(!revocations.IsEmpty && table.Revocations.SequenceEqual(revocations));
+        }
+
         return from.Checked(table, table.Users.Count == users.Length && table.Grants.Count == grants.Length);
     }
 
@@ -44,6 +61,7 @@ internal static class AccessCodec
     {
         SetUser set => into.Byte((byte)ChangeKind.SetUser).Write(set.User),
         DropUser drop => into.Byte((byte)ChangeKind.DropUser).Name(drop.Name),
+        RevokeUser revoke => into.Byte((byte)ChangeKind.RevokeUser).Name(revoke.Name),
         AddGrant add => into.Byte((byte)ChangeKind.AddGrant).Write(add.Grant),
         DropGrant drop => into.Byte((byte)ChangeKind.DropGrant).Write(drop.Grant),
         SetMode set => into.Byte((byte)ChangeKind.SetMode).Byte((byte)set.Mode),
@@ -54,6 +72,7 @@ internal static class AccessCodec
     {
         ChangeKind.SetUser => new SetUser(ReadUser(ref from)),
         ChangeKind.DropUser => new DropUser(from.Name()),
+        ChangeKind.RevokeUser => new RevokeUser(from.Name()),
         ChangeKind.AddGrant => new AddGrant(ReadGrant(ref from)),
         ChangeKind.DropGrant => new DropGrant(ReadGrant(ref from)),
         ChangeKind.SetMode => new SetMode((AccessMode)from.Byte()),

@@ -1,0 +1,22 @@
+namespace Walrus.Cli.Terminal;
+
+/// <summary>Distinguishes the path of a TLS key from a record key.</summary>
+internal static class PrivateKeyFile
+{
+    private const int BytesMax = 1024 * 1024;
+
+    /// <summary>Whether <paramref name="path"/> names a readable PEM file that contains a private key.</summary>
+    public static bool Exists(string path)
+    {
+        try
+        {
+            return File.Exists(path)
+                && (File.ResolveLinkTarget(Path.GetFullPath(path), true) ?? new FileInfo(path)) is FileInfo { Length: > 0 and <= BytesMax }
+                && File.ReadAllText(path).Contains("PRIVATE KEY-----", StringComparison.Ordinal);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+namespace Walrus.Security;
+
+/// <summary>The circumstances of a login, which decide how long it stays valid.</summary>
+/// <param name="TableVersion">The version of the access table that the login was checked against.</param>
+/// <param name="WasStored">Whether that table had the user. Users of certificates and tokens need not be stored.</param>
+public readonly record struct LoginTerms(long TableVersion, bool WasStored)
+{
+    /// <summary>The subject of the client certificate; null for other logins.</summary>
+    public string? Subject { get; init; }
+
+    /// <summary>When the token or cookie expires; null for other logins.</summary>
+    public DateTimeOffset? Expires { get; init; }
+
+    /// <summary>True when the login rests on a password.</summary>
+    public bool UsedPassword { get; init; }
+
+    /// <summary>The terms of a login that was checked against <paramref name="table"/>.</summary>
+    public static LoginTerms At(AccessTable table, string user) => new(table.Version, table.Users.ContainsKey(user));
+
+    /// <summary>False once the user has been deleted, even if the name was created again.</summary>
+    public bool HoldIn(AccessTable table, string user) =>
+        !IsRevoked(table, user) && (Subject is null || !IsRevoked(table, Subject))
+        && (!WasStored || (table.Users.GetValueOrDefault(user) is { } stored
+            && stored.LoginsValidFrom <= TableVersion && !(UsedPassword && stored.Credentials.IsEmpty)));
+
+    private bool IsRevoked(AccessTable table, string name) =>
+        table.IsRevoked(name) || table.Revocations.GetValueOrDefault(name) > TableVersion;
+}
