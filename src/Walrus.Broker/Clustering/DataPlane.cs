@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster;
 using Walrus.Kafka;
+using Walrus.Broker.Kafka;
 using Walrus.Broker.Kafka.Groups;
 using Walrus.Peers;
 
@@ -9,7 +10,7 @@ namespace Walrus.Broker.Clustering;
 /// <summary>
 /// What carries entries: this node's copies of segments, the ways to those of others, the shared cursors, and what keeps copies whole. Only puts them together.
 /// </summary>
-internal sealed class DataPlane : IAsyncDisposable
+internal sealed class DataPlane : IKafkaData, IAsyncDisposable
 {
     private readonly CursorHost _cursorHost;
     private readonly SegmentPeers _peers;

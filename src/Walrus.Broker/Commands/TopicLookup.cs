@@ -13,6 +13,7 @@ namespace Walrus.Broker.Commands;
 /// <param name="time">The clock.</param>
 internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, ValueTask<bool>> catchUp, TimeProvider time)
 {
+    private volatile UuidIndex _uuids = new(ClusterMetadata.Empty);
     private volatile FoundTopics _found = new(ClusterMetadata.Empty.Topics);
 
     /// <summary>The topic as known here now, or null.</summary>
@@ -28,6 +29,19 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         return found.ByName.TryGetValue(name, out TopicMetadata? known) ? known
             : state.FindTopic(name) is { } topic ? found.ByName.GetOrAdd(name, topic)
             : null;
+    }
+
+    /// <summary>The topic with this Kafka topic ID as known here now, or null. One Fetch can name tens of thousands.</summary>
+    public TopicMetadata? Find(Guid uuid)
+    {
+        ClusterMetadata state = view.State;
+        UuidIndex index = _uuids;
+        if (!index.Covers(state))
+        {
+            _uuids = index = new UuidIndex(state);
+        }
+
+        return index.Ids.TryGetValue(uuid, out TopicId id) ? state.FindTopic(id) : null;
     }
 
     /// <summary>Looks for the topic in the whole cluster.</summary>
@@ -99,5 +113,17 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
     private sealed record FoundTopics(ImmutableSortedDictionary<TopicId, TopicMetadata> Of)
     {
         public ConcurrentDictionary<TopicName, TopicMetadata> ByName { get; } = new();
+    }
+
+    /// <summary>Topics get their UUID when they are created, or when the format level is raised.</summary>
+    private sealed class UuidIndex(ClusterMetadata state)
+    {
+        private readonly (TopicId, FormatLevel) _version = (state.NextTopic, state.Level);
+
+        public Dictionary<Guid, TopicId> Ids { get; } = state.Topics.Values
+            .DistinctBy(static topic => topic.Uuid.Value)
+            .ToDictionary(static topic => topic.Uuid.Value, static topic => topic.Id);
+
+        public bool Covers(ClusterMetadata current) => _version == (current.NextTopic, current.Level);
     }
 }

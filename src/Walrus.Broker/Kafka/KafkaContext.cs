@@ -1,6 +1,5 @@
 using Walrus.Cluster;
 using Walrus.Kafka;
-using Walrus.Broker.Clustering;
 using Walrus.Broker.Commands;
 using Walrus.Broker.Kafka.Configs;
 using Walrus.Broker.Kafka.Records;
@@ -14,7 +13,8 @@ namespace Walrus.Broker.Kafka;
 /// <param name="Proposer">Changes what the cluster has agreed on.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Options">What operators have set.</param>
-internal sealed record KafkaContext(IClusterView View, TopicLookup Topics, DataPlane Data, IMetadataProposer Proposer, TimeProvider Time, KafkaOptions Options)
+internal sealed record KafkaContext(
+    IClusterView View, TopicLookup Topics, IKafkaData Data, IMetadataProposer Proposer, TimeProvider Time, KafkaOptions Options)
 {
     /// <summary>Kafka's names for what topics want.</summary>
     public TopicConfigs Configs => new(View.State.Configuration.TopicDefaults, Options.BatchBytesMax);
@@ -45,7 +45,7 @@ internal sealed record KafkaContext(IClusterView View, TopicLookup Topics, DataP
     }
 
     /// <summary>The topic of that id as known here; null when there is none.</summary>
-    public TopicMetadata? FindById(Guid id) => View.State.Topics.Values.FirstOrDefault(topic => topic.Uuid.Value == id);
+    public TopicMetadata? FindById(Guid id) => Topics.Find(id);
 
     /// <summary>Whether clients of the partition should use another node; see <see cref="Reachability.IsCutOffFrom"/>.</summary>
     public bool IsCutOffFrom(PartitionId partition) => View.State.FindPartition(partition) is { } chain && View.IsCutOffFrom(chain);

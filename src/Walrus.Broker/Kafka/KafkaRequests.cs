@@ -18,8 +18,15 @@ internal static class KafkaRequests
     public static KafkaGate Over(ClusterNode node, KafkaOptions options, AccessDoor door, Departure departure, TimeProvider time)
     {
         KafkaContext context = new(node.View, new TopicLookup(node.View, node.CatchUpAsync, time), node.Data, node.Proposer, time, options);
+        AccessUpdater access = new(node.View, node.Proposer, node.CatchUpAsync, time);
+        return new KafkaGate(CreateDispatcher(context, departure), context, door, access);
+    }
+
+    /// <summary>The handlers, without authorization. They also serve the requests that other nodes relay.</summary>
+    public static KafkaDispatcher CreateDispatcher(KafkaContext context, Departure departure)
+    {
         Brokers brokers = new(context);
-        TopicCreation creation = new(context, new TopicPlacer(node.View, time));
+        TopicCreation creation = new(context, new TopicPlacer(context.View, context.Time));
         KafkaDispatcher dispatcher = new(
         [
             new MetadataHandler(context, brokers, creation),
@@ -27,17 +34,17 @@ internal static class KafkaRequests
             new Records.FetchHandler(context),
             new OffsetsHandler(context),
             new DeletionHandler(context),
-            new ProducerIdHandler(new ProducerIds(new MetadataChanges(node.Proposer, time))),
+            new ProducerIdHandler(new ProducerIds(new MetadataChanges(context.Proposer, context.Time))),
             new Topics.TopicsHandler(context, creation),
             new DirectoriesHandler(context),
             new ConfigsHandler(context),
             new CoordinatorHandler(context, brokers, creation),
-            Relaying(new MembersHandler(node.Data.KafkaGroups)),
-            Relaying(new PositionsHandler(context, node.Data.KafkaGroups)),
-            Relaying(new GroupsHandler(node.Data.KafkaGroups)),
+            Relaying(new MembersHandler(context.Data.KafkaGroups)),
+            Relaying(new PositionsHandler(context, context.Data.KafkaGroups)),
+            Relaying(new GroupsHandler(context.Data.KafkaGroups)),
         ], KafkaGate.Keys);
-        node.Data.KafkaRelay.Serve(dispatcher);
-        return new KafkaGate(dispatcher, context, door, new AccessUpdater(node.View, node.Proposer, node.CatchUpAsync, time));
+        context.Data.KafkaRelay.Serve(dispatcher);
+        return dispatcher;
 
         RelayingHandler Relaying(IKafkaHandler here) => new(here, context, departure);
     }

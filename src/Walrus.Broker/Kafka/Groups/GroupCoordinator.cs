@@ -27,6 +27,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
     private readonly SessionTransfer _sessions;
     private Task _stored = Task.CompletedTask;
     private int _inFlight;
+    private bool _awaitsSessions;
     private bool _isBroken;
     private bool _isHandedOn;
     private bool _isOver;
@@ -41,9 +42,9 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         _timer = time.CreateTimer(static state => ((GroupCoordinator)state!).Advance(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         TimeSpan now = Now(time);
         log.Table.Resume(now);
-        bool hasSessions = log.Table.Sessions(now).Any();
+        _awaitsSessions = log.Table.Sessions(now).Any();
         Schedule();
-        _ = hasSessions ? ContinueSessionsAsync(now) : null;
+        _ = _awaitsSessions ? ContinueSessionsAsync(now) : null;
     }
 
     /// <summary>The segment of the group log that it writes.</summary>
@@ -105,7 +106,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
     {
         lock (_gate)
         {
-            if (!_isOver)
+            if (!_isOver && !_awaitsSessions)
             {
                 _sessions.Publish(_segment, [.. _log.Table.Sessions(Now(_time))]);
             }
@@ -168,6 +169,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         {
             if (!_isOver)
             {
+                _awaitsSessions = false;
                 _log.Table.ContinueSessions(sessions, resumedAt);
                 Schedule();
             }

@@ -58,7 +58,8 @@ internal sealed class GroupHost : IAsyncDisposable
         KafkaError[] errors = await Task.WhenAll(groups.Select(group => PartitionOf(_view, group)).Distinct()
             .Select(async partition => partition is { } known ? await ConfirmAsync(known, hurry) : KafkaError.NotCoordinator));
         KafkaError error = errors.FirstOrDefault(static error => error != KafkaError.None);
-        if (error != KafkaError.None && !hurry.IsCancellationRequested && groups is [var only] && Find(only) is { Segment.IsLast: true } own)
+        bool isOutage = error != KafkaError.None && !hurry.IsCancellationRequested;
+        if (isOutage && groups is [var only] && Find(only) is { Segment.IsLast: true } own)
         {
             own.RestartSessions(only); // An outage of the quorum is not the members' fault.
         }
@@ -74,7 +75,7 @@ internal sealed class GroupHost : IAsyncDisposable
     {
         if (_view.State.FindTopic(GroupTopic.Name) is not { } topic)
         {
-            return [];
+            return _view.HasMajority ? [] : null;
         }
 
         PartitionId[] partitions = [.. topic.Partitions.Select((_, number) => topic.PartitionId(number)).Where(IsNotLedElsewhere)];
@@ -131,7 +132,8 @@ internal sealed class GroupHost : IAsyncDisposable
                 return KafkaError.None;
             }
 
-            if (_time.GetElapsedTime(began) >= (isLed ? Limits.EndWaitMax : Limits.SegmentReadPatience))
+            TimeSpan timeout = isLed ? Limits.EndWaitMax : _view.HasMajority ? Limits.SegmentReadPatience : TimeSpan.Zero;
+            if (_time.GetElapsedTime(began) >= timeout)
             {
                 return isLed ? KafkaError.CoordinatorLoading : KafkaError.NotCoordinator;
             }

@@ -21,7 +21,7 @@ internal sealed class PositionsHandler(KafkaContext context, GroupHost groups) :
 
     private async Task<IKafkaAnswer> CommitAsync(OffsetCommitRequest request, CancellationToken hurry)
     {
-        if (!await ResolveAsync(request.Topics.Select(static topic => topic.Topic)))
+        if (!await ResolveAsync(request.Topics, static position => position.Partition))
         {
             return CoordinatorErrors.Reject(request, KafkaError.CoordinatorNotAvailable);
         }
@@ -91,7 +91,7 @@ internal sealed class PositionsHandler(KafkaContext context, GroupHost groups) :
 
     private async Task<IKafkaAnswer> DeleteAsync(OffsetDeleteRequest request, CancellationToken hurry)
     {
-        if (!await ResolveAsync(request.Topics.Select(static topic => topic.Topic)))
+        if (!await ResolveAsync(request.Topics, static partition => partition))
         {
             return CoordinatorErrors.Reject(request, KafkaError.CoordinatorNotAvailable);
         }
@@ -119,19 +119,10 @@ internal sealed class PositionsHandler(KafkaContext context, GroupHost groups) :
             hurry);
     }
 
-    /// <summary>Catches up with the metadata, once, if a topic is unknown here. False if it stays uncertain whether it exists.</summary>
-    private async ValueTask<bool> ResolveAsync(IEnumerable<string> topics)
-    {
-        foreach (string topic in topics)
-        {
-            if (TopicName.TryParse(topic, out TopicName name) && context.Topics.Find(name) is null)
-            {
-                return (await context.Topics.CatchUpAndFindAsync(name)).IsCertain;
-            }
-        }
-
-        return true;
-    }
+    /// <summary>Catches up with the metadata, once, if a partition is unknown here. False if its existence stays uncertain.</summary>
+    private async ValueTask<bool> ResolveAsync<T>(IReadOnlyList<TopicItems<T>> topics, Func<T, int> partitionOf) =>
+        topics.All(topic => Find(topic.Topic) is { } known && topic.Partitions.All(item => partitionOf(item) < known.Partitions.Length))
+        || await context.Topics.TryCatchUpAsync();
 
     private TopicMetadata? Find(string topic) =>
         TopicName.TryParse(topic, out TopicName name) && context.Topics.Find(name) is { IsInternal: false } known ? known : null;

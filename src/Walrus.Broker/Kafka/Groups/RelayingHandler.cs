@@ -52,8 +52,14 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         KafkaError error = await Groups.ConfirmAsync(groups, call.Hurry);
         return error == KafkaError.None ? await here.HandleAsync(call)
             : mayRelay && groups is [var group] && CoordinatorOf(group) is var next && next != Own ? await RelayAsync(next, call)
-            : new KafkaReply(CoordinatorErrors.Reject(call.Fields, error));
+            : Reject(call, error);
     }
+
+    /// <summary>Clients retry OffsetFetch on the same connection, so a cut-off node closes it to make them find the coordinator.</summary>
+    private KafkaReply Reject(KafkaCall call, KafkaError error) => new(CoordinatorErrors.Reject(call.Fields, error))
+    {
+        EndsConnection = call.Fields is OffsetFetchRequest && !context.View.HasMajority,
+    };
 
     private async ValueTask<KafkaReply> RelayAsync(NodeId node, KafkaCall call)
     {

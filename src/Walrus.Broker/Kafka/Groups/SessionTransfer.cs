@@ -19,7 +19,7 @@ internal sealed class SessionTransfer(IClusterView view, INodeCalls calls, Actio
 {
     private static readonly MessageKind Kind = new(4);
 
-    private readonly ConcurrentDictionary<PartitionId, (StandRequest Segment, MemberSession[] Sessions)> _published = new();
+    private readonly ConcurrentDictionary<PartitionId, (StandRequest Source, MemberSession[] Sessions)> _published = new();
 
     public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, Kind, this);
 
@@ -27,40 +27,48 @@ internal sealed class SessionTransfer(IClusterView view, INodeCalls calls, Actio
     public void Publish(OwnedSegment segment, MemberSession[] sessions) =>
         _published[segment.Partition] = (new StandRequest(new SegmentId(segment.Partition, segment.Number), segment.Epoch), sessions);
 
-    /// <summary>The sessions at the end of the segment before <paramref name="next"/>, as far as they are available.</summary>
+    /// <summary>The sessions of the last coordinator before <paramref name="next"/>, as far as they are available.</summary>
     public async Task<MemberSession[]> FetchAsync(OwnedSegment next)
     {
-        if (view.State.FindPartition(next.Partition)?.Find(new SegmentNumber(next.Number.Value - 1)) is not { } previous)
+        // A segment can roll over again before its coordinator has loaded.
+        PartitionMetadata? chain = view.State.FindPartition(next.Partition);
+        for (int number = next.Number.Value - 1; chain?.Find(new SegmentNumber(number)) is { } earlier; number--)
         {
-            return [];
+            StandRequest request = new(new SegmentId(next.Partition, earlier.Number), earlier.Epoch);
+            if ((earlier.Leader.Node == view.Own.Node ? Find(request) : await RequestAsync(earlier.Leader.Node, request)) is { } sessions)
+            {
+                return sessions;
+            }
         }
 
-        StandRequest request = new(new SegmentId(next.Partition, previous.Number), previous.Epoch);
-        if (previous.Leader.Node == view.Own.Node)
-        {
-            return Take(request);
-        }
-
-        using NodeAnswer response = await calls.AskAsync(
-            previous.Leader.Node, ClusterChannels.Groups, Kind, request.Encode(), Limits.EndWaitMax, CancellationToken.None);
-        return response.Fate == NodeAnswerFate.Answered ? Decode(response.Payload) : [];
+        return [];
     }
 
     /// <inheritdoc/>
     public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        MemberSession[] sessions = [];
+        MemberSession[]? sessions = [];
         if (StandRequest.TryDecode(request.Payload.Span) is { } segment)
         {
             refresh(segment.Segment.Partition.Number);
-            sessions = Take(segment);
+            sessions = Find(segment);
         }
 
-        return new ValueTask<PeerReply>(PeerReply.Answer(Encode(sessions)));
+        return new ValueTask<PeerReply>(PeerReply.Answer(sessions is null ? PeerPayload.Empty : Encode(sessions)));
     }
 
-    private MemberSession[] Take(StandRequest request) =>
-        _published.TryRemove(request.Segment.Partition, out var published) && published.Segment == request ? published.Sessions : [];
+    private async Task<MemberSession[]?> RequestAsync(NodeId node, StandRequest request)
+    {
+        using NodeAnswer response =
+            await calls.AskAsync(node, ClusterChannels.Groups, Kind, request.Encode(), Limits.EndWaitMax, CancellationToken.None);
+        return response.Fate != NodeAnswerFate.Answered ? [] : response.Payload.IsEmpty ? null : Decode(response.Payload);
+    }
+
+    /// <summary>Null if no coordinator published sessions for the segment here. Empty after a failover.</summary>
+    private MemberSession[]? Find(StandRequest request) =>
+        !_published.TryGetValue(request.Segment.Partition, out var published) || published.Source.Segment != request.Segment ? null
+        : published.Source == request ? published.Sessions
+        : [];
 
     private static PeerPayload Encode(MemberSession[] sessions)
     {
