@@ -29,16 +29,20 @@ public sealed class StaleOwnerTests
     [Fact]
     public void CursorPosition_AtAStaleOwner_IsUnavailable() => Check(async owner =>
     {
-        CursorTurn turn = new(new CursorQuestion(CursorVerb.Position, new CursorKey(Logs, CursorName.Shared), default), CancellationToken.None);
+        CursorQuestion request = new(CursorVerb.Position, new CursorKey(Logs, CursorName.Shared), default);
+        CursorTurn turn = new(request, CancellationToken.None);
         owner.Take(turn);
         return (await turn.End).Fate;
     });
 
-    private static void Check(Func<CursorOwnership, Task<CursorFate>> send) => FakeCluster.Run(() => FakeCluster.WithCursors(3), async cluster =>
+    private static FakeCluster ThreeNodes() => FakeCluster.WithCursors(3);
+
+    private static void Check(Func<CursorOwnership, Task<CursorFate>> send) => FakeCluster.Run(ThreeNodes, async cluster =>
     {
         FakeNode node = cluster[1];
         bool hasQuorum = true;
-        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)))
+        CursorLog log = new(NullLogger.Instance, new NodeId(1));
+        OwnerContext parts = new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, log)
         {
             IsLed = (_, _) => new ValueTask<bool>(hasQuorum),
         };

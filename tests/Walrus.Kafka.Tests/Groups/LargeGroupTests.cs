@@ -63,6 +63,7 @@ public sealed class LargeGroupTests
     private static GroupStored Stored(string name, int members)
     {
         StoredMember member = new("", null, new GroupClient("", ""), TimeSpan.FromSeconds(10), TimeSpan.Zero, new byte[1 << 20], default);
-        return new GroupStored(name, "consumer", 1, "range", "0", [.. Enumerable.Range(0, members).Select(id => member with { Id = $"{id}" })]);
+        StoredMember[] all = [.. Enumerable.Range(0, members).Select(id => member with { Id = $"{id}" })];
+        return new GroupStored(name, "consumer", 1, "range", "0", all);
     }
 }

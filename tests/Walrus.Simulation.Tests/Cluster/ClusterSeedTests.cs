@@ -24,6 +24,12 @@ public sealed class ClusterSeedTests
             stretches.Add(stretch[0], stretch.Length);
         }
 
+        if (string.IsNullOrEmpty(chosen))
+        {
+            // A seed with Kafka clients runs several times as long.
+            stretches.Add(KafkaPlan.FirstSeed, Math.Clamp(SeedCount / 25, 4, 300));
+        }
+
         return stretches;
     }
 
@@ -59,6 +65,7 @@ public sealed class ClusterSeedTests
     [InlineData(5)]
     [InlineData(23)]
     [InlineData(64)]
+    [InlineData(KafkaPlan.FirstSeed + 3)]
     public async Task Seed_RunAgainInAnotherProcess_BehindOthers_IsTheSame(int seed)
     {
         string alone = await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake));

@@ -66,7 +66,9 @@ internal static class ClusterCampaign
         for (int i = at; i < MistakeList.All.Count; i += stride)
         {
             Mistake mistake = MistakeList.All[i];
-            (int seed, Exception? found) = MistakeList.Seeds(mistake, seedsMax).Select(seed => (seed, ClusterRunner.Run(seed, mistake).Failure)).FirstOrDefault(tried => tried.Failure is not null);
+            (int seed, Exception? found) = MistakeList.Seeds(mistake, seedsMax)
+                .Select(seed => (seed, ClusterRunner.Run(seed, mistake).Failure))
+                .FirstOrDefault(tried => mistake.IsFoundBy(tried.Failure));
             isAnyMissed |= found is null;
             Console.WriteLine(found is not null ? $"{mistake.Name}: seed {seed}, {Line(found.Message)}" : $"{mistake.Name}: NOT FOUND in {seedsMax} seeds");
         }

@@ -27,6 +27,11 @@ internal class Mistake
     /// <summary>Whether a node with a new disk is the member of the metadata group that it was with the lost one.</summary>
     public virtual bool KeepsMembership => false;
 
+    /// <summary>Where the search for it begins.</summary>
+    public virtual int FirstSeed => 1;
+
+    public virtual bool IsFoundBy(Exception? failure) => failure is not null;
+
     public virtual IFileSystem Files(IFileSystem right) => right;
 
     public virtual IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => right;

@@ -45,6 +45,16 @@ internal static class MistakeList
         new TrimsOneMoreThanItMust(),
         new DeletesMoreThanWasAgreed(),
         new PassesTheGoneForTheEnd(),
+        new ServesOffsetsUnconfirmed(),
+        new RestartsSessionsAtRollover(),
+        new NamesItselfLeader(),
+        new NamesItselfCoordinator(),
+        new GuessesHighWatermark(),
+        new RedirectsOffsetFetch(),
+        new ReturnsUnexpectedFetchError(),
+        new IgnoresAcksAll(),
+        new IgnoresSequenceNumbers(),
+        new ReversesBatches(),
     ];
 
     /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>
@@ -65,7 +75,9 @@ internal static class MistakeList
 
     /// <summary>The seeds to try, the best first.</summary>
     public static IEnumerable<int> Seeds(Mistake mistake, int seedsMax) =>
-        FoundBy.TryGetValue(mistake.Name, out int seed) ? Enumerable.Range(1, seedsMax).Prepend(seed) : Enumerable.Range(1, seedsMax);
+        FoundBy.TryGetValue(mistake.Name, out int seed)
+            ? Enumerable.Range(mistake.FirstSeed, seedsMax).Prepend(seed)
+            : Enumerable.Range(mistake.FirstSeed, seedsMax);
 
     public static Mistake Find(string name) => name == nameof(Mistake) ? Mistake.None : All.Single(mistake => mistake.Name == name);
 }

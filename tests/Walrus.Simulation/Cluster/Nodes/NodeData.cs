@@ -59,7 +59,11 @@ internal sealed class NodeData
             Contents = new SegmentContents(view, others, time),
             EntriesMaxHere = setting.World.Plan.SegmentEntries,
         };
+        Kafka = setting.World.Plan.Kafka == KafkaScenario.None ? null : new NodeKafka(node, this, _peers, _calls, mistake as KafkaMistake);
     }
+
+    /// <summary>Null in a world without Kafka clients.</summary>
+    public NodeKafka? Kafka { get; }
 
     public SegmentHost Segments { get; }
 
@@ -80,6 +84,8 @@ internal sealed class NodeData
         _failover.RegisterWith(services);
         Cursors.RegisterWith(services);
         Groups.RegisterWith(services);
+        Kafka?.KafkaRelay.RegisterWith(services);
+        Kafka?.KafkaGroups.RegisterWith(services);
     }
 
     public async Task StartAsync(PeerNetwork network)
@@ -88,6 +94,7 @@ internal sealed class NodeData
         _calls.Join(network);
         await Segments.StartAsync(network, CancellationToken.None);
         _peers.Join(network);
+        Kafka?.KafkaRelay.Join(network);
     }
 
     public void Reconcile(ClusterMetadata state)
@@ -95,10 +102,13 @@ internal sealed class NodeData
         ClusterMetadata believed = _setting.Mistake.Believed(state, _setting);
         Segments.Reconcile(believed);
         _cursorHost.Reconcile(believed);
+        Kafka?.KafkaGroups.Reconcile(believed);
         _producers.Reconcile(believed);
         _failover.Trigger();
         _rollover.Reconcile(believed);
     }
+
+    public Task HandOverAsync(PartitionId partition) => _rollover.HandOverAsync(CancellationToken.None, partition);
 
     public void Trigger()
     {

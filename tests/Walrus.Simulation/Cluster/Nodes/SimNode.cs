@@ -126,6 +126,10 @@ internal sealed class SimNode
         return answered.Task.IsCompletedSuccessfully && !Gone.Task.IsCompleted ? answered.Task.Result : null;
     }
 
+    /// <summary>Applies all committed metadata. False without a metadata leader.</summary>
+    public async ValueTask<bool> CatchUpAsync(CancellationToken cancellationToken) =>
+        (await _raft.ReadIndexAsync(cancellationToken)).End == RaftEnd.Done;
+
     /// <summary>The life ends here, wherever it is.</summary>
     public void End()
     {

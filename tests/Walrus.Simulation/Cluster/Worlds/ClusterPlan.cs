@@ -53,6 +53,9 @@ internal sealed record ClusterPlan
     /// <summary>What there is to disks in it, and what topics keep.</summary>
     public required DiskPlan Disks { get; init; }
 
+    /// <summary>Whether Kafka clients run in place of the native ones, and what happens to them.</summary>
+    public KafkaScenario Kafka { get; init; }
+
     /// <summary>The plan of a seed.</summary>
     public static ClusterPlan Of(int seed)
     {
@@ -73,11 +76,12 @@ internal sealed record ClusterPlan
                 random.Below(int.MaxValue)));
         }
 
-        DiskPlan disks = DiskPlan.Of(seed, nodes, lasts);
-        List<Fault> changes = disks.AreDisksStruck ? [] : MemberPlan.Draw(seed, nodes, lasts); // Lost disks let nodes in again in a way of their own.
+        bool isKafka = KafkaPlan.Includes(seed);
+        DiskPlan disks = isKafka ? DiskPlan.None with { NodeCount = nodes } : DiskPlan.Of(seed, nodes, lasts);
+        List<Fault> changes = isKafka || disks.AreDisksStruck ? [] : MemberPlan.Draw(seed, nodes, lasts); // Lost disks let nodes in again in a way of their own.
         List<Fault> witnesses = WitnessPlan.Draw(seed, lasts);
-        bool isAnyAlone = !disks.AreDisksStruck && changes.Count == 0 && witnesses.Count == 0 && new SimRandom((ulong)seed * 0xA24BAED4963EE407).Chance(AlonePerMille);
-        return new ClusterPlan
+        bool isAnyAlone = !isKafka && !disks.AreDisksStruck && changes.Count == 0 && witnesses.Count == 0 && new SimRandom((ulong)seed * 0xA24BAED4963EE407).Chance(AlonePerMille);
+        ClusterPlan plan = new()
         {
             Seed = seed,
             Level = LevelPlan.Of(seed),
@@ -92,6 +96,7 @@ internal sealed record ClusterPlan
             HasMemberChanges = changes.Count > 0,
             Faults = [.. faults.Concat(disks.Faults).Concat(changes).Concat(witnesses).Concat(LevelPlan.Draw(seed, lasts)).OrderBy(fault => fault.At).Select((fault, i) => fault with { Number = i + 1 })],
         };
+        return isKafka ? KafkaPlan.From(plan) : plan;
     }
 
     /// <param name="name">Its name.</param>

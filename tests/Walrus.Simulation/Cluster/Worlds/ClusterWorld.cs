@@ -14,7 +14,6 @@ internal sealed class ClusterWorld : IDisposable
 
     private readonly Dictionary<int, SimNode> _up = [];
     private readonly Dictionary<int, Machine> _machines = [];
-    private readonly Mistake _mistake;
     private readonly SimScheduler _scheduler;
     private readonly StoreReplacement _replacement;
     private readonly Supervisor _supervisor;
@@ -25,7 +24,7 @@ internal sealed class ClusterWorld : IDisposable
     public ClusterWorld(ClusterPlan plan, Mistake mistake, bool isTraced)
     {
         Plan = plan;
-        _mistake = mistake;
+        Mistake = mistake;
         Loop = new SimLoop(new SimRandom((ulong)plan.Seed), StepsMax);
         Trace = isTraced ? new ClusterTrace(Loop) : null;
         _scheduler = NewScheduler();
@@ -40,6 +39,8 @@ internal sealed class ClusterWorld : IDisposable
     }
 
     public ClusterPlan Plan { get; }
+
+    public Mistake Mistake { get; }
 
     public SimLoop Loop { get; }
 
@@ -140,15 +141,15 @@ internal sealed class ClusterWorld : IDisposable
 
     private async Task BeginLifeAsync(int number, Machine machine)
     {
-        machine.Life = _mistake.RestartsInOldLife && machine.Life > 0 ? machine.Life : machine.Life + 1;
+        machine.Life = Mistake.RestartsInOldLife && machine.Life > 0 ? machine.Life : machine.Life + 1;
         StoreIdentity identity = new(new Guid(Plan.Seed, (short)number, (short)(1 + machine.DisksLost), 1, 1, 1, 1, 1, 1, 1, 1), new FrameSalt((uint)(Plan.Seed * 31) + (uint)number));
         NodeLife life = new(new NodeId(number), new Incarnation(machine.Life));
         await _replacement.AdmitAsync(machine, NodeEntrance.Registration(life, identity.Id) with { ReplacesStore = true });
         Network.Reset(number);
         SimScheduler scheduler = NewScheduler();
-        NodeSetting setting = new(this, life, machine.Disk, _mistake)
+        NodeSetting setting = new(this, life, machine.Disk, Mistake)
         {
-            Files = _mistake.Files(machine.Mount()),
+            Files = Mistake.Files(machine.Mount()),
             Identity = identity,
             StoreNumber = machine.StoreNumber ?? 0,
             JournalFileBytes = Plan.Disks.JournalFileBytes,
@@ -251,11 +252,17 @@ internal sealed class ClusterWorld : IDisposable
         }
 
         await UntilAsync(() => Plan.Topics.All(topic => _up.Values.All(node => node.HasEntered && node.View.State.FindTopic(topic.Name) is not null)), "the cluster to begin", TimeSpan.FromSeconds(30));
-        Partitions = [.. Plan.Topics.Where(topic => topic.Name != CursorTopic.Name).Select(topic => Oracle.Metadata.Newest.FindTopic(topic.Name)!.PartitionId(0))];
+        Partitions = [.. Plan.Topics.Where(topic => !topic.Name.IsReserved).Select(topic => Oracle.Metadata.Newest.FindTopic(topic.Name)!.PartitionId(0))];
         ClusterClients clients = new(this);
         GroupClients? groups = Plan.HasGroups ? new GroupClients(this) : null;
         FaultPerformer faults = new(this, new DiskFaults(this, _machines, _casualties), _scheduler);
-        clients.Start();
+        KafkaWorkload? kafka = Plan.Kafka == KafkaScenario.None ? null : new KafkaWorkload(this);
+        if (kafka is null)
+        {
+            clients.Start();
+        }
+
+        kafka?.Start();
         groups?.Start();
         faults.Start();
         _ = WatchAsync();
@@ -264,6 +271,7 @@ internal sealed class ClusterWorld : IDisposable
         await HealAsync();
         await clients.StopAsync();
         await (groups?.StopAsync() ?? Task.CompletedTask);
+        await (kafka?.StopAsync() ?? Task.CompletedTask);
         await faults.ChangesEnded;
         await new ClusterEnding(this, clients, groups).DemandAsync();
     }

@@ -1,0 +1,43 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Broker.Commands;
+using Walrus.Broker.Kafka;
+using Walrus.Broker.Kafka.Groups;
+using Walrus.Cluster;
+
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>The broker's Kafka handlers and group coordinators on a simulated node.</summary>
+internal sealed class NodeKafka : IKafkaData
+{
+    private static readonly TimeSpan FirstRebalanceDelay = TimeSpan.FromMilliseconds(100);
+
+    public NodeKafka(SimNode node, NodeData data, SegmentPeers peers, INodeCalls calls, KafkaMistake? mistake)
+    {
+        (Segments, Router) = (data.Segments, data.Router);
+        Reader = new PartitionReader(node.View, peers, Segments, peers.Log, node.Clock);
+        Ends = new CommittedEnds(node.View, peers, node.Clock);
+        KafkaRelay = new GroupRelay(node.Clock);
+        KafkaGroups = new GroupHost(
+            new CoordinationParts(node.View, Segments, Reader, node.Proposer, node.Clock, node.Logs.CreateLogger<GroupHost>()),
+            mistake?.SessionCalls ?? calls,
+            mistake?.Leadership ?? Ends.IsLedAsync,
+            FirstRebalanceDelay);
+        TopicLookup topics = new(node.View, node.CatchUpAsync, node.Clock);
+        KafkaContext context = new(node.View, topics, this, node.Proposer, node.Clock, new KafkaOptions { CreatesTopics = false });
+        Dispatcher = KafkaRequests.CreateDispatcher(context, new Departure(node.View, () => Task.CompletedTask, node.Clock));
+    }
+
+    public KafkaDispatcher Dispatcher { get; }
+
+    public SegmentHost Segments { get; }
+
+    public PartitionRouter Router { get; }
+
+    public PartitionReader Reader { get; }
+
+    public CommittedEnds Ends { get; }
+
+    public GroupHost KafkaGroups { get; }
+
+    public GroupRelay KafkaRelay { get; }
+}
