@@ -71,6 +71,9 @@ internal static class MistakeList
         [nameof(LeavesDamageAlone)] = 114,
         [nameof(TakesDamageForTheEnd)] = 114,
         [nameof(TrimsOneMoreThanItMust)] = 134,
+        [nameof(ServesOffsetsUnconfirmed)] = KafkaPlan.FirstSeed + 4,
+        [nameof(NamesItselfCoordinator)] = KafkaPlan.FirstSeed + 4,
+        [nameof(RestartsSessionsAtRollover)] = KafkaPlan.FirstSeed + 1,
     };
 
     /// <summary>The seeds to try, the best first.</summary>
