@@ -44,7 +44,8 @@ internal sealed class KafkaMember(KafkaClient client, string group, TimeSpan ses
         }
     }
 
-    public async Task<KafkaError> HeartbeatAsync() => (await SendAsync(ApiKey.Heartbeat, 3, new() { ["generation"] = _generation })).Error();
+    public async Task<KafkaError> HeartbeatAsync() =>
+        (await SendAsync(ApiKey.Heartbeat, 3, new() { ["generation"] = _generation })).Error();
 
     /// <summary>Commits an offset. The metadata identifies the commit for the oracle.</summary>
     public Task CommitAsync(string topic, long offset, string metadata) => SendAsync(ApiKey.OffsetCommit, 8, new JsonObject
