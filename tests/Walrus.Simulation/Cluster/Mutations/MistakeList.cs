@@ -61,7 +61,7 @@ internal static class MistakeList
     private static readonly Dictionary<string, int> FoundBy = new(StringComparer.Ordinal)
     {
         [nameof(AcknowledgesBeforeItFlushes)] = 18,
-        [nameof(ForgetsACommand)] = 16,
+        [nameof(AcknowledgesAllBefore)] = 36,
         [nameof(GoesOnWhenRemoved)] = 16,
         [nameof(RemovesWhatIsInUse)] = 16,
         [nameof(MovesOneCopyTooMany)] = 16,
@@ -73,6 +73,7 @@ internal static class MistakeList
         [nameof(TrimsOneMoreThanItMust)] = 134,
         [nameof(ServesOffsetsUnconfirmed)] = KafkaPlan.FirstSeed + 4,
         [nameof(NamesItselfCoordinator)] = KafkaPlan.FirstSeed + 4,
+        [nameof(GuessesHighWatermark)] = KafkaPlan.FirstSeed + 4,
         [nameof(RestartsSessionsAtRollover)] = KafkaPlan.FirstSeed + 1,
     };
 
