@@ -25,7 +25,7 @@ internal sealed class KafkaTarget : IDurableTarget
 
     public KafkaTarget(ClientConfig config, Guid log, KafkaPatience patience, TimeProvider time)
     {
-        _config = config;
+        _config = Copy(config);
         _log = log;
         _patience = patience;
         _time = time;
@@ -121,6 +121,28 @@ internal sealed class KafkaTarget : IDurableTarget
         await Task.Run(() => life?.End()).ConfigureAwait(false);
     }
 
+    /// <summary>Confluent.Kafka's copy constructors share the original's dictionary.</summary>
+    private static ClientConfig Copy(ClientConfig config) => new(config.ToDictionary(StringComparer.Ordinal));
+
+    /// <summary>
+    /// Confluent.Kafka requires a group id, and librdkafka looks up that group's coordinator. This consumer neither joins nor commits, so
+    /// it needs no grant on the group.
+    /// </summary>
+    private static ConsumeResult<Ignore, Ignore> Consume(IConsumer<Ignore, Ignore> consumer, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return consumer.Consume(cancellationToken);
+            }
+            catch (ConsumeException denied) when (denied.Error.Code == ErrorCode.GroupAuthorizationFailed)
+            {
+                // The assigned partition is fetched regardless.
+            }
+        }
+    }
+
     private static Message<byte[]?, byte[]?> ToMessage(EntryData entry)
     {
         Headers headers = [];
@@ -159,7 +181,7 @@ internal sealed class KafkaTarget : IDurableTarget
     /// <summary>Reads what this log has stored in a partition since its state was noted.</summary>
     private LaneState Look(LanePlace place, LaneState last, CancellationToken cancellationToken)
     {
-        ConsumerConfig config = new(new ClientConfig(_config)) { GroupId = "walrus-durable", EnableAutoCommit = false, EnablePartitionEof = true, AutoOffsetReset = AutoOffsetReset.Earliest };
+        ConsumerConfig config = new(Copy(_config)) { GroupId = "walrus-durable", EnableAutoCommit = false, EnablePartitionEof = true, AutoOffsetReset = AutoOffsetReset.Earliest };
         TopicPartition partition = new(place.Topic.Value, place.Partition);
         try
         {
@@ -172,7 +194,7 @@ internal sealed class KafkaTarget : IDurableTarget
 
             consumer.Assign(new TopicPartitionOffset(partition, Math.Max(last.From, ends.Low.Value)));
             (long next, long from) = (last.Next, last.From);
-            while (consumer.Consume(cancellationToken) is { IsPartitionEOF: false } result)
+            while (Consume(consumer, cancellationToken) is { IsPartitionEOF: false } result)
             {
                 from = result.Offset.Value + 1;
                 string? header = result.Message.Headers.TryGetLastBytes(DurableProducer.EntryHeader, out byte[] bytes) ? Encoding.ASCII.GetString(bytes) : null;
@@ -196,7 +218,7 @@ internal sealed class KafkaTarget : IDurableTarget
     {
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public ProducerLife(ClientConfig config, Action<Error> report) => Producer = new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig(new ClientConfig(config))
+        public ProducerLife(ClientConfig config, Action<Error> report) => Producer = new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig(Copy(config))
         {
             EnableIdempotence = true,
             EnableGaplessGuarantee = true,
