@@ -6,7 +6,8 @@ namespace Walrus.Broker;
 /// <summary>How a broker in this process runs.</summary>
 public sealed record WalrusBrokerOptions
 {
-    private const long SmallJournalFileBytes = 16 * 1024 * 1024;
+    /// <summary>The smallest journal file that holds the largest batch: a record may fill half of a file.</summary>
+    private const long SmallJournalFileBytes = 2L * (Limits.BatchBytesMax + 4096);
 
     /// <summary>Where its data is, and stays. Null gives it a folder of its own that is deleted with it.</summary>
     public string? DataDirectory { get; init; }

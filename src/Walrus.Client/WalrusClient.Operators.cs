@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
@@ -66,6 +67,20 @@ public sealed partial class WalrusClient
     /// <exception cref="WalrusException">See the type's remarks.</exception>
     public Task SetDefaultsAsync(SettingsPatch change, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsChange(RequestKind.SetDefaults, default, Checked(change)), cancellationToken).AsTask().AsTask();
+
+    /// <summary>Lists the topics whose retention <see cref="SetDefaultsAsync"/> would shorten. Changes nothing.</summary>
+    /// <exception cref="ServerErrorException">The broker is too old to know this request.</exception>
+    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    public async Task<IReadOnlyList<string>> PreviewDefaultsAsync(SettingsPatch change, CancellationToken cancellationToken = default)
+    {
+        SingleRequest request = _pipeline.Rent().AsChange(RequestKind.SetDefaults, default, Checked(change) with { IsDryRun = true });
+        ReadOnlyMemory<byte>? names = await Submit(request, cancellationToken).AsEntryTask().ConfigureAwait(false);
+        return Encoding.UTF8.GetString(names.GetValueOrDefault().Span).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    }
+
+    /// <summary>Deletes the records before index <paramref name="index"/> of a segment.</summary>
+    internal Task TrimAsync(TopicName topic, int partition, int segment, long index, CancellationToken cancellationToken) =>
+        Submit(_pipeline.Rent().AsTrim(topic, new SegmentNumber(segment), partition, index), cancellationToken).AsTask().AsTask();
 
     /// <summary>
     /// Removes a node from the cluster once it holds nothing: the first call begins to drain it, each call says how far that is, and the one that finds it

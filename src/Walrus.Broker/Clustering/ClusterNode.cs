@@ -78,6 +78,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
 
     public PeerPortWarning PeerPortWarning { get; }
 
+    public ILoggerFactory Logging => _parts.Logging;
+
     public Advertisement Advertised => _parts.Advertised;
 
     /// <summary>This node's part in the metadata group.</summary>

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Walrus.Cluster;
 using Walrus.Broker.Access;
 using Walrus.Broker.Clustering;
@@ -34,7 +35,7 @@ internal static class CommandSet
             new TrimHandler(topics, node.Data.Ends, changes),
             new ConfigureHandler(topics, node.View, changes),
             new DefaultsHandler(node.View),
-            new SetDefaultsHandler(node.View, changes),
+            new SetDefaultsHandler(node.View, changes, node.Logging.CreateLogger<SetDefaultsHandler>()),
             new RemoveHandler(node.View, asked => GroupMembers.HasVote(node.Group.Status.Members, asked), changes),
             new DrainHandler(RequestKind.Drain, changes),
             new DrainHandler(RequestKind.Undrain, changes),

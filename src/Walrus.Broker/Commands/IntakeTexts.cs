@@ -18,8 +18,8 @@ internal static class IntakeTexts
     public static IntakeRules RulesOf(TopicConfiguration topic, DateTimeOffset now) => new()
     {
         Newest = new EntryTimestamp(long.CreateSaturating((Int128)now.ToUnixTimeMilliseconds() + AheadMilliseconds(topic))),
-        NeedsKeys = topic.Kept.KeepsEverything,
-        AppendTime = topic.Kept.Find(TopicConfig.TimestampType) == TopicConfigs.AppendTime ? EntryTimestamp.From(now) : null,
+        NeedsKeys = topic.Kept.IsCompacted,
+        AppendTime = topic.Kept.Find(TopicConfig.TimestampType) == TopicConfig.AppendTime ? EntryTimestamp.From(now) : null,
     };
 
     /// <summary>Why a batch is refused, for people.</summary>
@@ -28,7 +28,7 @@ internal static class IntakeTexts
         IntakeFault.NoBatch => "the records are not just one batch of version 2",
         IntakeFault.Checksum => "the batch does not match its checksum",
         IntakeFault.TooLarge => "the batch has more in it than a batch may have",
-        IntakeFault.Marks => "the batch has marks that only brokers set, or a producer without epoch or number",
+        IntakeFault.Marks => "the batch is a transactional or control batch, which is not supported, or its producer has no epoch or sequence",
         IntakeFault.Time => $"a record's time is further ahead of this broker's clock than the topic allows ({AheadMax}, 1 hour unless set)",
         IntakeFault.Key => "a record has no key, and the topic keeps the newest of each key",
         IntakeFault.Compression => "the batch is compressed in a way that cannot be read",

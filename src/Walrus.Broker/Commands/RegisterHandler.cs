@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Cluster;
+using Walrus.Kafka;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Commands;
@@ -20,6 +21,11 @@ internal sealed class RegisterHandler(TopicLookup topics, MetadataChanges change
         if (topics.Find(name) is not null && (await topics.CatchUpAndFindAsync(name)).Topic is not null)
         {
             return Reply.Ok;
+        }
+
+        if (KafkaNames.IsReserved(name.Value))
+        {
+            return Reply.Error($"{ErrorTexts.InvalidTopicName}: {KafkaNames.ReservedReason(name.Value)}");
         }
 
         if (await placer.BeginAsync(partitions) is not { } places)

@@ -1,5 +1,7 @@
 using Walrus.Broker.Commands;
 using Walrus.Broker.Metrics;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Connections;
@@ -7,7 +9,7 @@ namespace Walrus.Broker.Connections;
 /// <summary>What all connections of a node share.</summary>
 /// <param name="Commands">The commands.</param>
 /// <param name="Window">How much each may have in flight.</param>
-/// <param name="FrameBytesMax">The longest frame body.</param>
+/// <param name="FrameBytesMax">The longest frame body, unless a topic allows more.</param>
 /// <param name="Probe">Counts.</param>
 /// <param name="Time">Measures.</param>
 /// <param name="AppendRoom">Completes when the engine takes an append without blocking its caller.</param>
@@ -15,6 +17,8 @@ internal sealed record ConnectionServices(
     GuardedCommands Commands, WindowLimits Window, int FrameBytesMax, ConnectionProbe Probe, TimeProvider Time, Func<ValueTask> AppendRoom)
 {
     private const int NamePlaces = 16_384;
+
+    public MessageSizeLimits MessageSizes { get; init; } = new(static () => ClusterMetadata.Empty, FrameBytesMax);
 
     /// <summary>The topic names in requests. One cache for all holds those of a client that writes to thousands of topics.</summary>
     public TopicNameCache Names { get; } = new(NamePlaces);

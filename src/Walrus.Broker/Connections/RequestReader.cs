@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Walrus.Broker.Access;
 using Walrus.Broker.Commands;
@@ -12,7 +13,7 @@ namespace Walrus.Broker.Connections;
 /// </summary>
 internal sealed class RequestReader(PipeReader input, RequestWindow window, ConnectionServices services, ClientSession session, Action? onHalfFrame, CancellationToken left) : IFrameIdleTarget
 {
-    private readonly FrameReader _frames = new(services.FrameBytesMax);
+    private readonly FrameReader _frames = new(Limits.DroppedFrameBytesMax);
     private long _midFrameSince = IFrameIdleTarget.NotInFrame;
     private long _bytesKept;
     private volatile bool _isStopping;
@@ -23,8 +24,6 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
     public bool IsIdleExpired => _isIdleExpired;
 
     public long MidFrameSince => Volatile.Read(ref _midFrameSince);
-
-    private int FrameBytesMax => services.Commands.RequestBytesMax(session, services.FrameBytesMax);
 
     /// <summary>Reads until the peer closes, the stream cannot be followed any more, or <see cref="Stop"/>. Completes the window in any case.</summary>
     public async Task RunAsync()
@@ -88,7 +87,7 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
     {
         bool goesOn = true;
         FrameReadStatus status;
-        while ((status = _frames.TryRead(ref buffer, FrameBytesMax, out ReadOnlySequence<byte> body)) != FrameReadStatus.NeedMore && goesOn)
+        while ((status = _frames.TryRead(ref buffer, LimitOfNextFrame(buffer), out ReadOnlySequence<byte> body)) != FrameReadStatus.NeedMore && goesOn)
         {
             goesOn = status != FrameReadStatus.Fatal;
             Request request = Parse(status, body);
@@ -130,18 +129,34 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
         return room;
     }
 
+    private int LimitOfNextFrame(in ReadOnlySequence<byte> buffer)
+    {
+        // After a rejected frame the buffer starts with bytes that are still to be dropped, not with a length.
+        bool isSmall = _frames.RefusedLength == 0
+            && BinaryPrimitives.TryReadUInt32LittleEndian(buffer.FirstSpan, out uint length) && length <= services.FrameBytesMax;
+        return services.Commands.RequestBytesMax(session, isSmall || buffer.IsEmpty ? services.FrameBytesMax : services.MessageSizes.OfAnyTopic());
+    }
+
     private Request Parse(FrameReadStatus status, in ReadOnlySequence<byte> body)
     {
         if (status == FrameReadStatus.Frame)
         {
-            return RequestParser.Parse(body, services.Names);
+            Request request = RequestParser.Parse(body, services.Names);
+            return body.Length <= services.FrameBytesMax ? request : CheckLargeRequest(request, (uint)body.Length);
         }
 
         services.Probe.InvalidFrame();
         string error = _frames.RefusedLength == 0 ? ErrorTexts.InvalidFrameLength
-            : _frames.RefusedLength <= services.FrameBytesMax ? AccessErrors.LogIn // Only the pre-login limit was exceeded.
+            : _frames.RefusedLength <= services.MessageSizes.OfAnyTopic() ? AccessErrors.LogIn // Only the pre-login limit was exceeded.
             : ErrorTexts.FrameTooLong(_frames.RefusedLength, services.FrameBytesMax);
         return new Request { Kind = RequestKind.Invalid, Error = error };
+    }
+
+    private Request CheckLargeRequest(in Request request, uint length)
+    {
+        bool isAppend = request.Kind is RequestKind.Put or RequestKind.Produce or RequestKind.Append;
+        int limit = isAppend ? services.MessageSizes.Of(request.Topic) : services.FrameBytesMax;
+        return length <= limit ? request : new Request { Kind = RequestKind.Invalid, Error = ErrorTexts.FrameTooLong(length, limit) };
     }
 
     /// <summary>Completes a login step before the next frame is read, because it decides that frame's size limit.</summary>

@@ -71,7 +71,10 @@ internal static class NodeServices
             options.FrameBytesMax,
             provider.GetRequiredService<ConnectionProbe>(),
             provider.GetRequiredService<TimeProvider>(),
-            () => node.Data.Router.Room.WaitAsync(CancellationToken.None));
+            () => node.Data.Router.Room.WaitAsync(CancellationToken.None))
+        {
+            MessageSizes = new Services.MessageSizeLimits(() => node.View.State, options.FrameBytesMax),
+        };
     }
 
     private static KafkaConnectionServices ForKafka(IServiceProvider provider)

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Settings;
+using Walrus.Cli.Topics;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
@@ -16,9 +17,12 @@ internal static class ClusterCommand
         var status = new Command("status", "Show the cluster: its leader, its nodes and what they hold");
         runner.BindConnected(status, (session, _, cancellationToken) => StatusAsync(session, cancellationToken));
         var settings = Arguments.Settings(ArgumentArity.ZeroOrMore);
-        var defaults = new Command("defaults", "Show or change what topics follow that have no settings of their own") { settings };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only list the topics whose retention the change would shorten" };
+        var defaults = new Command("defaults", "Show or change what topics follow that have no settings of their own") { settings, dryRun };
         runner.BindConnected(defaults, (session, result, cancellationToken) =>
-            DefaultsAsync(session, Arguments.PatchOf(result.GetValue(settings)), cancellationToken));
+            Arguments.PatchOf(result.GetValue(settings)) is var change && change is not null && result.GetValue(dryRun)
+                ? PreviewAsync(session, change, cancellationToken)
+                : DefaultsAsync(session, change, cancellationToken));
         var target = new Argument<long?>("LEVEL") { Description = "The level to raise the cluster to; without it, what is in force", Arity = ArgumentArity.ZeroOrOne };
         target.Validators.Add(result =>
         {
@@ -60,7 +64,7 @@ internal static class ClusterCommand
     {
         if (change is not null)
         {
-            await session.Client.SetDefaultsAsync(change, cancellationToken);
+            await DefaultsChange.ApplyAsync(session.Client, change, session.Note, cancellationToken);
             session.Results.ClusterDone();
         }
         else if (session.Settings.Format == OutputFormat.Json)
@@ -70,6 +74,26 @@ internal static class ClusterCommand
         else
         {
             session.Output.Write(SettingsTable.Of(await session.Client.DefaultsAsync(cancellationToken), session.OutputText));
+        }
+
+        return ExitCode.Done;
+    }
+
+    private static async Task<ExitCode> PreviewAsync(CommandSession session, SettingsPatch change, CancellationToken cancellationToken)
+    {
+        List<string> topics = [.. await session.Client.PreviewDefaultsAsync(change, cancellationToken)];
+        if (session.Settings.Format == OutputFormat.Json)
+        {
+            new JsonResults(session.Output).WriteObject(json =>
+            {
+                json.WriteStartArray("shortened"u8);
+                topics.ForEach(json.WriteStringValue);
+                json.WriteEndArray();
+            });
+        }
+        else
+        {
+            topics.ForEach(topic => session.Output.WriteLine(topic));
         }
 
         return ExitCode.Done;

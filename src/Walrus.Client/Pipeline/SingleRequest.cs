@@ -91,8 +91,9 @@ internal sealed class SingleRequest :
         return As(RequestKind.Fetch, topic);
     }
 
-    public SingleRequest AsTrim(TopicName topic, SegmentNumber first, int partition)
+    public SingleRequest AsTrim(TopicName topic, SegmentNumber first, int partition, long index = 0)
     {
+        _index = index;
         _segmentOrPartitions = first.Value;
         _partition = partition;
         return As(RequestKind.Trim, topic);
@@ -265,7 +266,7 @@ internal sealed class SingleRequest :
                 RequestWriter.WriteDelete(output, Topic);
                 break;
             case RequestKind.Trim:
-                RequestWriter.WriteTrim(output, Topic, new SegmentNumber(_segmentOrPartitions), _partition);
+                RequestWriter.WriteTrim(output, Topic, new SegmentNumber(_segmentOrPartitions), _partition, _index);
                 break;
             case RequestKind.Configure:
                 RequestWriter.WriteConfigure(output, Topic, _payload.Span);

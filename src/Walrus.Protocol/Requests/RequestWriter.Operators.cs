@@ -17,15 +17,26 @@ public static partial class RequestWriter
     public static void WriteDelete(IBufferWriter<byte> output, TopicName topic) => Write(output, CommandWords.Delete, topic, []);
 
     /// <summary><c>TRIM topic segment</c>, and the partition only when it is not 0.</summary>
-    public static void WriteTrim(IBufferWriter<byte> output, TopicName topic, SegmentNumber segment, int partition)
+    public static void WriteTrim(IBufferWriter<byte> output, TopicName topic, SegmentNumber segment, int partition) =>
+        WriteTrim(output, topic, segment, partition, index: 0);
+
+    /// <summary><c>TRIM topic segment partition index</c>. Trailing zeros are omitted.</summary>
+    public static void WriteTrim(IBufferWriter<byte> output, TopicName topic, SegmentNumber segment, int partition, long index)
     {
+        ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
-        Span<byte> numbers = stackalloc byte[(2 * NumberBytesMax) + 1];
+        Span<byte> numbers = stackalloc byte[(3 * NumberBytesMax) + 2];
         int length = Format(segment.Value, numbers).Length;
-        if (partition != 0)
+        if (partition != 0 || index != 0)
         {
             numbers[length++] = (byte)' ';
             length += Format(partition, numbers[length..]).Length;
+        }
+
+        if (index != 0)
+        {
+            numbers[length++] = (byte)' ';
+            length += Format(index, numbers[length..]).Length;
         }
 
         Write(output, CommandWords.Trim, topic, numbers[..length]);

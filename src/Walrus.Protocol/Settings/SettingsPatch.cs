@@ -21,8 +21,11 @@ public sealed record SettingsPatch
     /// <summary>Up to <see cref="Limits.MetadataNumberMax"/>; 0 keeps any number of bytes.</summary>
     public SettingChange<long> RetentionBytes { get; init; }
 
+    /// <summary>Validates the change without applying it.</summary>
+    public bool IsDryRun { get; init; }
+
     /// <summary>True when nothing is given.</summary>
-    public bool IsEmpty => this == new SettingsPatch();
+    public bool IsEmpty => this == new SettingsPatch { IsDryRun = IsDryRun };
 
     /// <summary>A message that says which value is out of range; null when none is.</summary>
     public string? Problem =>

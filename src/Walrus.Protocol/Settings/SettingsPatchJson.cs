@@ -11,6 +11,7 @@ namespace Walrus.Protocol;
 public static class SettingsPatchJson
 {
     private const string NoObject = "not a JSON object of settings";
+    private const string DryRun = "dry_run";
 
     /// <summary>The JSON of <paramref name="patch"/>.</summary>
     public static byte[] Write(SettingsPatch patch)
@@ -30,6 +31,11 @@ public static class SettingsPatchJson
             WriteNumber(json, SettingNames.SegmentBytes, patch.SegmentBytes.IsGiven, patch.SegmentBytes.Value);
             WriteNumber(json, SettingNames.RetentionAge, patch.RetentionAge.IsGiven, (long?)patch.RetentionAge.Value?.TotalMilliseconds);
             WriteNumber(json, SettingNames.RetentionBytes, patch.RetentionBytes.IsGiven, patch.RetentionBytes.Value);
+            if (patch.IsDryRun)
+            {
+                json.WriteBoolean(DryRun, value: true);
+            }
+
             json.WriteEndObject();
         }
 
@@ -99,6 +105,11 @@ public static class SettingsPatchJson
     /// <summary>Null when there is no such setting, or the value is none of its kind.</summary>
     private static SettingsPatch? With(SettingsPatch patch, string name, ref Utf8JsonReader reader)
     {
+        if (name == DryRun && reader.TokenType is JsonTokenType.True or JsonTokenType.False)
+        {
+            return patch with { IsDryRun = reader.GetBoolean() };
+        }
+
         bool isNull = reader.TokenType == JsonTokenType.Null;
         if (name == SettingNames.Acks)
         {

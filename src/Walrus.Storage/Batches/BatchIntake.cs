@@ -21,7 +21,7 @@ public enum IntakeFault
     /// <summary>The entries do not parse, or are not as many as the header says.</summary>
     Entries,
 
-    /// <summary>It has a mark that only brokers set, or a producer without epoch or number.</summary>
+    /// <summary>It is transactional, has an attribute that only brokers set, or has a producer without epoch or sequence.</summary>
     Marks,
 
     /// <summary>Entries are newer than they may be.</summary>
@@ -59,7 +59,8 @@ public readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, 
 /// </summary>
 public sealed class BatchIntake : IDisposable
 {
-    private const short ControlBits = 0b110_0000;
+    /// <summary>The transactional, control and delete-horizon attributes.</summary>
+    private const short RejectedAttributes = 0b111_0000;
 
     private readonly Codecs _codecs = new();
     private readonly BatchDecompressor _decompressor;
@@ -105,7 +106,7 @@ public sealed class BatchIntake : IDisposable
         bool hasProducer = header.ProducerId >= 0;
         return header.BaseOffset != Offset.Zero ? IntakeFault.NoBatch
             : header.Compression == CompressionCode.Brotli ? IntakeFault.Compression // Ours, which no client knows.
-            : (header.Attributes & ControlBits) != 0 || (hasProducer && (header.ProducerEpoch < 0 || header.BaseSequence < 0)) ? IntakeFault.Marks
+            : (header.Attributes & RejectedAttributes) != 0 || (hasProducer && (header.ProducerEpoch < 0 || header.BaseSequence < 0)) ? IntakeFault.Marks
             : IntakeFault.None;
     }
 

@@ -70,6 +70,35 @@ public sealed class LevelTests
         after.Partitions().SelectMany(item => item.Partition.Segments).Select(segment => segment.Serial.Value).ShouldBe([1, 3, 2]);
     }
 
+    [Fact]
+    public void CreateTopic_WithOneRetentionLimit_StoresWhichOneFromLevelTwo_AndBothBefore()
+    {
+        TopicConfiguration forever = TopicConfiguration.Default.WithRetention(RetentionLimits.Age, RetentionBounds.Keep, RetentionBounds.Keep);
+        RetentionBounds later = new(TimeSpan.FromHours(1), 5);
+        foreach ((int level, long? bytes) in new (int, long?)[] { (0, null), (1, null), (2, 5) })
+        {
+            Scene scene = Scene.Of(1, level: level);
+            scene.Does(CommandLevels.Fit(Create("a", On(1)) with { Configuration = forever }, scene.State.Level)!);
+
+            SnapshotCodec.Read(scene.Snapshot())!.Topics.Values.Single().Configuration.RetentionOver(later).ShouldBe(new(null, bytes));
+        }
+    }
+
+    [Fact]
+    public void FirstEpochs_BeyondTheNamesThatTheyRemember_NeverGoBack()
+    {
+        Scene scene = Scene.Of(2, level: 2);
+        scene.Does(Create("a", On(1, 2)));
+        TopicMetadata young = scene.State.Topics.Values.Single();
+        scene.Does(Complete(Partition(1), 1, 1, Life(1), 300, On(2, 1)));
+        scene.Does(new DeleteTopic(young.Id));
+
+        FirstEpochs epochs = Enumerable.Range(0, FirstEpochs.NamesMax).Aggregate(
+            SnapshotCodec.Read(scene.Snapshot())!.FirstEpochs, (before, index) => before.AfterDeleting(young with { Name = new($"t{index}") }));
+
+        (epochs.Deleted.Count, epochs.Of(young.Name).Value).ShouldBe((0, 3));
+    }
+
     /// <summary>A proposer that has not heard of the level yet gives none.</summary>
     [Fact]
     public void CreateTopic_AtLevel1_HasTheIdThatCameWithItOrOneOfTheSeed()

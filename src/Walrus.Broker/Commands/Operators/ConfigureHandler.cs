@@ -19,6 +19,6 @@ internal sealed class ConfigureHandler(TopicLookup topics, IClusterView view, Me
         }
 
         TopicConfiguration configuration = SettingsText.Apply(patch, topic.Configuration, view.State.Configuration.TopicDefaults);
-        return await changes.ChangeAsync(new ConfigureTopic(topic.Id, topic.ConfigurationVersion, configuration));
+        return patch.IsDryRun ? Reply.Ok : await changes.ChangeAsync(new ConfigureTopic(topic.Id, topic.ConfigurationVersion, configuration));
     }
 }

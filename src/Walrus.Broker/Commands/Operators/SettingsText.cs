@@ -21,63 +21,46 @@ internal static class SettingsText
         own.Acks is { } acks ? WordOf(acks) : null,
         own.SegmentEntriesMax,
         own.SegmentBytesMax,
-        own.Retention is { } kept ? (long)(kept.AgeMax?.TotalMilliseconds ?? 0) : null,
-        own.Retention is { } bounds ? bounds.BytesMax ?? 0 : null);
+        own.Sets(RetentionLimits.Age) ? (long)(own.Retention!.AgeMax?.TotalMilliseconds ?? 0) : null,
+        own.Sets(RetentionLimits.Bytes) ? own.Retention!.BytesMax ?? 0 : null);
 
-    /// <summary>The cluster's defaults as a topic would have them of its own.</summary>
-    public static OwnSettingsDocument OwnOf(TopicSettings settings) => Of(new TopicConfiguration
+    /// <summary>The cluster's defaults, in the form of a topic that sets everything.</summary>
+    public static OwnSettingsDocument OwnOf(TopicSettings settings) => Of(AllSet(settings));
+
+    /// <summary>A topic's configuration after a change.</summary>
+    public static TopicConfiguration Apply(SettingsPatch patch, TopicConfiguration own, TopicSettings defaults)
+    {
+        if (patch.RetentionAge is { IsGiven: true, Value: var age })
+        {
+            own = own.WithRetention(RetentionLimits.Age, age is null ? null : new(age == TimeSpan.Zero ? null : age, null), defaults.Retention);
+        }
+
+        if (patch.RetentionBytes is { IsGiven: true, Value: var bytes })
+        {
+            own = own.WithRetention(RetentionLimits.Bytes, bytes is null ? null : new(null, bytes == 0 ? null : bytes), defaults.Retention);
+        }
+
+        return own with
+        {
+            ReplicationFactor = patch.ReplicationFactor.Over(own.ReplicationFactor),
+            Acks = (AckPolicy?)patch.Acks.Over((AckMode?)own.Acks),
+            SegmentEntriesMax = patch.SegmentEntries.Over(own.SegmentEntriesMax),
+            SegmentBytesMax = patch.SegmentBytes.Over(own.SegmentBytesMax),
+        };
+    }
+
+    /// <summary>The cluster's defaults after a change. Null resets a setting to the value of a new cluster.</summary>
+    public static TopicSettings Apply(SettingsPatch patch, TopicSettings present) =>
+        Apply(patch, AllSet(present), TopicSettings.Default).OverDefaults(TopicSettings.Default);
+
+    private static TopicConfiguration AllSet(TopicSettings settings) => new()
     {
         ReplicationFactor = settings.ReplicationFactor,
         Acks = settings.Acks,
         SegmentEntriesMax = settings.SegmentEntriesMax,
         SegmentBytesMax = settings.SegmentBytesMax,
         Retention = settings.Retention,
-    });
-
-    /// <summary>
-    /// A topic's configuration after a change. Age and bytes of retention are one value there, so a change of one takes the other from
-    /// <paramref name="defaults"/> when the topic has none of its own; one that goes back to the default leaves nothing of its own when the other is the
-    /// default, too.
-    /// </summary>
-    public static TopicConfiguration Apply(SettingsPatch patch, TopicConfiguration own, TopicSettings defaults) => own with
-    {
-        ReplicationFactor = patch.ReplicationFactor.Over(own.ReplicationFactor),
-        Acks = (AckPolicy?)patch.Acks.Over((AckMode?)own.Acks),
-        SegmentEntriesMax = patch.SegmentEntries.Over(own.SegmentEntriesMax),
-        SegmentBytesMax = patch.SegmentBytes.Over(own.SegmentBytesMax),
-        Retention = Retention(patch, own.Retention, defaults.Retention),
     };
-
-    /// <summary>The cluster's defaults after a change; null goes back to what a new cluster starts with.</summary>
-    public static TopicSettings Apply(SettingsPatch patch, TopicSettings present)
-    {
-        TopicSettings first = TopicSettings.Default;
-        return new TopicSettings(
-            patch.ReplicationFactor.IsGiven ? patch.ReplicationFactor.Value ?? first.ReplicationFactor : present.ReplicationFactor,
-            patch.Acks.IsGiven ? (AckPolicy?)patch.Acks.Value ?? first.Acks : present.Acks,
-            patch.SegmentEntries.IsGiven ? patch.SegmentEntries.Value ?? first.SegmentEntriesMax : present.SegmentEntriesMax,
-            patch.SegmentBytes.IsGiven ? patch.SegmentBytes.Value ?? first.SegmentBytesMax : present.SegmentBytesMax,
-            Retention(patch, present.Retention, first.Retention) ?? first.Retention);
-    }
-
-    private static RetentionBounds? Retention(SettingsPatch patch, RetentionBounds? own, RetentionBounds defaults)
-    {
-        if (!patch.RetentionAge.IsGiven && !patch.RetentionBytes.IsGiven)
-        {
-            return own;
-        }
-
-        RetentionBounds before = own ?? defaults;
-        RetentionBounds after = new(
-            patch.RetentionAge.IsGiven ? NotZero(patch.RetentionAge.Value ?? defaults.AgeMax) : before.AgeMax,
-            patch.RetentionBytes.IsGiven ? NotZero(patch.RetentionBytes.Value ?? defaults.BytesMax) : before.BytesMax);
-        bool goesBack = patch.RetentionAge is { IsGiven: true, Value: null } || patch.RetentionBytes is { IsGiven: true, Value: null };
-        return goesBack && after == defaults ? null : after;
-    }
-
-    private static TimeSpan? NotZero(TimeSpan? age) => age == TimeSpan.Zero ? null : age;
-
-    private static long? NotZero(long? bytes) => bytes == 0 ? null : bytes;
 
     private static string WordOf(AckPolicy acks) => SettingNames.WordOf((AckMode)acks);
 }

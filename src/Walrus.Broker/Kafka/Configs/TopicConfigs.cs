@@ -13,14 +13,11 @@ internal readonly record struct ConfigOutcome(TopicConfiguration? Configuration,
     public static ConfigOutcome Refuse(KafkaError error, string reason) => new(null, error, reason);
 }
 
-/// <summary>A topic's configuration by Kafka's names: what we have too is one and the same, the rest is kept and shown. Pure.</summary>
+/// <summary>Translates between Kafka's topic settings and <see cref="TopicConfiguration"/>. Pure.</summary>
 /// <param name="defaults">The cluster's defaults.</param>
-/// <param name="messageBytesMax">Bytes of the largest batch that this node takes.</param>
+/// <param name="messageBytesMax">This node's default for <c>max.message.bytes</c>.</param>
 internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
 {
-    /// <summary>The value of <see cref="TopicConfig.TimestampType"/> with which records get the broker's time.</summary>
-    public const string AppendTime = "LogAppendTime";
-
     private const long Unlimited = -1;
 
     /// <summary>What holds for a topic; all settings, in the order of names.</summary>
@@ -37,7 +34,9 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
             return ConfigOutcome.Refuse(KafkaError.InvalidRequest, "a setting is named twice");
         }
 
-        TopicConfiguration after = replacesAll ? own with { Retention = null, SegmentBytesMax = null, Kept = KeptSettings.None } : own;
+        TopicConfiguration after = replacesAll
+            ? own with { Retention = null, InheritedRetention = RetentionLimits.None, SegmentBytesMax = null, Kept = KeptSettings.None }
+            : own;
         foreach (ConfigChange change in changes)
         {
             ConfigOutcome outcome = Change(after, change);
@@ -49,12 +48,13 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
             after = next;
         }
 
-        return new ConfigOutcome(after, KafkaError.None);
+        return Parse(after.Kept.Find(TopicConfig.MinCompactionLag)) > Parse(after.Kept.Find(TopicConfig.MaxCompactionLag))
+            ? ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"{TopicConfig.MinCompactionLag} must not exceed {TopicConfig.MaxCompactionLag}")
+            : new ConfigOutcome(after, KafkaError.None);
     }
 
     /// <summary>Bytes of the largest batch that a topic takes.</summary>
-    public static int MessageBytesMax(TopicConfiguration own, int here) =>
-        own.Kept.Find(TopicConfig.MaxMessageBytes) is { } text && int.TryParse(text, CultureInfo.InvariantCulture, out int bytes) ? Math.Min(bytes, here) : here;
+    public static int MessageBytesMax(TopicConfiguration own, int nodeDefault) => own.Kept.MessageBytesMax ?? nodeDefault;
 
     private ConfigOutcome Change(TopicConfiguration own, ConfigChange change)
     {
@@ -80,75 +80,66 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
                 return ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"'{change.Name}' is no list: {change.Operation} is not allowed");
             }
 
-            string[] present = Words(Describe(config, own).Value!);
-            string[] named = Words(value);
+            string[] present = TopicConfig.Split(Describe(config, own).Value!);
+            string[] named = TopicConfig.Split(value);
             value = string.Join(',', change.Operation == ConfigOperation.Append ? present.Union(named, StringComparer.Ordinal) : present.Except(named, StringComparer.Ordinal));
         }
 
         return change.Operation > ConfigOperation.Subtract || change.Operation < ConfigOperation.Set
             ? ConfigOutcome.Refuse(KafkaError.Unknown, $"there is no operation {(sbyte)change.Operation}")
-            : Judge(config, value) is { } fault ? ConfigOutcome.Refuse(KafkaError.InvalidConfig, fault) : Set(own, config, value);
+            : config.Normalize(value) is { } valid ? Set(own, config, valid)
+            : ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"Invalid value '{value}' for {config.Name}: must be {config.Rule}");
     }
 
-    /// <summary>Why a setting cannot have a value; null when it can.</summary>
-    private string? Judge(TopicConfig config, string value)
-    {
-        bool isNumber = long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number);
-        bool isSound = config.Type switch
-        {
-            ConfigType.Boolean => value is "true" or "false",
-            ConfigType.Int => isNumber && number is >= int.MinValue and <= int.MaxValue,
-            ConfigType.Long => isNumber,
-            ConfigType.Double => double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out _),
-            _ => true,
-        };
-        return !isSound ? $"'{value}' is no value of '{config.Name}'" : config.Name switch
-        {
-            KeptSettings.CleanupPolicy when !Words(value).All(static word => word is "delete" or "compact") => $"'{value}' is no value of '{config.Name}': 'delete', 'compact' or both",
-            TopicConfig.TimestampType when value is not ("CreateTime" or AppendTime) => $"'{config.Name}' is 'CreateTime' or '{AppendTime}'",
-            TopicConfig.MaxMessageBytes when number < 0 || number > messageBytesMax => $"'{config.Name}' is at most {messageBytesMax} here (--max-frame-bytes)",
-            TopicConfig.RetentionMs when number > (long)Limits.RetentionAgeMax.TotalMilliseconds && number != long.MaxValue => $"'{config.Name}' is at most {(long)Limits.RetentionAgeMax.TotalMilliseconds}; -1 keeps everything",
-            TopicConfig.RetentionMs or TopicConfig.RetentionBytes when number < Unlimited => $"'{config.Name}' is -1 or more",
-            TopicConfig.SegmentBytes or TopicConfig.MinInSync when number < 1 => $"'{config.Name}' is 1 or more",
-            _ => null,
-        };
-    }
-
-    /// <summary>Sets a value that was judged, or takes it away.</summary>
+    /// <summary>Stores a valid value, or removes the setting for null.</summary>
     private ConfigOutcome Set(TopicConfiguration own, TopicConfig config, string? value)
     {
-        RetentionBounds retention = own.Retention ?? defaults.Retention;
-        switch (config.Name)
+        if (config.Name == TopicConfig.SegmentBytes)
         {
-            case TopicConfig.RetentionMs:
-                return Retain(own, retention with { AgeMax = value is null ? defaults.Retention.AgeMax : AgeOf(Number(value)) });
-            case TopicConfig.RetentionBytes:
-                return Retain(own, retention with { BytesMax = value is null ? defaults.Retention.BytesMax : Number(value) is var bytes and >= 0 ? Math.Clamp(bytes, 1, Limits.MetadataNumberMax) : null });
-            case TopicConfig.SegmentBytes:
-                return new ConfigOutcome(own with { SegmentBytesMax = value is null ? null : Number(value) }, KafkaError.None);
+            return new ConfigOutcome(own with { SegmentBytesMax = Parse(value) }, KafkaError.None);
         }
 
-        IEnumerable<KeyValuePair<string, string>> others = own.Kept.Names.Where(name => name != config.Name).Select(name => KeyValuePair.Create(name, own.Kept.Find(name)!));
-        return KeptSettings.TryCreate(value is null ? others : others.Append(KeyValuePair.Create(config.Name, value))) is { } kept
+        if (LimitOf(config) is not RetentionLimits.None and var limit)
+        {
+            // A value outside the metadata's range is also stored as text, so that DescribeConfigs returns what was set.
+            RetentionBounds? bounds = BoundsOf(value);
+            own = own.WithRetention(limit, bounds, defaults.Retention);
+            value = bounds is null || Text(bounds, limit) == value ? null : value;
+        }
+
+        return own.Kept.With(config.Name, value) is { } kept
             ? new ConfigOutcome(own with { Kept = kept }, KafkaError.None)
-            : ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"the value of '{config.Name}' is too long, or has letters other than those of ASCII");
+            : ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"The settings exceed {Limits.KeptSettingsCharsMax} characters: shorten {config.Name}");
     }
 
-    private ConfigOutcome Retain(TopicConfiguration own, RetentionBounds bounds) => new(own with { Retention = bounds == defaults.Retention ? null : bounds }, KafkaError.None);
+    private static RetentionLimits LimitOf(TopicConfig config) => config.Name switch
+    {
+        TopicConfig.RetentionMs => RetentionLimits.Age,
+        TopicConfig.RetentionBytes => RetentionLimits.Bytes,
+        _ => RetentionLimits.None,
+    };
 
-    private static TimeSpan? AgeOf(long milliseconds) => milliseconds is < 0 or long.MaxValue ? null : TimeSpan.FromMilliseconds(Math.Max(milliseconds, 1L));
+    /// <summary>Reads a value as both limits. A negative value, or one beyond the stored range, means unlimited.</summary>
+    private static RetentionBounds? BoundsOf(string? value) => Parse(value) is not { } number ? null : new(
+        number < 0 || number > Limits.RetentionAgeMax.TotalMilliseconds ? null : TimeSpan.FromMilliseconds(Math.Max(number, 1L)),
+        number is < 0 or > Limits.MetadataNumberMax ? null : Math.Max(number, 1));
 
-    private static long Number(string value) => long.Parse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+    private static long? Parse(string? value) => long.TryParse(value, CultureInfo.InvariantCulture, out long number) ? number : null;
 
-    private static string[] Words(string value) => value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    /// <summary>Prefers the stored text, unless a native request has changed the limit since.</summary>
+    private (string Value, bool IsOwn) DescribeRetention(TopicConfig config, TopicConfiguration own)
+    {
+        RetentionLimits limit = LimitOf(config);
+        string effective = Text(own.RetentionOver(defaults.Retention), limit);
+        string? stored = own.Sets(limit) ? own.Kept.Find(config.Name) : null;
+        return (BoundsOf(stored) is { } bounds && Text(bounds, limit) == effective ? stored! : effective, own.Sets(limit));
+    }
 
     private DescribedConfig Describe(TopicConfig config, TopicConfiguration own)
     {
-        RetentionBounds retention = own.Retention ?? defaults.Retention;
         (string value, bool isOwn) = config.Name switch
         {
-            TopicConfig.RetentionMs => (Text((long?)retention.AgeMax?.TotalMilliseconds), retention.AgeMax != defaults.Retention.AgeMax),
-            TopicConfig.RetentionBytes => (Text(retention.BytesMax), retention.BytesMax != defaults.Retention.BytesMax),
+            TopicConfig.RetentionMs or TopicConfig.RetentionBytes => DescribeRetention(config, own),
             TopicConfig.SegmentBytes => (Text(own.SegmentBytesMax ?? defaults.SegmentBytesMax), own.SegmentBytesMax is not null),
             _ when own.Kept.Find(config.Name) is { } kept => (kept, true),
             TopicConfig.MaxMessageBytes => (Text(messageBytesMax), false),
@@ -157,6 +148,9 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
         };
         return new DescribedConfig(config.Name, value, isOwn ? ConfigSource.Topic : ConfigSource.Default, config.Type);
     }
+
+    private static string Text(RetentionBounds bounds, RetentionLimits limit) =>
+        Text(limit == RetentionLimits.Age ? (long?)bounds.AgeMax?.TotalMilliseconds : bounds.BytesMax);
 
     private static string Text(long? number) => (number ?? Unlimited).ToString(CultureInfo.InvariantCulture);
 }

@@ -40,6 +40,11 @@ internal sealed class DeletionHandler(KafkaContext context) : IKafkaHandler
             return new NewStart(asked.Partition, -1, KafkaError.UnknownTopicOrPartition);
         }
 
+        if (topic.Configuration.Kept is { IsCompacted: true, KeepsEverything: true })
+        {
+            return new NewStart(asked.Partition, -1, KafkaError.PolicyViolation);
+        }
+
         if (await context.ConfirmAsync(topic.PartitionId(asked.Partition), cancellationToken) is not { HighWatermark: var end })
         {
             return new NewStart(asked.Partition, -1, KafkaError.NotLeader);

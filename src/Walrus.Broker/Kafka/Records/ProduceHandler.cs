@@ -88,7 +88,7 @@ internal sealed class ProduceHandler(KafkaContext context, BatchIntake intake) :
         int bytesMax = TopicConfigs.MessageBytesMax(topic.Configuration, context.Options.BatchBytesMax);
         if (records.Length > bytesMax)
         {
-            return Refuse(partition, KafkaError.MessageTooLarge, $"the batch has {records.Length} bytes, and the topic takes {bytesMax} (max.message.bytes, and --max-frame-bytes)");
+            return Refuse(partition, KafkaError.MessageTooLarge, $"the batch has {records.Length} bytes; raise the topic's max.message.bytes above {bytesMax}");
         }
 
         IntakeRules rules = IntakeTexts.RulesOf(topic.Configuration, context.Time.GetUtcNow());

@@ -76,7 +76,8 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
             return Unknown(KafkaError.InvalidTopic, reference);
         }
 
-        if (error == KafkaError.UnknownTopicOrPartition && reference.Name is not null && mayCreate && context.Options.CreatesTopics)
+        if (error == KafkaError.UnknownTopicOrPartition && reference.Name is not null && mayCreate && context.Options.CreatesTopics
+            && !KafkaNames.IsReserved(reference.Name))
         {
             // The client asks again until the topic is there.
             CreatedTopic made = await creation.CreateAsync(new NewTopic(reference.Name, -1, -1, [], []), onlyChecks: false);

@@ -31,6 +31,11 @@ internal sealed class TopicCreation(KafkaContext context, TopicPlacer placer)
             return Refuse(topic, KafkaError.TopicAlreadyExists, $"topic '{name}' is there already");
         }
 
+        if (KafkaNames.IsReserved(topic.Name))
+        {
+            return Refuse(topic, KafkaError.InvalidTopic, KafkaNames.ReservedReason(topic.Name));
+        }
+
         if (context.View.State.Topics.Values.FirstOrDefault(other => KafkaNames.Collide(other.Name.Value, topic.Name)) is { } twin)
         {
             return Refuse(topic, KafkaError.InvalidTopic, $"metrics could not tell it from topic '{twin.Name}': '.' and '_' are the same there");

@@ -9,6 +9,7 @@ public static class CommandLevels
     public static FormatLevel LevelOf(MetadataCommand command) => command switch
     {
         CreateSecret or ConfirmSecret or SetListeners => FormatLevel.Two,
+        _ when WithoutInheritance(command) is not null => FormatLevel.Two,
         AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment => FormatLevel.One,
         CompleteSeal { Holes: > 0 } or CompleteSeal { Spare: not null } or CreateTopic { Starts.IsEmpty: false } => FormatLevel.One,
         _ when Keeps(command) || HasNewName(command) || WithoutFacts(command) is not null => FormatLevel.One,
@@ -20,7 +21,10 @@ public static class CommandLevels
     /// of it, or when it brings a level that this build does not know.
     /// </summary>
     public static MetadataCommand? Fit(MetadataCommand command, FormatLevel level) =>
-        Brings(command) > FormatLevel.Newest ? null : LevelOf(command) <= level ? command : WithoutFacts(command);
+        Brings(command) > FormatLevel.Newest ? null
+        : LevelOf(command) <= level ? command
+        : WithoutInheritance(command) is { } older ? Fit(older, level)
+        : WithoutFacts(command);
 
     /// <summary>The level that <paramref name="command"/> puts in force; the first for one that does not.</summary>
     internal static FormatLevel Brings(MetadataCommand command) => command switch
@@ -40,6 +44,16 @@ public static class CommandLevels
     /// <summary>Whether a topic has a name that builds of the first level do not read, or take for one of their own.</summary>
     private static bool HasNewName(MetadataCommand command) =>
         command is CreateTopic { Name: var name } && (!name.IsPlain || (name.IsInternal && !name.IsReserved));
+
+    /// <summary>The command with both retention limits set, as level 1 stores them. Null if it inherits neither.</summary>
+    private static MetadataCommand? WithoutInheritance(MetadataCommand command) => command switch
+    {
+        CreateTopic { Configuration: { InheritedRetention: not RetentionLimits.None } own } create =>
+            create with { Configuration = own with { InheritedRetention = RetentionLimits.None } },
+        ConfigureTopic { Configuration: { InheritedRetention: not RetentionLimits.None } own } configure =>
+            configure with { Configuration = own with { InheritedRetention = RetentionLimits.None } },
+        _ => null,
+    };
 
     /// <summary>A command of level 1 as the first level has it; null for one that has nothing to leave out, or cannot be without it.</summary>
     private static MetadataCommand? WithoutFacts(MetadataCommand command) => command switch

@@ -9,7 +9,7 @@ internal static class ConfigurationCodec
     private const byte HasBytes = 8;
     private const byte HasRetention = 16;
     private const byte HasKept = 32;
-    private const byte AllFields = 63;
+    private const int InheritedShift = 6;
     private const byte HasAge = 1;
     private const byte HasRetentionBytes = 2;
     private const byte AllBounds = 3;
@@ -27,6 +27,7 @@ internal static class ConfigurationCodec
     public static TopicSettings ReadSettings(this ref MetadataReader from)
     {
         TopicConfiguration all = from.ReadConfiguration();
+        from.Require(all.InheritedRetention == RetentionLimits.None);
         return all is { ReplicationFactor: { } copies, Acks: { } acks, SegmentEntriesMax: { } entries, SegmentBytesMax: { } bytes, Retention: { } retention }
             ? new TopicSettings(copies, acks, entries, bytes, retention)
             : from.Checked(TopicSettings.Default, isSound: false);
@@ -40,7 +41,8 @@ internal static class ConfigurationCodec
             | (configuration.SegmentEntriesMax is null ? 0 : HasEntries)
             | (configuration.SegmentBytesMax is null ? 0 : HasBytes)
             | (configuration.Retention is null ? 0 : HasRetention)
-            | (configuration.Kept == KeptSettings.None ? 0 : HasKept)));
+            | (configuration.Kept == KeptSettings.None ? 0 : HasKept)
+            | ((int)configuration.InheritedRetention << InheritedShift)));
         into.NumberIfAny(configuration.ReplicationFactor);
         if (configuration.Acks is { } acks)
         {
@@ -64,7 +66,9 @@ internal static class ConfigurationCodec
 
     public static TopicConfiguration ReadConfiguration(this ref MetadataReader from)
     {
-        byte fields = from.Byte(AllFields);
+        byte fields = from.Byte();
+        RetentionLimits inherited = (RetentionLimits)(fields >> InheritedShift);
+        from.Require(inherited == RetentionLimits.None || (Enum.IsDefined(inherited) && (fields & HasRetention) != 0));
         return new TopicConfiguration
         {
             ReplicationFactor = (fields & HasReplicationFactor) != 0 ? from.Number(int.MaxValue) : null,
@@ -72,6 +76,7 @@ internal static class ConfigurationCodec
             SegmentEntriesMax = (fields & HasEntries) != 0 ? from.Number() : null,
             SegmentBytesMax = (fields & HasBytes) != 0 ? from.Number() : null,
             Retention = (fields & HasRetention) != 0 ? from.ReadRetention() : null,
+            InheritedRetention = inherited,
             Kept = (fields & HasKept) != 0 ? from.ReadKept() : KeptSettings.None,
         };
     }

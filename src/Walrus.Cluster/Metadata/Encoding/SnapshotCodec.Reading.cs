@@ -33,7 +33,7 @@ public static partial class SnapshotCodec
 
         if (state.Level >= FormatLevel.Two)
         {
-            state = state with { Secret = from.ReadSecret() };
+            state = state with { Secret = from.ReadSecret(), FirstEpochs = ReadFirstEpochs(ref from) };
         }
 
         Dictionary<ReplicaSet, ReplicaSet> sets = [];
@@ -60,6 +60,16 @@ public static partial class SnapshotCodec
     {
         ProducerId next = new(from.Number());
         return from.Checked(next, next > ClusterMetadata.Empty.NextProducer);
+    }
+
+    private static FirstEpochs ReadFirstEpochs(ref MetadataReader from)
+    {
+        LeaderEpoch floor = new(from.Number(FirstEpochs.EpochMax));
+        ImmutableArray<KeyValuePair<string, LeaderEpoch>> deleted = from.List(
+            FirstEpochs.NamesMax, static (ref from) => KeyValuePair.Create(from.Name(), new LeaderEpoch(from.Number(FirstEpochs.EpochMax))));
+        FirstEpochs epochs = new(floor, FirstEpochs.Initial.Deleted.SetItems(deleted));
+        bool isCanonical = epochs.Deleted.SequenceEqual(deleted);
+        return from.Checked(epochs, isCanonical && floor >= LeaderEpoch.First && deleted.All(item => item.Value >= floor));
     }
 
     private static NodeMetadata ReadNode(FormatLevel level, ref MetadataReader from)

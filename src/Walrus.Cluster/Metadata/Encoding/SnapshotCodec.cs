@@ -50,6 +50,8 @@ public static partial class SnapshotCodec
         if (state.Level >= FormatLevel.Two)
         {
             writer.Write(state.Secret);
+            writer.Number(state.FirstEpochs.Floor.Value);
+            writer.List(state.FirstEpochs.Deleted, static (into, deleted) => into.Name(deleted.Key).Number(deleted.Value.Value));
         }
 
         writer.List(state.Nodes.Values, (into, node) => Write(into, node, state.Level));

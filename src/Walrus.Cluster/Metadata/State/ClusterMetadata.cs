@@ -55,6 +55,9 @@ public sealed record ClusterMetadata
     /// <summary>The id of the next node that brings none: above every id that was ever registered.</summary>
     public NodeId NextNode { get; init; } = new(1);
 
+    /// <summary>Tracked from level 2.</summary>
+    public FirstEpochs FirstEpochs { get; init; } = FirstEpochs.Initial;
+
     /// <summary>The next unused producer id.</summary>
     public ProducerId NextProducer { get; init; } = new(1);
 

@@ -1,17 +1,19 @@
 using System.Collections.Frozen;
+using System.Globalization;
 
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Settings of a topic by the names that clients of other protocols have for them. The cluster keeps and shows them; it goes by <see cref="CleanupPolicy"/>
-/// alone. Equal when they say the same.
+/// The Kafka topic settings that have no field in <see cref="TopicConfiguration"/>, stored as text and compared by value.
 /// </summary>
 public sealed record KeptSettings
 {
-    /// <summary>What happens to old entries, as Kafka has it: with <c>compact</c> among the words everything stays.</summary>
+    /// <summary>Kafka's list of <c>delete</c>, <c>compact</c>, both or neither.</summary>
     public const string CleanupPolicy = "cleanup.policy";
 
-    private const string Compact = "compact";
+    /// <summary>The largest record batch that the topic accepts.</summary>
+    public const string MaxMessageBytes = "max.message.bytes";
+
     private const char EndOfName = '=';
     private const char EndOfSetting = '\n';
 
@@ -21,7 +23,10 @@ public sealed record KeptSettings
     {
         Text = text;
         _values = values;
-        KeepsEverything = Find(CleanupPolicy) is { } policy && policy.Split(',').Any(static word => word.Trim() == Compact);
+        string[] policy = (Find(CleanupPolicy) ?? "delete").Split(',', StringSplitOptions.TrimEntries);
+        KeepsEverything = !policy.Contains("delete", StringComparer.Ordinal);
+        IsCompacted = policy.Contains("compact", StringComparer.Ordinal);
+        MessageBytesMax = int.TryParse(Find(MaxMessageBytes), CultureInfo.InvariantCulture, out int bytes) ? bytes : null;
     }
 
     /// <summary>Nothing is set.</summary>
@@ -30,8 +35,14 @@ public sealed record KeptSettings
     /// <summary>A line for each: name, <c>=</c>, value; in the order of names. It is what is stored.</summary>
     public string Text { get; }
 
-    /// <summary>True when the newest entry of each key is to stay for ever: without compaction all of them do.</summary>
+    /// <summary>True if the cleanup policy lacks <c>delete</c>, so that retention does not apply.</summary>
     public bool KeepsEverything { get; }
+
+    /// <summary>True if the cleanup policy includes <c>compact</c>.</summary>
+    public bool IsCompacted { get; }
+
+    /// <summary>The value of <see cref="MaxMessageBytes"/>, or null if the topic does not set it.</summary>
+    public int? MessageBytesMax { get; }
 
     /// <summary>The names.</summary>
     public IEnumerable<string> Names => _values.Keys;
@@ -57,6 +68,13 @@ public sealed record KeptSettings
     {
         string[][] lines = [.. text.Split(EndOfSetting, StringSplitOptions.RemoveEmptyEntries).Select(static line => line.Split(EndOfName, 2))];
         return lines.All(static line => line.Length == 2) && TryCreate(lines.Select(static line => KeyValuePair.Create(line[0], line[1]))) is { } settings && settings.Text == text ? settings : null;
+    }
+
+    /// <summary>Sets a value, or removes it for null. Returns null in the same cases as <see cref="TryCreate"/>.</summary>
+    public KeptSettings? With(string name, string? value)
+    {
+        IEnumerable<KeyValuePair<string, string>> others = _values.Where(setting => setting.Key != name);
+        return TryCreate(value is null ? others : others.Append(KeyValuePair.Create(name, value)));
     }
 
     /// <summary>A value; null when it is not set.</summary>

@@ -20,8 +20,14 @@ public sealed record TopicConfiguration
     /// <summary>Bytes from which a segment is rolled over. At least 1.</summary>
     public long? SegmentBytesMax { get; init; }
 
-    /// <summary>What is kept.</summary>
+    /// <summary>The retention limits. Null if the topic sets neither.</summary>
     public RetentionBounds? Retention { get; init; }
+
+    /// <summary>
+    /// The one limit of <see cref="Retention"/> that the topic does not set, if any. It follows the cluster default. Below level 2 this
+    /// is not stored, and the limit keeps the value that the default had when the other one was set.
+    /// </summary>
+    public RetentionLimits InheritedRetention { get; init; }
 
     /// <summary>Settings that clients of other protocols have given it.</summary>
     public KeptSettings Kept { get; init; } = KeptSettings.None;
@@ -35,7 +41,46 @@ public sealed record TopicConfiguration
         Acks ?? defaults.Acks,
         SegmentEntriesMax ?? defaults.SegmentEntriesMax,
         SegmentBytesMax ?? defaults.SegmentBytesMax,
-        Kept.KeepsEverything ? RetentionBounds.Keep : Retention ?? defaults.Retention);
+        Kept.KeepsEverything ? RetentionBounds.Keep : RetentionOver(defaults.Retention));
+
+    /// <summary>True if the topic sets this limit itself, even to the value of the default.</summary>
+    public bool Sets(RetentionLimits limit) => Retention is not null && (InheritedRetention & limit) == 0;
+
+    /// <summary>The configured retention limits, whether or not the cleanup policy applies them.</summary>
+    public RetentionBounds RetentionOver(RetentionBounds defaults) => Retention is null ? defaults : InheritedRetention switch
+    {
+        RetentionLimits.Age => Retention with { AgeMax = defaults.AgeMax },
+        RetentionLimits.Bytes => Retention with { BytesMax = defaults.BytesMax },
+        _ => Retention,
+    };
+
+    /// <summary>Sets one retention limit to its value in <paramref name="value"/>. Null makes it follow the default again.</summary>
+    public TopicConfiguration WithRetention(RetentionLimits limit, RetentionBounds? value, RetentionBounds defaults)
+    {
+        const RetentionLimits both = RetentionLimits.Age | RetentionLimits.Bytes;
+        RetentionLimits inherited = Retention is null ? both : InheritedRetention;
+        inherited = value is null ? inherited | limit : inherited & ~limit;
+        RetentionBounds bounds = limit == RetentionLimits.Age
+            ? RetentionOver(defaults) with { AgeMax = (value ?? defaults).AgeMax }
+            : RetentionOver(defaults) with { BytesMax = (value ?? defaults).BytesMax };
+        return inherited == both
+            ? this with { Retention = null, InheritedRetention = RetentionLimits.None }
+            : this with { Retention = bounds, InheritedRetention = inherited };
+    }
+}
+
+/// <summary>Selects limits of <see cref="RetentionBounds"/>. The values are stored.</summary>
+[Flags]
+public enum RetentionLimits
+{
+    /// <summary>Neither.</summary>
+    None = 0,
+
+    /// <summary>Kafka's <c>retention.ms</c>.</summary>
+    Age = 1,
+
+    /// <summary>Kafka's <c>retention.bytes</c>.</summary>
+    Bytes = 2,
 }
 
 /// <summary>When an append to a topic is acknowledged.</summary>
@@ -63,6 +108,10 @@ public sealed record RetentionBounds(TimeSpan? AgeMax, long? BytesMax)
     public bool IsValid =>
         (AgeMax is not { } age || (age >= TimeSpan.FromMilliseconds(1) && age <= Limits.RetentionAgeMax))
         && BytesMax is null or (> 0 and <= Limits.MetadataNumberMax);
+
+    /// <summary>True if these limits may delete records that <paramref name="other"/> retains.</summary>
+    public bool IsShorterThan(RetentionBounds other) =>
+        AgeMax < (other.AgeMax ?? TimeSpan.MaxValue) || BytesMax < (other.BytesMax ?? long.MaxValue);
 }
 
 /// <summary>Counts the changes of a configuration, from 1: a change names the version that it is based on.</summary>

@@ -41,6 +41,7 @@ internal static class TopicTransitions
         {
             Topics = state.Topics.Remove(topic.Id),
             TopicIds = state.TopicIds.Remove(topic.Name),
+            FirstEpochs = state.Level >= FormatLevel.Two ? state.FirstEpochs.AfterDeleting(topic) : state.FirstEpochs,
             SegmentCount = state.SegmentCount - topic.Partitions.Sum(partition => (long)partition.Segments.Count),
         };
         return MetadataTransition.Done(after, new MetadataResult(MetadataOutcome.Done) { Topic = topic.Id }, new TopicDeleted(topic.Id, topic.Name));
@@ -85,7 +86,7 @@ internal static class TopicTransitions
             return MetadataTransition.Unchanged(state, refusal with { Topic = topic.Id });
         }
 
-        ImmutableArray<PartitionMetadata> added = NewPartitions(state, command.Partitions, starts: []);
+        ImmutableArray<PartitionMetadata> added = NewPartitions(state, topic.Name, command.Partitions, starts: []);
         TopicMetadata after = topic with { Partitions = topic.Partitions.AddRange(added) };
         return new MetadataTransition(
             state.With(after) with { NextSerial = state.NextSerial.After(added.Length), SegmentCount = state.SegmentCount + added.Length },
@@ -124,7 +125,7 @@ internal static class TopicTransitions
             Name = command.Name,
             Configuration = command.Configuration,
             ConfigurationVersion = ConfigurationVersion.First,
-            Partitions = NewPartitions(state, command.Partitions, command.Starts),
+            Partitions = NewPartitions(state, command.Name, command.Partitions, command.Starts),
         };
         ClusterMetadata after = state.With(topic) with
         {
@@ -141,14 +142,18 @@ internal static class TopicTransitions
         return new MetadataTransition(after, new MetadataResult(MetadataOutcome.Done) { Topic = topic.Id }, events);
     }
 
-    private static ImmutableArray<PartitionMetadata> NewPartitions(ClusterMetadata state, ImmutableArray<SegmentAssignment> assignments, ImmutableArray<Offset> starts) =>
-        [.. assignments.Select((assignment, number) => new PartitionMetadata([FirstSegment(assignment, state.NextSerial.After(number), starts.IsEmpty ? Offset.Zero : starts[number])]))];
+    private static ImmutableArray<PartitionMetadata> NewPartitions(
+        ClusterMetadata state, TopicName topic, ImmutableArray<SegmentAssignment> assignments, ImmutableArray<Offset> starts) =>
+    [
+        .. assignments.Select((assignment, number) => new PartitionMetadata(
+            [FirstSegment(assignment, state.NextSerial.After(number), starts.ElementAtOrDefault(number), state.FirstEpochs.Of(topic))])),
+    ];
 
-    private static SegmentMetadata FirstSegment(SegmentAssignment assignment, SegmentSerial serial, Offset start) => new()
+    private static SegmentMetadata FirstSegment(SegmentAssignment assignment, SegmentSerial serial, Offset start, LeaderEpoch epoch) => new()
     {
         Number = SegmentNumber.First,
         Serial = serial,
-        LeaderEpoch = LeaderEpoch.First,
+        LeaderEpoch = epoch,
         Epoch = SegmentEpoch.First,
         Leader = assignment.Leader,
         Replicas = assignment.Replicas,

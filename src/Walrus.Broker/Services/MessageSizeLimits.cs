@@ -1,0 +1,34 @@
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Lets a native or HTTP append exceed <c>--max-frame-bytes</c> if its topic sets a larger <c>max.message.bytes</c>.</summary>
+internal sealed class MessageSizeLimits(Func<ClusterMetadata> metadata, int frameBytes)
+{
+    /// <summary>Allows for the command, the topic name and the numbers in front of the payload.</summary>
+    private const int CommandBytesMax = 1024;
+
+    private volatile Largest _largest = new(Topics: null, frameBytes);
+
+    /// <summary>The limit while the topic is still unknown. Scans all topics after each change, so call it only for large frames.</summary>
+    public int OfAnyTopic()
+    {
+        ClusterMetadata state = metadata();
+        Largest largest = _largest;
+        if (!ReferenceEquals(largest.Topics, state.Topics))
+        {
+            _largest = largest = new Largest(state.Topics, state.Topics.Values.Select(Of).Append(frameBytes).Max());
+        }
+
+        return largest.Bytes;
+    }
+
+    /// <summary>The longest request that appends to <paramref name="topic"/>.</summary>
+    public int Of(TopicName topic) => Of(metadata().FindTopic(topic));
+
+    private int Of(TopicMetadata? topic) => topic?.Configuration.Kept.MessageBytesMax is { } bytes && bytes > frameBytes
+        ? Math.Min(bytes, Limits.BatchBytesMax) + CommandBytesMax
+        : frameBytes;
+
+    private sealed record Largest(object? Topics, int Bytes);
+}

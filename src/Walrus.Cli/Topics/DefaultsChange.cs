@@ -1,0 +1,29 @@
+using Walrus.Client;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Topics;
+
+internal static class DefaultsChange
+{
+    /// <summary>Changes the cluster's defaults, after reporting each topic whose retention that shortens.</summary>
+    public static async Task ApplyAsync(WalrusClient client, SettingsPatch change, Action<string> report, CancellationToken cancellationToken)
+    {
+        if (change.RetentionAge.Value > TimeSpan.Zero || change.RetentionBytes.Value > 0)
+        {
+            try
+            {
+                foreach (var topic in await client.PreviewDefaultsAsync(change, cancellationToken))
+                {
+                    report($"the new default shortens the retention of topic '{topic}'");
+                }
+            }
+            catch (ServerErrorException rejected) when (!rejected.IsTransient)
+            {
+                // An older broker has no dry run. Any other cause also fails the change itself.
+                report($"cannot list the topics whose retention the new default shortens: {rejected.Message}");
+            }
+        }
+
+        await client.SetDefaultsAsync(change, cancellationToken);
+    }
+}

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// The leader epoch at which new partitions start. A topic that is created again starts above its predecessor, because running Kafka
+/// clients ignore metadata with a lower epoch. Other topics start at the first epoch, as in Kafka.
+/// </summary>
+/// <param name="Floor">Applies to every name that is not listed. It rises only when the list overflows.</param>
+/// <param name="Deleted">By the name of a deleted topic.</param>
+public sealed record FirstEpochs(LeaderEpoch Floor, ImmutableSortedDictionary<string, LeaderEpoch> Deleted)
+{
+    internal const int NamesMax = 10_000;
+
+    /// <summary>Leaves a new partition half of the range for its own rollovers.</summary>
+    internal const int EpochMax = Limits.SegmentNumberMax / 2;
+
+    /// <summary>No topic was deleted.</summary>
+    public static FirstEpochs Initial { get; } =
+        new(LeaderEpoch.First, ImmutableSortedDictionary.Create<string, LeaderEpoch>(StringComparer.Ordinal));
+
+    /// <summary>The first leader epoch of a new partition of <paramref name="topic"/>.</summary>
+    public LeaderEpoch Of(TopicName topic) => Deleted.GetValueOrDefault(topic.Value, Floor);
+
+    internal FirstEpochs AfterDeleting(TopicMetadata topic)
+    {
+        int last = topic.Partitions.Max(static partition => partition.Last.LeaderEpoch.Value);
+        LeaderEpoch next = new(Math.Max(Math.Min(last, EpochMax - 1) + 1, Floor.Value));
+        ImmutableSortedDictionary<string, LeaderEpoch> deleted = Deleted.SetItem(topic.Name.Value, next);
+        return deleted.Count <= NamesMax ? this with { Deleted = deleted } : Initial with { Floor = deleted.Values.Max() };
+    }
+}
