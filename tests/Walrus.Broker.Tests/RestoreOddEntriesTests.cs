@@ -42,7 +42,7 @@ public sealed class RestoreOddEntriesTests : IDisposable
     }
 
     [Fact]
-    public async Task Restore_OfAnEntryAboveTheDefaultFrame_NamesTheFlag_AndGoesOnWithIt()
+    public async Task Restore_OfAnEntryAboveTheDefaultFrame_NeedsNoFlag_AndRestoresTheTopicsLimit()
     {
         const int frameBytes = 4 * Limits.FrameBytesDefault;
         byte[] large = [.. Enumerable.Repeat((byte)'x', frameBytes / 2)];
@@ -54,10 +54,11 @@ public sealed class RestoreOddEntriesTests : IDisposable
         await WalrusCli.RunAsync("backup", Target, "--addr", address);
 
         await using WalrusBroker narrow = await WalrusBroker.StartAsync();
-        (await WalrusCli.FailAsync("restore", Target, "--addr", narrow.Address)).ShouldContain("--max-frame-bytes");
+        await WalrusCli.RunAsync("restore", Target, "--addr", narrow.Address);
 
-        await WalrusCli.RunAsync("restore", Target, Topic, "--as", "again", "--addr", address);
-        (await client.GetAsync("again"))!.Value.ToArray().ShouldBe(large);
+        await using WalrusClient restored = new(new WalrusClientOptions { Address = narrow.Address });
+        (await restored.GetAsync(Topic))!.Value.Span.SequenceEqual(large).ShouldBeTrue();
+        await Should.ThrowAsync<WalrusException>(async () => await restored.PutAsync(Topic, large));
     }
 
     private static async Task ProduceAsync(string address, long time)

@@ -16,6 +16,15 @@ internal sealed class PatientClient(WalrusClient client, TimeProvider time, Time
     /// <summary>The client, for what is asked once.</summary>
     public WalrusClient Client => client;
 
+    /// <summary>Retries a request that has no result.</summary>
+    public Task AskAsync(Func<WalrusClient, Task> send, CancellationToken cancellationToken) => AskAsync(
+        async target =>
+        {
+            await send(target);
+            return true;
+        },
+        cancellationToken);
+
     /// <summary>The answer.</summary>
     /// <exception cref="WalrusException">None came in time, or it is one that will not change.</exception>
     public async Task<T> AskAsync<T>(Func<WalrusClient, Task<T>> ask, CancellationToken cancellationToken)

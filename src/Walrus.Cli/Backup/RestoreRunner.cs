@@ -1,3 +1,4 @@
+using Walrus.Cli.Topics;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -13,16 +14,13 @@ internal sealed record RestoreRequest(BackupManifest Backup, IReadOnlyList<strin
 /// <summary>
 /// Puts a backup into a running cluster, with the offsets that entries had. What was changed on the way is told to <paramref name="note"/> in words.
 /// </summary>
-internal sealed class RestoreRunner(PatientClient patient, WalrusProducer producer, BackupFolder folder, ICopyProgress progress, Action<string> note)
+internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, ICopyProgress progress, Action<string> note)
 {
-    /// <summary>Entries that are on their way at once.</summary>
-    private const int WindowBytes = 8 * 1024 * 1024;
-
     /// <summary>Positions in one request, and ranges of entries that are done with.</summary>
     private const int PositionsAtOnce = 200;
 
-    /// <summary>The only Kafka setting of a topic while it is restored: an entry may carry any time, also one from a clock that was ahead.</summary>
-    private const string AnyTime = "message.timestamp.after.max.ms=9223372036854775807\n";
+    /// <summary>The Kafka settings during a restore. Backups hold decompressed batches, which may exceed the topic's own limit.</summary>
+    private static readonly string AnyBatch = $"max.message.bytes={Limits.BatchBytesMax}\nmessage.timestamp.after.max.ms={long.MaxValue}\n";
 
     /// <summary>Restores the topics, then the positions of their consumers, then what belongs to the whole cluster.</summary>
     /// <exception cref="BackupException">A file is damaged, or a topic is in the way.</exception>
@@ -71,17 +69,14 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
             return default;
         }
 
-        if (resumes && state.Partitions.Count == topic.Partitions.Count && state.Partitions.Zip(topic.Partitions, Continues).All(fits => fits))
+        if (resumes && state.Partitions.Count == topic.Partitions.Count
+            && PartitionsOf(topic, name).Zip(state.Partitions).All(pair => pair.First.CanResume(pair.Second)))
         {
             return new Present(state, IsUnused: false);
         }
 
         return state.Partitions.All(partition => partition.EndOffset == 0) ? new Present(Begun: null, IsUnused: true) : throw new BackupException(
             $"topic '{name}' is there and has entries: restore this one beside it with --as NAME, delete it with `topics delete {name}`, or go on with an interrupted restore with --resume; nothing was changed");
-
-        // Retention may have moved the start of a partition that was restored whole.
-        static bool Continues(PartitionState there, BackupPartition saved) =>
-            there.StartOffset == saved.Start ? there.EndOffset <= saved.End : there.StartOffset > saved.Start && there.EndOffset == saved.End;
     }
 
     /// <summary>
@@ -95,68 +90,23 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
             await patient.Client.DeleteAsync(name, cancellationToken);
         }
 
-        if (present.Begun is null)
-        {
-            var keepingAll = topic.Saved.Settings with { RetentionAge = 0, RetentionBytes = 0 };
-            await patient.Client.RestoreAsync(
-                new RestorePatch { Topic = new RestoredTopicDocument(name, [.. topic.Partitions.Select(partition => partition.Start)], keepingAll, AnyTime) }, cancellationToken);
-        }
+        var partitions = PartitionsOf(topic, name);
+        var permissive = new RestoredTopicDocument(
+            name,
+            present.Begun is null ? [.. partitions.Select(partition => partition.FirstOffset)] : [],
+            topic.Saved.Settings with { RetentionAge = 0, RetentionBytes = 0 },
+            AnyBatch);
+        await patient.Client.RestoreAsync(new RestorePatch { Topic = permissive }, cancellationToken);
 
         var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(topic.Partitions, options, async (partition, token) =>
-        {
-            var from = present.Begun?.Partitions[partition.Partition].EndOffset ?? partition.Start;
-            progress.Add(from - partition.Start, 0);
-            await RestoreAsync(topic, partition, new Target(name, from), token);
-        });
+        await Parallel.ForAsync(0, partitions.Length, options, async (number, token) =>
+            await partitions[number].RunAsync(patient, present.Begun?.Partitions[number].EndOffset, progress, token));
 
         await SendAsync(new RestorePatch { Topic = new RestoredTopicDocument(name, [], topic.Saved.Settings, topic.Saved.Kept) }, cancellationToken);
     }
 
-    private async Task RestoreAsync(BackupTopic topic, BackupPartition partition, Target target, CancellationToken cancellationToken)
-    {
-        var next = target.From;
-        var window = new Queue<(Task<ProducedEntry> End, long Offset, int Bytes)>();
-        var waiting = 0L;
-        foreach (var run in partition.Runs.Where(run => run.End > next))
-        {
-            foreach (var batch in SegmentFile.Read(folder.PathOf(topic, partition, run), run.Of(topic.Saved.Uuid, partition.Partition), run))
-            {
-                var records = RecordBatchReader.TryRead(batch.ToArray()) // The file's memory is used again.
-                    ?? throw new BackupException($"{folder.PathOf(topic, partition, run)} has a batch that cannot be read");
-                foreach (var record in records.Where(record => record.Offset.Value >= next && record.Offset.Value < partition.End))
-                {
-                    var bytes = (record.Value?.Length ?? 0) + (record.Key?.Length ?? 0);
-                    while (window.Count > 0 && waiting + bytes > WindowBytes / Environment.ProcessorCount)
-                    {
-                        waiting -= await EndAsync(window.Dequeue(), target.Topic);
-                    }
-
-                    cancellationToken.ThrowIfCancellationRequested();
-                    window.Enqueue((producer.PutRecordAsync(target.Topic, record, PutTarget.Partition(partition.Partition), CancellationToken.None), record.Offset.Value, bytes + Limits.ReplyBytesMin));
-                    waiting += bytes + Limits.ReplyBytesMin;
-                    next = record.Offset.Value + 1;
-                }
-            }
-        }
-
-        while (window.TryDequeue(out var last))
-        {
-            await EndAsync(last, target.Topic);
-        }
-    }
-
-    private async Task<int> EndAsync((Task<ProducedEntry> End, long Offset, int Bytes) put, string topic)
-    {
-        var stored = await put.End;
-        if (stored.Offset != put.Offset)
-        {
-            throw new BackupException($"an entry of topic '{topic}' had offset {put.Offset} and has {stored.Offset} now: does another client write to it? delete the topic and restore it again");
-        }
-
-        progress.Add(1, put.Bytes - Limits.ReplyBytesMin);
-        return put.Bytes;
-    }
+    private PartitionRestore[] PartitionsOf(BackupTopic topic, string name) =>
+        [.. topic.Partitions.Select(partition => new PartitionRestore(folder, topic, partition, new TopicName(name)))];
 
     /// <summary>Puts consumers where they were; those beyond the entries that there are, at the end.</summary>
     private async Task PlaceAsync(RestoreRequest request, BackupTopic[] topics, CancellationToken cancellationToken)
@@ -197,13 +147,8 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
     }
 
     /// <summary>Sends a patch that is safe to repeat.</summary>
-    private Task<bool> SendAsync(RestorePatch patch, CancellationToken cancellationToken) => patient.AskAsync(
-        async client =>
-        {
-            await client.RestoreAsync(patch, cancellationToken);
-            return true;
-        },
-        cancellationToken);
+    private Task SendAsync(RestorePatch patch, CancellationToken cancellationToken) =>
+        patient.AskAsync(client => client.RestoreAsync(patch, cancellationToken), cancellationToken);
 
     private long Bounded(BackupTopic topic, int partition, long position, string whose)
     {
@@ -222,7 +167,7 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
         var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(cluster.Defaults, ProtocolJson.Default.OwnSettingsDocument);
         if (SettingsPatchJson.TryRead(new System.Buffers.ReadOnlySequence<byte>(json), out var defaults, out _))
         {
-            await patient.Client.SetDefaultsAsync(defaults, cancellationToken);
+            await DefaultsChange.ApplyAsync(patient.Client, defaults, note, cancellationToken);
         }
 
         var there = await patient.Client.AccessAsync(cancellationToken);
@@ -234,9 +179,16 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
         }
 
         GrantDocument[] grants = [.. (access.Grants ?? []).Except(there.Grants)];
-        if (users.Length > 0 || grants.Length > 0 || access.Mode != there.Mode)
+        var mode = access.Mode == there.Mode ? null : access.Mode;
+        if (mode == "open")
         {
-            await patient.Client.ChangeAccessAsync(new AccessPatch { Users = users, Grants = grants, Mode = access.Mode == there.Mode ? null : access.Mode }, cancellationToken);
+            note("the backup had open access, but this cluster still requires logins; `access open` changes that");
+            mode = null;
+        }
+
+        if (users.Length > 0 || grants.Length > 0 || mode is not null)
+        {
+            await patient.Client.ChangeAccessAsync(new AccessPatch { Users = users, Grants = grants, Mode = mode }, cancellationToken);
         }
     }
 
@@ -244,7 +196,4 @@ internal sealed class RestoreRunner(PatientClient patient, WalrusProducer produc
     /// <param name="Begun">What an interrupted restore has left.</param>
     /// <param name="IsUnused">A topic that never had an entry, such as the first one of a new broker: it makes room.</param>
     private readonly record struct Present(TopicState? Begun, bool IsUnused);
-
-    /// <summary>Where entries of a partition go.</summary>
-    private sealed record Target(string Topic, long From);
 }

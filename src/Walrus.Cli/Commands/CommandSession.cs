@@ -83,6 +83,7 @@ internal sealed class CommandSession : IAsyncDisposable
         Servers = Settings.Address.Servers,
         RequestTimeout = Settings.Timeout,
         ConnectTimeout = Settings.Timeout < Limits.CliConnectTimeout ? Settings.Timeout : Limits.CliConnectTimeout,
+        MaxFrameBytes = Limits.DroppedFrameBytesMax, // The broker enforces each topic's limit.
         MaxInFlight = Limits.ImportWindowLines,
         TimeProvider = Context.Time,
         Security = Settings.Security,

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using Walrus.Cli.Backup;
 using Walrus.Cli.Rendering;
-using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
 
@@ -49,15 +48,11 @@ internal static class RestoreCommand
         using var folder = BackupFolder.Read(request.Target);
         var progress = new CopyDisplay(session.Context.Console, session.Time, "restored", request.IsQuiet);
         var backup = Find(folder, request.At, progress.Note);
-        var options = session.ProducerOptions(request.RetryFor);
-        options.StopAtFailure = true;
-        options.MaxFrameBytes = Limits.DroppedFrameBytesMax; // The broker judges: its refusal names the size and --max-frame-bytes.
         var notes = new List<string>();
         IReadOnlyList<BackupTopic> restored;
         try
         {
-            await using var producer = new WalrusProducer(options);
-            var runner = new RestoreRunner(BackupCommand.Patient(session, request.RetryFor, progress), producer, folder, progress, note =>
+            var runner = new RestoreRunner(BackupCommand.Patient(session, request.RetryFor, progress), folder, progress, note =>
             {
                 notes.Add(note);
                 progress.Note(note);

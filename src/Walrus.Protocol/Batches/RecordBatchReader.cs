@@ -7,7 +7,6 @@ namespace Walrus.Protocol;
 public static class RecordBatchReader
 {
     private const short CompressionBits = 0b111;
-    private const short AppendTimeBit = 0b1000;
 
     /// <summary>
     /// The entries of one or more batches, concatenated, whose keys, values and headers are slices of <paramref name="batches"/>. Null when they are not whole,
@@ -52,8 +51,8 @@ public static class RecordBatchReader
         ReadOnlySpan<byte> head = batch.Span;
         long offset = BinaryPrimitives.ReadInt64BigEndian(head);
         short attributes = BinaryPrimitives.ReadInt16BigEndian(head[21..]);
-        long time = BinaryPrimitives.ReadInt64BigEndian(head[27..]);
-        long? appended = (attributes & AppendTimeBit) != 0 ? BinaryPrimitives.ReadInt64BigEndian(head[35..]) : null;
+        long time = BinaryPrimitives.ReadInt64BigEndian(head[RecordBatchWriter.BaseTimeAt..]);
+        long? appended = (attributes & RecordBatchWriter.AppendTimeBit) != 0 ? BinaryPrimitives.ReadInt64BigEndian(head[35..]) : null;
         int count = BinaryPrimitives.ReadInt32BigEndian(head[57..]);
         if (offset < 0 || (attributes & CompressionBits) != 0 || count < 0)
         {

@@ -21,6 +21,8 @@ public static class RecordBatchWriter
     /// <inheritdoc cref="ChecksumAt"/>
     internal const int ChecksumFrom = 21;
 
+    internal const int BaseTimeAt = 27;
+    internal const short AppendTimeBit = 0b1000;
     internal const byte Version = 2;
     private const int NoProducer = -1;
     private const int Null = -1;
@@ -62,16 +64,17 @@ public static class RecordBatchWriter
             at += WriteRecord(batch.AsSpan(at), records[index], unchecked(records[index].Timestamp.UnixMilliseconds - first), index);
         }
 
-        WriteHeader(batch, records.Count, first, last, producer);
+        WriteHeader(batch, records.Count, records.Count - 1, first, last, producer);
         return batch;
     }
 
-    private static void WriteHeader(Span<byte> batch, int count, long first, long last, ProducerStamp? producer)
+    /// <summary>Completes a batch whose attributes and records are already written.</summary>
+    internal static void WriteHeader(Span<byte> batch, int count, int lastOffsetDelta, long first, long last, ProducerStamp? producer)
     {
         BinaryPrimitives.WriteInt32BigEndian(batch[8..], batch.Length - UncountedBytes);
         batch[16] = Version;
-        BinaryPrimitives.WriteInt32BigEndian(batch[23..], count - 1);
-        BinaryPrimitives.WriteInt64BigEndian(batch[27..], first);
+        BinaryPrimitives.WriteInt32BigEndian(batch[23..], lastOffsetDelta);
+        BinaryPrimitives.WriteInt64BigEndian(batch[BaseTimeAt..], first);
         BinaryPrimitives.WriteInt64BigEndian(batch[35..], last);
         BinaryPrimitives.WriteInt64BigEndian(batch[43..], producer?.Id.Value ?? NoProducer);
         BinaryPrimitives.WriteInt16BigEndian(batch[51..], producer?.Epoch.Value ?? NoProducer);

@@ -1,0 +1,108 @@
+using System.Buffers;
+using Walrus.Client;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Backup;
+
+/// <summary>Appends one partition of a backup to a topic, as an idempotent producer, and checks every offset.</summary>
+internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, BackupPartition partition, TopicName target)
+{
+    private const int BatchBytes = 512 * 1024;
+
+    private long? _firstOffset;
+
+    /// <summary>
+    /// The offset at which the new partition must be created. If the log starts in an offset gap, this is one below the log start: a
+    /// placeholder record there lets the first batch span the gap.
+    /// </summary>
+    /// <exception cref="BackupException">The first file is corrupt.</exception>
+    public long FirstOffset => _firstOffset ??= StartsInGap() ? partition.Start - 1 : partition.Start;
+
+    /// <summary>True if an interrupted restore could have left this state. Retention may have trimmed a complete partition.</summary>
+    public bool CanResume(PartitionState state) => state.StartOffset == FirstOffset
+        ? state.EndOffset <= partition.End
+        : state.StartOffset > FirstOffset && state.EndOffset == partition.End;
+
+    /// <summary>Appends the records from <paramref name="logEnd"/> on, or all of them for null.</summary>
+    public async Task RunAsync(PatientClient cluster, long? logEnd, ICopyProgress progress, CancellationToken cancellationToken)
+    {
+        var from = logEnd ?? FirstOffset;
+        progress.Add(Math.Max(from - partition.Start, 0), 0);
+        var grant = await cluster.AskAsync(client => client.NewProducerAsync(cancellationToken), cancellationToken);
+        var batches = new BatchRegrouper(from, partition.End, new ProducerStamp(grant.Id, grant.Epoch, SequenceNumber.First), BatchBytes)
+        {
+            NeedsPlaceholder = from < partition.Start,
+        };
+        foreach (var (batch, _) in Read(from))
+        {
+            if (!batches.TryAdd(batch.Span))
+            {
+                throw new BackupException(
+                    $"partition {partition.Partition} of topic '{topic.Saved.Name}' has an offset gap that this version cannot restore: "
+                    + "use the walrus-cli that wrote the backup");
+            }
+
+            await SendAsync(Limits.ProducerBatchesInFlightMax);
+        }
+
+        batches.Flush();
+        await SendAsync(1);
+        if (FirstOffset < partition.Start)
+        {
+            await cluster.AskAsync(client => DeletePlaceholderAsync(client, cancellationToken), cancellationToken);
+        }
+
+        async Task SendAsync(int countMin)
+        {
+            while (batches.Completed.Count >= countMin)
+            {
+                await cluster.AskAsync(client => AppendAsync(client, batches.Completed, progress, cancellationToken), cancellationToken);
+            }
+        }
+    }
+
+    private bool StartsInGap() => partition.Start > 0 && Read(partition.Start)
+        .SelectMany(static batch => batch.Records)
+        .FirstOrDefault(record => record.Offset.Value >= partition.Start).Offset.Value > partition.Start;
+
+    private IEnumerable<(ReadOnlyMemory<byte> Bytes, IReadOnlyList<BatchRecord> Records)> Read(long offset) =>
+        from run in partition.Runs
+        where run.End > offset
+        let path = folder.PathOf(topic, partition, run)
+        from batch in SegmentFile.Read(path, run.Of(topic.Saved.Uuid, partition.Partition), run)
+        select (batch, RecordBatchReader.TryRead(batch) ?? throw new BackupException($"{path} has a batch that cannot be read"));
+
+    /// <summary>Sends one window of batches. Unacknowledged batches stay in the queue, so a retry sends them again.</summary>
+    private async Task AppendAsync(WalrusClient client, Queue<RegroupedBatch> queue, ICopyProgress progress, CancellationToken cancellationToken)
+    {
+        var inFlight = queue.Take(Limits.ProducerBatchesInFlightMax).Select(batch =>
+        {
+            var frame = new ArrayBufferWriter<byte>();
+            RequestWriter.WriteAppend(frame, target, partition.Partition, batch.Bytes);
+            return client.AppendAsync(target, frame.WrittenMemory, cancellationToken);
+        }).ToArray();
+        await ((Task)Task.WhenAll(inFlight)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (var append in inFlight)
+        {
+            var stored = await append;
+            var batch = queue.Dequeue();
+            if (stored.Offset != batch.First)
+            {
+                throw new BackupException(
+                    $"offset {batch.First} of topic '{target}' was restored as {stored.Offset}: "
+                    + "stop other producers of this topic, delete it and restore it again");
+            }
+
+            progress.Add(batch.End - Math.Max(batch.First, partition.Start), batch.Bytes.Length);
+        }
+    }
+
+    private async Task DeletePlaceholderAsync(WalrusClient client, CancellationToken cancellationToken)
+    {
+        var segments = (await client.DescribeAsync(target.Value, cancellationToken)).Partitions[partition.Partition].Segments;
+        if (segments.LastOrDefault(segment => segment.Base == FirstOffset) is { } first)
+        {
+            await client.TrimAsync(target, partition.Partition, first.Segment, index: 1, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.Buffers;
+using System.Buffers.Binary;
+
+namespace Walrus.Protocol;
+
+/// <summary>A batch for APPEND, with the offsets that its records must get.</summary>
+internal readonly record struct RegroupedBatch(byte[] Bytes, long First, long End, int Count);
+
+/// <summary>
+/// Regroups stored records into batches that, appended in order, reproduce their offsets. Keys, values and headers are copied as bytes,
+/// and each record keeps its timestamp and timestamp type. A broker accepts offset gaps only inside a batch, so no batch ends at a gap.
+/// </summary>
+/// <param name="next">The log end offset of the target partition. Earlier records are skipped.</param>
+/// <param name="end">Records from this offset on are skipped.</param>
+/// <param name="producer">The idempotent producer and the first batch's sequence.</param>
+/// <param name="batchBytes">The preferred batch size. A large record, or a run of records with gaps, exceeds it.</param>
+internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer, int batchBytes)
+{
+    private readonly ArrayBufferWriter<byte> _records = new();
+    private long _first;
+    private long _baseTime;
+    private long _maxTime;
+    private long? _appendTime;
+    private int _count;
+
+    /// <summary>The batches that are complete.</summary>
+    public Queue<RegroupedBatch> Completed { get; } = new();
+
+    /// <summary>Writes an empty record at the first offset, which the caller deletes later. A log that starts in a gap needs it.</summary>
+    public bool NeedsPlaceholder { get; set; }
+
+    /// <summary>Adds the records of one uncompressed batch that <see cref="RecordBatchReader"/> accepts.</summary>
+    /// <returns>False if it follows a gap that no batch can span.</returns>
+    public bool TryAdd(ReadOnlySpan<byte> batch)
+    {
+        _ = PortableBatch.TryMeasure(batch, out PortableBatch header);
+        long baseTime = BinaryPrimitives.ReadInt64BigEndian(batch[RecordBatchWriter.BaseTimeAt..]);
+        short attributes = BinaryPrimitives.ReadInt16BigEndian(batch[RecordBatchWriter.ChecksumFrom..]);
+        long? appendTime = (attributes & RecordBatchWriter.AppendTimeBit) != 0 ? header.Latest.UnixMilliseconds : null;
+
+        // A batch with gaps may be impossible to split, so it must not grow by being joined to others.
+        bool prefersNewBatch = header.End - header.Base > header.Count;
+        for (ReadOnlySpan<byte> rest = batch[RecordBatchWriter.HeaderBytes..]; !rest.IsEmpty;)
+        {
+            int length = (int)ReadNumber(ref rest);
+            byte recordAttributes = rest[0];
+            ReadOnlySpan<byte> fields = rest[1..length];
+            rest = rest[length..];
+            long time = unchecked(baseTime + ReadNumber(ref fields));
+            long offset = header.Base.Value + ReadNumber(ref fields);
+            if (offset < next + (NeedsPlaceholder ? 1 : 0) || offset >= end)
+            {
+                continue;
+            }
+
+            bool fits = appendTime == _appendTime && offset - _first < int.MaxValue;
+            if (offset == next && (prefersNewBatch || !fits || _records.WrittenCount + length > batchBytes))
+            {
+                Flush();
+            }
+
+            if (_count == 0)
+            {
+                (_first, _baseTime, _maxTime, _appendTime) = (next, baseTime, long.MinValue, appendTime);
+                fits = offset == next || (NeedsPlaceholder && offset - next < int.MaxValue);
+            }
+
+            if (!fits)
+            {
+                return false;
+            }
+
+            if (NeedsPlaceholder)
+            {
+                Write(0, time, next, [1, 1, 0]); // A null key, a null value and no headers.
+            }
+
+            Write(recordAttributes, time, offset, fields);
+            (prefersNewBatch, NeedsPlaceholder) = (false, false);
+        }
+
+        return true;
+    }
+
+    /// <summary>Completes the open batch.</summary>
+    public void Flush()
+    {
+        if (_count == 0)
+        {
+            return;
+        }
+
+        byte[] batch = new byte[RecordBatchWriter.HeaderBytes + _records.WrittenCount];
+        _records.WrittenSpan.CopyTo(batch.AsSpan(RecordBatchWriter.HeaderBytes));
+        if (_appendTime is not null)
+        {
+            BinaryPrimitives.WriteInt16BigEndian(batch.AsSpan(RecordBatchWriter.ChecksumFrom), RecordBatchWriter.AppendTimeBit);
+        }
+
+        RecordBatchWriter.WriteHeader(batch, _count, (int)(next - _first - 1), _baseTime, _appendTime ?? _maxTime, producer);
+        Completed.Enqueue(new RegroupedBatch(batch, _first, next, _count));
+        producer = producer with { First = producer.First + _count };
+        _records.ResetWrittenCount();
+        _count = 0;
+    }
+
+    private static long ReadNumber(ref ReadOnlySpan<byte> bytes)
+    {
+        _ = VarInt.TryRead(bytes, out long number, out int length);
+        bytes = bytes[length..];
+        return number;
+    }
+
+    private void Write(byte attributes, long time, long offset, ReadOnlySpan<byte> fields)
+    {
+        long timeDelta = unchecked(time - _baseTime);
+        WriteNumber(1 + VarInt.Length(timeDelta) + VarInt.Length(offset - _first) + fields.Length);
+        _records.Write([attributes]);
+        WriteNumber(timeDelta);
+        WriteNumber(offset - _first);
+        _records.Write(fields);
+        (next, _maxTime, _count) = (offset + 1, Math.Max(_maxTime, time), _count + 1);
+    }
+
+    private void WriteNumber(long number) => _records.Advance(VarInt.Write(_records.GetSpan(VarInt.BytesMax), number));
+}
