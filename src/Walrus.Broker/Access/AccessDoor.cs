@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Memory;
 using Walrus.Cluster;
 
 namespace Walrus.Broker.Access;
@@ -6,16 +7,19 @@ namespace Walrus.Broker.Access;
 /// <summary>What all doors of a node share to find out who a client is and what it may do.</summary>
 /// <param name="Gate">Decides.</param>
 /// <param name="Desk">Lets clients log in.</param>
-/// <param name="Rates">Holds users to their bounds.</param>
+/// <param name="Flow">Quotas and the memory budget.</param>
 /// <param name="Audit">Writes down what matters later.</param>
-internal sealed record AccessDoor(AccessGate Gate, LoginDesk Desk, UserRates Rates, AuditLog Audit)
+internal sealed record AccessDoor(AccessGate Gate, LoginDesk Desk, FlowControl Flow, AuditLog Audit)
 {
     /// <summary>
     /// The door of a node whose newest metadata <paramref name="state"/> gives. <paramref name="recovers"/>: clients of this machine may do everything.
     /// </summary>
-    public static AccessDoor Of(Func<ClusterMetadata> state, bool recovers, TokenDesk? tokens, ILoggerFactory loggers, TimeProvider time)
+    public static AccessDoor Of(
+        Func<ClusterMetadata> state, bool recovers, TokenDesk? tokens, ILoggerFactory loggers, TimeProvider time, long? memoryBytes = null)
     {
         AuditLog audit = new(loggers);
-        return new AccessDoor(new AccessGate(() => state().Access, recovers, audit), new LoginDesk(state, tokens, audit, time), new UserRates(() => state().Access, time), audit);
+        AccessGate gate = new(() => state().Access, recovers, audit);
+        FlowControl flow = new(gate, new QuotaTracker(() => state().Access, time), new ClientMemory(memoryBytes ?? ClientMemory.DefaultBytes));
+        return new AccessDoor(gate, new LoginDesk(state, tokens, audit, time), flow, audit);
     }
 }

@@ -17,7 +17,6 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     private AccessTable _table = AccessTable.Empty;
     private (Operation Operation, ResourceKind Resource, string? Name, bool IsAllowed) _last;
     private volatile Identity? _identity;
-    private long _uncounted;
 
     /// <summary>Creates an anonymous session.</summary>
     public static ClientSession Of(ConnectionContext connection, bool hasTls) =>
@@ -54,12 +53,6 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
 
     /// <summary>A Kafka client of the oldest kind: until it has logged in, its frames hold the bare messages of the mechanism.</summary>
     public bool SendsBareTokens { get; set; }
-
-    /// <summary>Bytes that the client was sent and that no bound has counted yet. From any thread.</summary>
-    public void WasSent(long bytes) => Interlocked.Add(ref _uncounted, bytes);
-
-    /// <summary>Takes what <see cref="WasSent"/> has gathered.</summary>
-    public long TakeSent() => Volatile.Read(ref _uncounted) == 0 ? 0 : Interlocked.Exchange(ref _uncounted, 0);
 
     /// <summary>Records a successful login. <paramref name="time"/> is the clock for <see cref="LoginTerms.Expires"/>.</summary>
     public void Enter(string user, LoginTerms terms = default, TimeProvider? time = null)

@@ -11,8 +11,7 @@ internal sealed class GuardedCommands(CommandDispatcher commands, AccessDoor doo
     /// <inheritdoc cref="AccessGate.RequestBytesMax"/>
     public int RequestBytesMax(ClientSession session, int limit) => door.Gate.RequestBytesMax(session, limit);
 
-    /// <inheritdoc cref="UserRates.HoldBackAsync"/>
-    public ValueTask HoldBackAsync(ClientSession session, long bytes, Func<bool> isOver) => door.Rates.HoldBackAsync(session, bytes, isOver);
+    public FlowControl Flow => door.Flow;
 
     /// <summary>Carries out a request of a client, or says why it may not have it.</summary>
     public ValueTask<Reply> DispatchAsync(ClientSession session, in Request request, CancellationToken left)

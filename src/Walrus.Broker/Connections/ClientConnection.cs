@@ -4,8 +4,9 @@ using Walrus.Broker.Access;
 namespace Walrus.Broker.Connections;
 
 /// <summary>One client: a reading loop and a writing loop over one window. Knows pipes only, no sockets.</summary>
-internal sealed class ClientConnection
+internal sealed class ClientConnection : IFrameIdleTarget
 {
+    private readonly ConnectionServices _services;
     private readonly RequestReader _reader;
     private readonly ReplyWriter _writer;
 
@@ -15,13 +16,32 @@ internal sealed class ClientConnection
     /// </summary>
     public ClientConnection(IDuplexPipe transport, ConnectionServices services, ClientSession session, CancellationToken left, Action? onHalfFrame = null)
     {
+        _services = services;
         RequestWindow window = new(services.Window);
         _reader = new RequestReader(transport.Input, window, services, session, onHalfFrame, left);
         _writer = new ReplyWriter(transport.Output, window, services, session) { OnDefect = _reader.Stop };
     }
 
     /// <summary>For the watch over half frames.</summary>
-    public IFrameIdleTarget IdleTarget => _reader;
+    public IFrameIdleTarget IdleTarget => this;
+
+    public long MidFrameSince => IsBlockingOthers ? _writer.FlushingSince : _reader.MidFrameSince;
+
+    /// <summary>True while this client does not read its responses and other requests wait for memory.</summary>
+    private bool IsBlockingOthers => _writer.FlushingSince != IFrameIdleTarget.NotInFrame && _services.Flow.Memory.IsExhausted;
+
+    public void CloseIdle()
+    {
+        if (IsBlockingOthers)
+        {
+            _reader.Stop();
+            _writer.Abandon();
+        }
+        else
+        {
+            _reader.CloseIdle();
+        }
+    }
 
     /// <summary>No more requests are read; those in flight are finished and answered. From any thread.</summary>
     public void Stop() => _reader.Stop();

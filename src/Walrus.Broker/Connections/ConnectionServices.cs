@@ -1,3 +1,4 @@
+using Walrus.Broker.Access;
 using Walrus.Broker.Commands;
 using Walrus.Broker.Metrics;
 using Walrus.Broker.Services;
@@ -17,6 +18,8 @@ internal sealed record ConnectionServices(
     GuardedCommands Commands, WindowLimits Window, int FrameBytesMax, ConnectionProbe Probe, TimeProvider Time, Func<ValueTask> AppendRoom)
 {
     private const int NamePlaces = 16_384;
+
+    public FlowControl Flow => Commands.Flow;
 
     public MessageSizeLimits MessageSizes { get; init; } = new(static () => ClusterMetadata.Empty, FrameBytesMax);
 

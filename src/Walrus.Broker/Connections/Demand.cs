@@ -37,6 +37,9 @@ internal readonly record struct Demand(RequestKind Kind, TopicName Topic, int Re
         _ => Effect.Exclusive,
     };
 
+    /// <summary>True if the response counts against the fetch quota.</summary>
+    public bool ReadsRecords => Kind is RequestKind.Get or RequestKind.Take or RequestKind.Receive or RequestKind.Fetch or RequestKind.Read;
+
     /// <summary>Whether the answer holds entries, whose size is not known in advance.</summary>
     public bool BringsEntries => Effect == Effect.CursorRead || Kind is RequestKind.Fetch or RequestKind.Read;
 }

@@ -1,4 +1,5 @@
 using Walrus.Broker.Commands;
+using Walrus.Broker.Memory;
 
 namespace Walrus.Broker.Connections;
 
@@ -7,4 +8,5 @@ namespace Walrus.Broker.Connections;
 /// <param name="Demand">What was admitted.</param>
 /// <param name="ReplyBytesReserved">Bytes of answers that it is counted with.</param>
 /// <param name="StartedAt">The <see cref="TimeProvider"/>'s timestamp at which it was started.</param>
-internal readonly record struct PendingReply(ValueTask<Reply> Reply, Demand Demand, int ReplyBytesReserved, long StartedAt);
+/// <param name="Lease">Its share of the memory budget: for the request if it is large, or for the expected records.</param>
+internal readonly record struct PendingReply(ValueTask<Reply> Reply, Demand Demand, int ReplyBytesReserved, long StartedAt, MemoryLease? Lease);

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Walrus.Broker.Access;
 using Walrus.Broker.Commands;
+using Walrus.Broker.Memory;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Connections;
@@ -15,10 +16,14 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
     private const int FlushBytes = 32 * 1024;
 
     private bool _isBroken;
+    private long _flushingSince = IFrameIdleTarget.NotInFrame;
 
     // Answers that are alike are counted together, before the client can have them. Each count has to look its metric up by two tags.
     private (RequestKind Kind, ReplyOutcome Outcome) _alike;
     private int _uncounted;
+
+    /// <summary>When the current flush began, or <see cref="IFrameIdleTarget.NotInFrame"/>.</summary>
+    public long FlushingSince => Volatile.Read(ref _flushingSince);
 
     /// <summary>The first defect that a request met; it closes the connection, as its answer is missing.</summary>
     public Exception? Defect { get; private set; }
@@ -55,8 +60,10 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
                     Break(defect);
                 }
 
+                using MemoryLease? unsent = output.UnflushedBytes >= FlushBytes ? services.Flow.Memory.Responses.Charge(output.UnflushedBytes) : null;
+                pending.Lease?.Dispose();
                 window.Retire(pending, replyBytes);
-                if (output.UnflushedBytes >= FlushBytes)
+                if (unsent is not null)
                 {
                     await FlushAsync();
                 }
@@ -85,7 +92,12 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
         services.Probe.Took(pending.Demand.Kind, services.Time.GetElapsedTime(pending.StartedAt));
         if (!_isBroken)
         {
+            long before = output.UnflushedBytes;
             reply.WriteTo(output);
+            if (pending.Demand.ReadsRecords)
+            {
+                _ = services.Flow.Quotas.Record(session, QuotaKind.Fetch, output.UnflushedBytes - before);
+            }
         }
 
         return reply.Bytes;
@@ -117,11 +129,11 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
         }
 
         long bytes = output.UnflushedBytes;
+        Volatile.Write(ref _flushingSince, services.Time.GetTimestamp());
         try
         {
             FlushResult flushed = await output.FlushAsync();
             services.Probe.BytesSent(bytes);
-            session.WasSent(bytes);
             _isBroken = flushed.IsCompleted || flushed.IsCanceled;
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or InvalidOperationException)
@@ -129,5 +141,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
             // The peer reset the connection: no answer can be sent.
             _isBroken = true;
         }
+
+        Volatile.Write(ref _flushingSince, IFrameIdleTarget.NotInFrame);
     }
 }

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Walrus.Broker.Access;
 using Walrus.Broker.Commands;
+using Walrus.Broker.Memory;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Connections;
@@ -14,16 +15,16 @@ namespace Walrus.Broker.Connections;
 internal sealed class RequestReader(PipeReader input, RequestWindow window, ConnectionServices services, ClientSession session, Action? onHalfFrame, CancellationToken left) : IFrameIdleTarget
 {
     private readonly FrameReader _frames = new(Limits.DroppedFrameBytesMax);
+    private readonly NativeFlowControl _flow = new(services.Flow, session, window, services.Time);
     private long _midFrameSince = IFrameIdleTarget.NotInFrame;
     private long _bytesKept;
     private volatile bool _isStopping;
     private volatile bool _isIdleExpired;
-    private Func<bool>? _isOver; // Made once: this is asked with every read.
 
     /// <summary>After <see cref="RunAsync"/>: true when it ended because the peer stood still in the middle of a frame.</summary>
     public bool IsIdleExpired => _isIdleExpired;
 
-    public long MidFrameSince => Volatile.Read(ref _midFrameSince);
+    public long MidFrameSince => _flow.ContendedSince ?? Volatile.Read(ref _midFrameSince);
 
     /// <summary>Reads until the peer closes, the stream cannot be followed any more, or <see cref="Stop"/>. Completes the window in any case.</summary>
     public async Task RunAsync()
@@ -46,12 +47,16 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
                 long received = read.Buffer.Length - _bytesKept;
                 services.Probe.BytesReceived(received);
                 goesOn = await ConsumeAsync(read.Buffer);
-                await services.Commands.HoldBackAsync(session, received, _isOver ??= () => _isStopping);
                 goesOn &= !IsAtEnd(read);
+                if (goesOn && _bytesKept > 0)
+                {
+                    await _flow.AdmitFrameAsync(_bytesKept + _frames.BytesMissing);
+                }
             }
         }
         finally
         {
+            _flow.TakeFrame()?.Dispose();
             window.Complete();
         }
     }
@@ -60,6 +65,7 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
     public void Stop()
     {
         _isStopping = true;
+        _flow.Stop();
         input.CancelPendingRead();
     }
 
@@ -92,19 +98,23 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
             goesOn = status != FrameReadStatus.Fatal;
             Request request = Parse(status, body);
             Demand demand = new(request.Kind, request.Topic, (int)body.Length);
+            MemoryLease? lease = _flow.TakeFrame();
             while (!window.TryAdmit(demand))
             {
                 window.Added.Raise();
                 await window.Progress.WaitAsync();
             }
 
+            lease = await _flow.AdmitAsync(demand, lease);
             if (demand.Effect == Effect.Append)
             {
                 await WaitForRoomAsync();
             }
 
             long startedAt = services.Time.GetTimestamp();
-            window.Add(request.Kind == RequestKind.Auth ? await LogInAsync(request) : Start(request), demand, startedAt);
+            ValueTask<Reply> reply = request.Kind == RequestKind.Auth ? await LogInAsync(request) : Start(request);
+            bool isLongPoll = !reply.IsCompleted && request.Group?.Wait > TimeSpan.Zero;
+            window.Add(isLongPoll && lease is not null ? _flow.ReleaseIfIdleAsync(reply, lease) : reply, demand, startedAt, lease);
             if (request.Kind is RequestKind.Take or RequestKind.Receive)
             {
                 window.Added.Raise(); // The next one reads half a megabyte on this thread: meanwhile this one's answer can leave on another.

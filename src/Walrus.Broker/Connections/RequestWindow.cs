@@ -1,4 +1,5 @@
 using Walrus.Broker.Commands;
+using Walrus.Broker.Memory;
 
 namespace Walrus.Broker.Connections;
 
@@ -26,6 +27,9 @@ internal sealed class RequestWindow(WindowLimits limits)
 
     /// <summary>Raised by the reader after adding; the responder goes on within the call, which saves a thread hop per round trip.</summary>
     public WakeSignal Added { get; } = new(runsWaiterInline: true);
+
+    /// <summary>The expected size of the next response with records, estimated from the last ones.</summary>
+    public int RecordBytesExpected => Volatile.Read(ref _entryBytesExpected);
 
     /// <summary>Requests admitted and not yet retired.</summary>
     public int InFlight
@@ -62,7 +66,7 @@ internal sealed class RequestWindow(WindowLimits limits)
     }
 
     /// <summary>Puts an admitted request behind those before it. Raise <see cref="Added"/> afterwards, once for as many as there are.</summary>
-    public void Add(ValueTask<Reply> reply, in Demand demand, long startedAt)
+    public void Add(ValueTask<Reply> reply, in Demand demand, long startedAt, MemoryLease? lease = null)
     {
         lock (_gate)
         {
@@ -76,7 +80,7 @@ internal sealed class RequestWindow(WindowLimits limits)
             }
 
             _replyBytes += reserved;
-            _queue.Enqueue(new PendingReply(reply, demand, reserved, startedAt));
+            _queue.Enqueue(new PendingReply(reply, demand, reserved, startedAt, lease));
         }
     }
 

@@ -51,7 +51,7 @@ internal static class NodeServices
         {
             NodeCluster cluster = provider.GetRequiredService<NodeCluster>();
             ILoggerFactory loggers = provider.GetRequiredService<ILoggerFactory>();
-            return AccessDoor.Of(() => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time);
+            return AccessDoor.Of(() => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time, options.ClientMemoryBytes);
         }));
         services.AddSingleton(provider => new Lazy<HttpLogin>(() =>
             new HttpLogin(provider.GetRequiredService<Lazy<AccessDoor>>().Value, options.ClientCertificates?.Rules, time)));

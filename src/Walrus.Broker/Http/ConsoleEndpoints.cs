@@ -11,6 +11,7 @@ using Walrus.Broker.Connections;
 using Walrus.Broker.Http.Api;
 using Walrus.Broker.Http.Pages;
 using Walrus.Broker.Http.Watching;
+using Walrus.Broker.Memory;
 using Walrus.Broker.Options;
 using Walrus.Security;
 
@@ -85,11 +86,21 @@ internal sealed class ConsoleEndpoints(
     {
         (string[] path, string query) = ApiPaths.Parse(context.Features.Get<IHttpRequestFeature>()!.RawTarget[ApiPaths.Prefix.Length..]);
         ClientSession session = await login.Value.SessionOfAsync(context);
-        if (await ReadBodyAsync(context, session) is not { } body)
+        bool isGet = HttpMethods.IsGet(context.Request.Method);
+        TopicName topic = default;
+        bool hasRecords = path is ["topics", var name, "entries"] && TopicName.TryParse(name, out topic);
+        int limit = hasRecords && !isGet ? connections.Value.MessageSizes.Of(topic) : options.FrameBytesMax;
+        int bytesMax = door.Value.Gate.RequestBytesMax(session, (int)(limit * 4L / 3) + Limits.FrameBytesMin); // Records are in base64.
+        long expected = Math.Min(context.Request.ContentLength ?? bytesMax, bytesMax);
+        FlowControl flow = door.Value.Flow;
+        using MemoryLease? lease = await (hasRecords && isGet
+            ? flow.AdmitReadAsync(session, Limits.SegmentPieceBytesMax, context.RequestAborted)
+            : flow.AdmitRequestAsync(session, isGet ? 0 : expected, hasRecords, context.RequestAborted));
+        if ((isGet ? [] : await ReadBodyAsync(context, bytesMax)) is not { } body)
         {
             await WriteAsync(context, door.Value.Gate.NeedsLogin(session)
                 ? ApiAnswer.Error(401, Protocol.AccessErrors.LogIn)
-                : ApiAnswer.Error(413, $"the body is too long: this node takes {options.FrameBytesMax} bytes (--max-frame-bytes)"));
+                : ApiAnswer.Error(413, $"the body is too long: this node takes {limit} bytes (--max-frame-bytes, or the topic's max.message.bytes)"));
             return true;
         }
 
@@ -118,8 +129,11 @@ internal sealed class ConsoleEndpoints(
         }
 
         ApiAnswer answer = await _api.Value.HandleAsync(call);
-        call.Session.WasSent(answer.Body.Length);
-        await door.Value.Rates.HoldBackAsync(call.Session, body.Length, () => context.RequestAborted.IsCancellationRequested);
+        if (hasRecords)
+        {
+            _ = flow.Quotas.Record(session, isGet ? QuotaKind.Fetch : QuotaKind.Produce, isGet ? answer.Body.Length : body.Length);
+        }
+
         await WriteAsync(context, answer);
         return true;
     }
@@ -139,17 +153,16 @@ internal sealed class ConsoleEndpoints(
         }
     }
 
-    /// <summary>The whole body; null when it is longer than an entry in base64 and the words around it.</summary>
-    private async ValueTask<byte[]?> ReadBodyAsync(HttpContext context, ClientSession session)
+    /// <summary>The whole body; null when it is longer than <paramref name="bytesMax"/>.</summary>
+    private static async ValueTask<byte[]?> ReadBodyAsync(HttpContext context, int bytesMax)
     {
-        int bytesMax = door.Value.Gate.RequestBytesMax(session, (int)(options.FrameBytesMax * 4L / 3) + Limits.FrameBytesMin);
         if (context.Request.ContentLength > bytesMax)
         {
             return null;
         }
 
         using MemoryStream body = new();
-        byte[] piece = new byte[context.Request.ContentLength == 0 || HttpMethods.IsGet(context.Request.Method) ? 1 : 16 * 1024];
+        byte[] piece = new byte[context.Request.ContentLength == 0 ? 1 : 16 * 1024];
         while (await context.Request.Body.ReadAsync(piece, context.RequestAborted) is > 0 and var read)
         {
             body.Write(piece, 0, read);

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Walrus.Broker.Access;
 using Walrus.Broker.Kafka.Records;
+using Walrus.Broker.Memory;
 using Walrus.Kafka;
 using Walrus.Storage;
 
@@ -23,6 +24,9 @@ internal readonly record struct KafkaCall(RequestHeader Header, object Fields, C
 
     /// <summary>What the bytes lie in, if batches of them may be held there until they are stored.</summary>
     public IBatchMemory? Memory { get; init; }
+
+    /// <summary>The memory budget for fetched records. Null for a request without a connection.</summary>
+    public ByteBudget? Responses { get; init; }
 
     /// <summary>What the connection has produced and is not acknowledged; null for a request without a connection.</summary>
     public OpenBatches? OpenBatches { get; init; }

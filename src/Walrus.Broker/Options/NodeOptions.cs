@@ -126,6 +126,9 @@ internal sealed record NodeOptions
     /// <summary>Bytes of the longest frame body that is accepted.</summary>
     public int FrameBytesMax { get; init; } = Limits.FrameBytesDefault;
 
+    /// <summary>The memory budget of all client connections. Null derives it from the heap limit.</summary>
+    public long? ClientMemoryBytes { get; init; }
+
     /// <summary>Connections served at once; one more is refused with an answer.</summary>
     public int ConnectionsMax { get; init; } = Limits.ConnectionsDefault;
 

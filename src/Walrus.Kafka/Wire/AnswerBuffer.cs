@@ -25,6 +25,9 @@ public sealed class AnswerBuffer : IBufferWriter<byte>
     /// <summary>All bytes so far.</summary>
     public long Length => _length + _borrowedBytes;
 
+    /// <summary>The bytes that were copied into this buffer, without the borrowed ones.</summary>
+    public int OwnBytes => _length;
+
     /// <summary>Whether there are bytes of others' memory, which have to leave before that may be used again.</summary>
     public bool Borrows => _borrowed.Count > 0;
 

@@ -98,6 +98,7 @@ internal static class CommandLine
         Fsync = parsed.GetValue(flags.Fsync)!,
         FrameBytesMax = (int)parsed.GetValue(flags.FrameBytesMax),
         ConnectionsMax = (int)parsed.GetValue(flags.ConnectionsMax),
+        ClientMemoryBytes = parsed.GetValue(flags.ClientMemoryBytes) is > 0 and var memory ? memory : null,
         FrameIdleMax = parsed.GetValue(flags.FrameIdle),
         JournalFileBytes = parsed.GetValue(flags.JournalFileBytes),
         JournalFiles = (int)parsed.GetValue(flags.JournalFiles),

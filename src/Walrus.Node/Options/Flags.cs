@@ -124,6 +124,9 @@ internal sealed class Flags
     public Option<long> ConnectionsMax { get; } = Number(
         "--max-connections", "N", "Client connections at once.", Limits.ConnectionsDefault, 1, Limits.ConnectionsMax);
 
+    public Option<long> ClientMemoryBytes { get; } = Number(
+        "--client-memory-bytes", "BYTES", "Memory for the requests and responses of all clients. 0 is an eighth of the heap limit.", 0, 0, 1L << 40);
+
     public Option<TimeSpan> FrameIdle { get; } = Flag(
         "--idle-frame-timeout", "TIME", "Closes a connection that stands still in the middle of a frame for so long.",
         Limits.FrameIdleDefault, "a time from 100ms to 60m such as 30s", TryFrameIdle);
@@ -179,7 +182,7 @@ internal sealed class Flags
     [
         NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, NoHttp, Console, Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort, RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, Join, InitialPeers,
-        Listeners.Bound, Listeners.Advertised, AdminUser,
+        Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,
         ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
         ClientTlsTakesPlain, ClientCertificateRules, PeerTlsTakesPlain, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
         TokenKeys, RecoverAccess, Version,

@@ -23,8 +23,7 @@ internal sealed class KafkaGate(KafkaDispatcher requests, KafkaContext context, 
     /// <inheritdoc cref="AccessGate.RequestBytesMax"/>
     public int RequestBytesMax(ClientSession session, int limit) => door.Gate.RequestBytesMax(session, limit);
 
-    /// <inheritdoc cref="UserRates.HoldBackAsync"/>
-    public ValueTask HoldBackAsync(ClientSession session, long bytes, Func<bool> isOver) => door.Rates.HoldBackAsync(session, bytes, isOver);
+    public FlowControl Flow => door.Flow;
 
     /// <inheritdoc cref="IKafkaHandler.HandleAsync"/>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call)

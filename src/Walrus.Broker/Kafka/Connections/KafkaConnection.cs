@@ -5,6 +5,7 @@ using Walrus.Broker.Access;
 using Walrus.Kafka;
 using Walrus.Broker.Connections;
 using Walrus.Broker.Kafka.Records;
+using Walrus.Broker.Memory;
 
 namespace Walrus.Broker.Kafka.Connections;
 
@@ -29,7 +30,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private readonly CancellationTokenSource _left;
     private readonly CancellationTokenSource _hurry;
     private readonly CancellationTokenSource _idle;
-    private readonly Func<bool> _isOver;
+    private long _sendingSince = IFrameIdleTarget.NotInFrame;
     private Task _begun = Task.CompletedTask;
     private bool _isProducing;
 
@@ -41,6 +42,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         _requests = new KafkaRequestReader(input, services.Time, services.Probe)
         {
             RequestBytesMax = () => services.Requests.RequestBytesMax(session, KafkaLimits.RequestBytesMax),
+            AdmitAsync = (key, bytes) => services.Flow.AdmitRequestAsync(session, bytes, key == ApiKey.Produce, _hurry!.Token),
         };
         _output = output;
         _services = services;
@@ -49,11 +51,12 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         _idle = CancellationTokenSource.CreateLinkedTokenSource(aborted);
         _left = CancellationTokenSource.CreateLinkedTokenSource(aborted);
         _hurry = CancellationTokenSource.CreateLinkedTokenSource(_left.Token);
-        _isOver = () => _hurry.IsCancellationRequested;
     }
 
-    /// <inheritdoc/>
-    public long MidFrameSince => _requests.MidFrameSince;
+    /// <summary>While requests wait for memory, a client that does not read its response also counts as stalled.</summary>
+    public long MidFrameSince => Volatile.Read(ref _sendingSince) is not IFrameIdleTarget.NotInFrame and var since && _services.Flow.Memory.IsExhausted
+        ? since
+        : _requests.MidFrameSince;
 
     /// <summary>No more requests are read; those in flight are finished and answered. From any thread.</summary>
     public void Stop() => _hurry.Cancel();
@@ -129,8 +132,14 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             return false;
         }
 
-        TimeSpan heldBack = await HoldBackAsync(body.Length);
+        // Records stay in memory until they are acknowledged. Other requests release at once: a JoinGroup may wait for further ones.
         bool isProduce = header.Range.Key == ApiKey.Produce;
+        MemoryLease? lease = _requests.TakeLease();
+        if (!isProduce)
+        {
+            lease?.Dispose();
+        }
+
         if (!isProduce || !_isProducing)
         {
             await _begun.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -149,11 +158,12 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             Frame = body,
             Memory = _requests.Memory,
             Session = _session,
+            Responses = _services.Flow.Memory.Responses,
             OpenBatches = _openBatches,
             EpochQuestions = _epochQuestions,
         };
-        Task<KafkaReply> reply = _services.Requests.HandleAsync(call).AsTask();
-        Pending pending = new(header, reply, startedAt, isBare, heldBack);
+        Task<KafkaReply> reply = HandleAsync(call, lease);
+        Pending pending = new(header, reply, startedAt, isBare);
         Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : reply; // What a consumer does not take is in memory once, however much it asks for.
         _begun = _begun.IsCompleted ? ended : Task.WhenAll(_begun, ended);
         await _pending.Writer.WriteAsync(pending);
@@ -167,18 +177,12 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         return true;
     }
 
-    /// <summary>Waits while the client's user is above its bounds; says how long.</summary>
-    private async ValueTask<TimeSpan> HoldBackAsync(int bytes)
+    private async Task<KafkaReply> HandleAsync(KafkaCall call, MemoryLease? lease)
     {
-        ValueTask hold = _services.Requests.HoldBackAsync(_session, bytes, _isOver);
-        if (hold.IsCompletedSuccessfully)
+        using (lease)
         {
-            return TimeSpan.Zero;
+            return await _services.Throttle.HandleAsync(call);
         }
-
-        long began = _services.Time.GetTimestamp();
-        await hold;
-        return _services.Time.GetElapsedTime(began);
     }
 
     private bool TryRead(ReadOnlyMemory<byte> body, out RequestHeader header, out object? fields)
@@ -250,7 +254,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
                 }
                 else if (reply.Answer is { } answer)
                 {
-                    Add(pending.Header, pending.HeldBack > TimeSpan.Zero ? Tell(answer, pending.HeldBack) : answer);
+                    Add(pending.Header, answer);
                 }
 
                 if (reply.EndsConnection || _answers.Borrows || _answers.Length > _services.AnswersTogetherMax || !_pending.Reader.TryPeek(out Pending? next) || !next.Reply.IsCompleted)
@@ -271,13 +275,6 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             return false;
         }
     }
-
-    private static IKafkaAnswer Tell(IKafkaAnswer answer, TimeSpan heldBack) => answer switch
-    {
-        ProduceAnswer produced => produced with { HeldBack = heldBack },
-        FetchAnswer fetched => fetched with { HeldBack = heldBack },
-        _ => answer,
-    };
 
     /// <summary>A login that fails this way is told by the end of the connection.</summary>
     private void AddBare(SaslAuthenticateAnswer? answer)
@@ -302,12 +299,14 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private async ValueTask SendAsync()
     {
         _services.Probe.BytesSent(_answers.Length);
-        _session.WasSent(_answers.Length);
+        using MemoryLease? encoded = _answers.OwnBytes > ClientMemory.UncountedBytes ? _services.Flow.Memory.Responses.Charge(_answers.OwnBytes) : null;
+        Volatile.Write(ref _sendingSince, _services.Time.GetTimestamp());
         foreach (ReadOnlyMemory<byte> piece in _answers.Pieces())
         {
             await _output.WriteAsync(piece, _idle.Token);
         }
 
+        Volatile.Write(ref _sendingSince, IFrameIdleTarget.NotInFrame);
         _answers.Clear();
     }
 
@@ -323,7 +322,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     [LoggerMessage(1603, LogLevel.Error, "{Key} {Version} of a Kafka client ended with an unexpected exception; the connection is closed")]
     private static partial void LogFailed(ILogger logger, ApiKey key, short version, Exception defect);
 
-    private sealed record Pending(RequestHeader Header, Task<KafkaReply> Reply, long StartedAt, bool IsBare, TimeSpan HeldBack)
+    private sealed record Pending(RequestHeader Header, Task<KafkaReply> Reply, long StartedAt, bool IsBare)
     {
         /// <summary>Completes when the answer has left, or never will.</summary>
         public TaskCompletionSource Sent { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Access;
 using Walrus.Broker.Kafka.Access;
 using Walrus.Broker.Metrics;
 
@@ -13,6 +14,10 @@ namespace Walrus.Broker.Kafka.Connections;
 /// <param name="Log">Where connections say why they end.</param>
 internal sealed record KafkaConnectionServices(KafkaGate Requests, Departure Departure, ConnectionProbe Probe, TimeProvider Time, Func<ValueTask> AppendRoom, ILogger Log)
 {
+    public FlowControl Flow => Requests.Flow;
+
+    public KafkaThrottle Throttle { get; } = new(Requests, Requests.Flow.Quotas, Time);
+
     /// <summary>Bytes of short answers that are sent together.</summary>
     public int AnswersTogetherMax { get; init; } = 64 * 1024;
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Walrus.Kafka;
 using Walrus.Broker.Connections;
+using Walrus.Broker.Memory;
 using Walrus.Broker.Metrics;
 
 namespace Walrus.Broker.Kafka.Connections;
@@ -19,16 +20,21 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
     private int _from;
     private int _to;
     private int _largestBytes;
+    private volatile MemoryLease? _lease;
+    private long _admittedAt;
     private long _midFrameSince = IFrameIdleTarget.NotInFrame;
 
     /// <summary>Returns the size limit. Called when a request's length arrives.</summary>
     public Func<int> RequestBytesMax { get; init; } = static () => KafkaLimits.RequestBytesMax;
 
+    /// <summary>Awaited with a request's API and length before its body is received.</summary>
+    public Func<ApiKey, int, ValueTask<MemoryLease?>> AdmitAsync { get; init; } = static (_, _) => default;
+
     /// <summary>What the request lies in, if it is a large one: batches in it may hold it.</summary>
     public RequestMemory? Memory { get; private set; }
 
-    /// <summary>See <see cref="IFrameIdleTarget.MidFrameSince"/>.</summary>
-    public long MidFrameSince => Volatile.Read(ref _midFrameSince);
+    /// <summary>See <see cref="IFrameIdleTarget.MidFrameSince"/>. A trickle is no progress while others wait for the memory.</summary>
+    public long MidFrameSince => _lease is { IsContended: true } ? Volatile.Read(ref _admittedAt) : Volatile.Read(ref _midFrameSince);
 
     /// <summary>The length that no request may have, after <see cref="NextAsync"/> gave null for it.</summary>
     public int? BadLength { get; private set; }
@@ -54,6 +60,15 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
         }
 
         _from += LengthBytes;
+        if (!await FillAsync(Math.Min(length, sizeof(short)), isBegun: true, cancellationToken))
+        {
+            return null;
+        }
+
+        _ = BinaryPrimitives.TryReadInt16BigEndian(_kept.AsSpan(_from), out short key);
+        MemoryLease? lease = await AdmitAsync((ApiKey)key, length);
+        Volatile.Write(ref _admittedAt, time.GetTimestamp());
+        _lease = lease;
         bool isLarge = length > KeptBytes;
         if (!await (isLarge ? FillLargeAsync(length, cancellationToken) : FillAsync(length, isBegun: true, cancellationToken)))
         {
@@ -69,11 +84,15 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
         return _kept.AsMemory(_from - length, length);
     }
 
+    /// <summary>Transfers the last request's share of the memory budget to the caller.</summary>
+    public MemoryLease? TakeLease() => Interlocked.Exchange(ref _lease, null);
+
     /// <summary>The request that <see cref="NextAsync"/> gave last is looked at no more.</summary>
     public void LetGo()
     {
         Memory?.LetGo();
         Memory = null;
+        TakeLease()?.Dispose();
     }
 
     /// <summary>Has at least <paramref name="bytes"/> in the kept buffer; false when the client sends no more.</summary>

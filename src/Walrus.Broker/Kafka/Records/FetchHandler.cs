@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Walrus.Broker.Memory;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Storage;
@@ -29,8 +30,17 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
         long began = context.Time.GetTimestamp();
         while (true)
         {
-            FetchRun run = new(context, request, areStored: call.Header.Version >= ZstdFrom);
-            await run.ReadAsync(call.Left);
+            FetchRun run = new(context, request, areStored: call.Header.Version >= ZstdFrom, call.Responses);
+            try
+            {
+                await run.ReadAsync(call.Left);
+            }
+            catch
+            {
+                run.Dispose();
+                throw;
+            }
+
             TimeSpan waitMax = run.HasUnavailable && request.WaitMax > UnavailableWaitMax ? UnavailableWaitMax : request.WaitMax;
             TimeSpan left = waitMax - context.Time.GetElapsedTime(began);
             if (run.IsEnough || left <= TimeSpan.Zero || call.Hurry.IsCancellationRequested)
@@ -59,12 +69,15 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
 /// <param name="context">Where it reads.</param>
 /// <param name="request">What is wanted.</param>
 /// <param name="areStored">The client knows all codecs: batches stay compressed as their producers did it.</param>
-internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool areStored) : IDisposable
+/// <param name="budget">Limits the records in all responses together.</param>
+internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool areStored, ByteBudget? budget) : IDisposable
 {
     private readonly List<PooledValues> _lent = [];
     private readonly List<(PartitionId, Offset)> _waiting = [];
     private readonly List<FetchedTopic> _topics = [];
+    private MemoryLease? _lease;
     private long _bytes;
+    private long _heldBytes;
     private bool _isUrgent;
 
     /// <summary>The response.</summary>
@@ -94,6 +107,8 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
 
             _topics.Add(new FetchedTopic(topic.Topic, partitions));
         }
+
+        _lease?.Resize(_heldBytes);
     }
 
     /// <summary>Returns the record buffers to their pool.</summary>
@@ -101,6 +116,7 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
     {
         _lent.ForEach(static lent => lent.LetGo());
         _lent.Clear();
+        _lease?.Dispose();
     }
 
     private async ValueTask<FetchedPartition> ReadAsync(TopicMetadata topic, FetchPartition fetch, CancellationToken cancellationToken)
@@ -133,6 +149,13 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
         {
             _waiting.Add((id, new Offset(fetch.Offset)));
             return Respond(fetch, confirmed);
+        }
+
+        if (_lease is null && budget is not null)
+        {
+            // The first batch is returned whatever its size. Pooled buffers are up to twice as large as their content.
+            int batchBytes = topic.Configuration.Kept.MessageBytesMax ?? context.Options.BatchBytesMax;
+            _lease = await budget.AcquireAsync(batchBytes, 2L * KafkaLimits.FetchBytesMax, cancellationToken);
         }
 
         return await ReadRecordsAsync(id, fetch, confirmed, cancellationToken);
@@ -168,8 +191,10 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
         // The first batch of a response may exceed the limits, so that a large batch cannot block a consumer.
         bool isFirst = _bytes == 0;
         int bytesMax = (int)Math.Min(Math.Min(request.BytesMax, KafkaLimits.FetchBytesMax) - _bytes, fetch.BytesMax);
+        bytesMax = (int)Math.Min(bytesMax, _lease?.Bytes - _heldBytes ?? bytesMax);
         if (!isFirst && bytesMax <= 0)
         {
+            _isUrgent |= _heldBytes >= _lease?.Bytes; // Waiting cannot make this response larger.
             return Respond(fetch, confirmed);
         }
 
@@ -190,6 +215,7 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
             _lent.Add(lent);
         }
 
+        _heldBytes += read.Lent?.Bytes ?? read.Batches.Length;
         ReadOnlyMemory<byte> records = RecordBatches.Within(RecordBatches.Until(read.Batches, confirmed.HighWatermark), bytesMax, isFirst);
         _bytes += records.Length;
         SegmentMetadata segment = confirmed.Chain.At(from) ?? confirmed.Chain.Last;

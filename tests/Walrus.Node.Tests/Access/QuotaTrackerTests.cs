@@ -5,31 +5,32 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Access;
 
 /// <summary>Users that send or are sent more than they may, while the clock stands still.</summary>
-public sealed class UserRatesTests
+public sealed class QuotaTrackerTests
 {
     private const int BytesMax = 1_000;
 
     private readonly ManualTime _time = new();
-    private readonly UserRates _rates;
+    private readonly QuotaTracker _rates;
 
-    public UserRatesTests()
+    public QuotaTrackerTests()
     {
         AccessTable table = AccessTable.Empty with
         {
             Users = AccessTable.Empty.Users.Add("busy", new User("busy") { SentBytesMax = BytesMax, ReceivedBytesMax = BytesMax }).Add("other", new User("other")),
         };
-        _rates = new UserRates(() => table, _time);
+        _rates = new QuotaTracker(() => table, _time);
     }
 
     [Fact]
     public async Task User_ThatSendsMoreThanItMay_WaitsOnAllItsConnections_AndOthersDoNot()
     {
         (ClientSession first, ClientSession second, ClientSession other) = (Of("busy"), Of("busy"), Of("other"));
-        await _rates.HoldBackAsync(first, BytesMax, static () => false);
-        Task waits = _rates.HoldBackAsync(first, BytesMax, static () => false).AsTask();
-        Task waitsToo = _rates.HoldBackAsync(second, 1, static () => false).AsTask();
+        _rates.Record(first, QuotaKind.Produce, BytesMax).ShouldBe(TimeSpan.Zero);
+        _rates.Record(first, QuotaKind.Produce, BytesMax).ShouldBe(TimeSpan.FromSeconds(1));
+        Task waits = _rates.WaitAsync(first, QuotaKind.Produce, CancellationToken.None).AsTask();
+        Task waitsToo = _rates.WaitAsync(second, QuotaKind.Produce, CancellationToken.None).AsTask();
         (waits.IsCompleted, waitsToo.IsCompleted).ShouldBe((false, false));
-        _rates.HoldBackAsync(other, 1_000 * BytesMax, static () => false).AsTask().IsCompletedSuccessfully.ShouldBeTrue();
+        _rates.Record(other, QuotaKind.Produce, 1_000 * BytesMax).ShouldBe(TimeSpan.Zero);
 
         for (int tick = 0; tick < 5; tick++)
         {
@@ -40,11 +41,12 @@ public sealed class UserRatesTests
     }
 
     [Fact]
-    public void User_ThatIsSentMoreThanItMay_WaitsBeforeItsNextRequest()
+    public void User_ThatIsSentMoreThanItMay_WaitsBeforeItsNextFetchOnly()
     {
         ClientSession session = Of("busy");
-        session.WasSent(3 * BytesMax);
-        _rates.HoldBackAsync(session, 1, static () => false).AsTask().IsCompleted.ShouldBeFalse();
+        _rates.Record(session, QuotaKind.Fetch, 3 * BytesMax).ShouldBe(TimeSpan.FromSeconds(2));
+        _rates.WaitAsync(session, QuotaKind.Fetch, CancellationToken.None).AsTask().IsCompleted.ShouldBeFalse();
+        _rates.WaitAsync(session, QuotaKind.Produce, CancellationToken.None).AsTask().IsCompleted.ShouldBeTrue();
     }
 
     [Fact]

@@ -1,0 +1,105 @@
+namespace Walrus.Broker.Memory;
+
+/// <summary>A semaphore that counts bytes and serves waiters in order. It allocates nothing itself. Thread-safe.</summary>
+internal sealed class ByteBudget(long capacity)
+{
+    /// <summary>A flexible request gets at most this fraction of the free bytes, so grants shrink as the budget fills.</summary>
+    private const int FreeShare = 4;
+
+    private readonly Lock _gate = new();
+    private readonly LinkedList<Waiter> _waiters = [];
+    private long _used;
+
+    public long Used => Volatile.Read(ref _used);
+
+    public bool HasWaiters => _waiters.Count > 0;
+
+    public ValueTask<MemoryLease> AcquireAsync(long bytes, CancellationToken cancellationToken) => AcquireAsync(bytes, bytes, cancellationToken);
+
+    /// <summary>Waits for <paramref name="min"/> to <paramref name="max"/> bytes. A request above the capacity runs alone.</summary>
+    public ValueTask<MemoryLease> AcquireAsync(long min, long max, CancellationToken cancellationToken)
+    {
+        LinkedListNode<Waiter> node;
+        lock (_gate)
+        {
+            if (_waiters.Count == 0 && TryGrant(min, max) is { } lease)
+            {
+                return new ValueTask<MemoryLease>(lease);
+            }
+
+            node = _waiters.AddLast(new Waiter(min, max, new(TaskCreationOptions.RunContinuationsAsynchronously)));
+        }
+
+        return WaitAsync(node, cancellationToken);
+    }
+
+    /// <summary>Accounts for memory that is already allocated. It may exceed the capacity; later requests then wait longer.</summary>
+    public MemoryLease Charge(long bytes)
+    {
+        Add(bytes);
+        return new MemoryLease(this, bytes);
+    }
+
+    internal void Add(long bytes)
+    {
+        lock (_gate)
+        {
+            _used += bytes;
+            while (_waiters.First?.Value is { } next && TryGrant(next.Min, next.Max) is { } lease)
+            {
+                _waiters.RemoveFirst();
+                next.Granted.SetResult(lease);
+            }
+        }
+    }
+
+    private MemoryLease? TryGrant(long min, long max)
+    {
+        if (_used > 0 && _used + min > capacity)
+        {
+            return null;
+        }
+
+        long bytes = Math.Max(min, Math.Min(max, (capacity - _used) / FreeShare));
+        _used += bytes;
+        return new MemoryLease(this, bytes);
+    }
+
+    private async ValueTask<MemoryLease> WaitAsync(LinkedListNode<Waiter> node, CancellationToken cancellationToken)
+    {
+        await using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(_ => Cancel(node, cancellationToken), null);
+        return await node.Value.Granted.Task;
+    }
+
+    private void Cancel(LinkedListNode<Waiter> node, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            if (node.List is not null)
+            {
+                _waiters.Remove(node);
+                node.Value.Granted.SetCanceled(cancellationToken);
+            }
+        }
+
+        Add(0); // A smaller request behind it may fit.
+    }
+
+    private sealed record Waiter(long Min, long Max, TaskCompletionSource<MemoryLease> Granted);
+}
+
+/// <summary>Bytes taken from a <see cref="ByteBudget"/>. Disposing returns them, and may be repeated from any thread.</summary>
+internal sealed class MemoryLease(ByteBudget budget, long bytes) : IDisposable
+{
+    private long _bytes = bytes;
+
+    public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>True while this lease holds bytes that another request waits for.</summary>
+    public bool IsContended => Bytes > 0 && budget.HasWaiters;
+
+    /// <summary>Replaces the estimate with the real size. Never waits.</summary>
+    public void Resize(long actual) => budget.Add(actual - Interlocked.Exchange(ref _bytes, actual));
+
+    public void Dispose() => Resize(0);
+}

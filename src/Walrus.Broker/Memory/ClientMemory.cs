@@ -1,0 +1,27 @@
+namespace Walrus.Broker.Memory;
+
+/// <summary>
+/// The memory budget for the requests and responses of all client connections. Its three parts are separate, so that a request never
+/// waits for memory that it holds itself, consumers cannot block producers, and strangers cannot block users.
+/// </summary>
+internal sealed class ClientMemory(long bytes)
+{
+    /// <summary>Smaller requests and responses are not counted and never wait, so heartbeats and commits pass under pressure.</summary>
+    public const int UncountedBytes = 4 * 1024;
+
+    private readonly ByteBudget _requests = new(bytes * 7 / 16);
+    private readonly ByteBudget _beforeLogin = new(bytes / 16);
+
+    public ByteBudget Responses { get; } = new(bytes / 2);
+
+    /// <summary>True while a request of an admitted client waits for memory.</summary>
+    public bool IsExhausted => _requests.HasWaiters || Responses.HasWaiters;
+
+    /// <summary>
+    /// An eighth of the heap limit, which the runtime derives from the container's limit. The real use can be several times the budget:
+    /// array pools round up and retain buffers, and replication copies records.
+    /// </summary>
+    public static long DefaultBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8;
+
+    public ByteBudget Requests(bool needsLogin) => needsLogin ? _beforeLogin : _requests;
+}
