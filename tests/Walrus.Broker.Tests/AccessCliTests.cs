@@ -1,3 +1,6 @@
+using Walrus.Client;
+using Walrus.Testing;
+
 namespace Walrus.Broker.Tests;
 
 public sealed class AccessCliTests(SecureBroker broker) : IClassFixture<SecureBroker>
@@ -17,5 +20,25 @@ public sealed class AccessCliTests(SecureBroker broker) : IClassFixture<SecureBr
         records.ShouldContain("customer-1");
         records.ShouldContain("customer-2");
         records.ShouldNotContain("client-admin");
+    }
+
+    [Fact]
+    public async Task DeletedUser_AfterARestore_StaysRevoked()
+    {
+        using TempDirectory folder = new();
+        await broker.AdministerAsync("users", "delete", "crawler");
+        await broker.AdministerAsync("backup", folder.File("backup"));
+        string certificate = (await WalrusCli.RunAsync("certs", "client", broker.Certificates, "crawler")).Trim();
+        await using WalrusBroker restored =
+            await WalrusBroker.StartAsync(new WalrusBrokerOptions { CertificatesDirectory = Path.Combine(broker.Certificates, "node-1") });
+
+        await WalrusCli.RunAsync("restore", folder.File("backup"), "--addr", restored.Address, "--ca", broker.Authority);
+
+        await using WalrusClient crawler = new(new WalrusClientOptions
+        {
+            Address = restored.Address,
+            Security = ClientSecurity.None.WithFiles(broker.Authority, certificate, Path.ChangeExtension(certificate, ".key")),
+        });
+        (await Should.ThrowAsync<ServerErrorException>(crawler.TopicsAsync())).Message.ShouldBe(Protocol.AccessErrors.LogIn);
     }
 }

@@ -45,7 +45,7 @@ internal static class CommandSet
             new AppendHandler(topics, node.Data.Router, new PartitionRotation(), new BatchIntake(), time),
             new ReadHandler(topics, node.Data.Reader),
             new CaughtUpHandler(topics, new AccessHandler(node.View)),
-            new SetAccessHandler(node.View, node.Proposer, audit, time),
+            new SetAccessHandler(new AccessUpdater(node.View, node.Proposer, node.CatchUpAsync, time), audit),
             new CaughtUpHandler(topics, new SaveHandler(node.View, node.Data.Reader, time)),
             new RestoreHandler(topics, node.View, node.Data, changes, new TopicPlacer(node.View, time)),
             .. OfGroups(node.Data, gate, topics, time),

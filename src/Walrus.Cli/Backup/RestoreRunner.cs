@@ -178,6 +178,12 @@ internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, 
             note($"user {known.Name} was there already, and keeps its password");
         }
 
+        var revoked = (access.RevokedUsers ?? []).Except(there.Users.Select(static user => user.Name), StringComparer.Ordinal);
+        foreach (var names in revoked.Chunk(Limits.AccessChangesMax))
+        {
+            await patient.Client.ChangeAccessAsync(new AccessPatch { RevokedUsers = names }, cancellationToken);
+        }
+
         GrantDocument[] grants = [.. (access.Grants ?? []).Except(there.Grants)];
         var mode = access.Mode == there.Mode ? null : access.Mode;
         if (mode == "open")

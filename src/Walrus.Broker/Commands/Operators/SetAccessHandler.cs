@@ -9,11 +9,6 @@ namespace Walrus.Broker.Commands.Operators;
 /// <summary><c>ACCESS json</c>: changes users and grants.</summary>
 internal sealed class SetAccessHandler(AccessUpdater updater, AuditLog audit) : ICommandHandler
 {
-    public SetAccessHandler(IClusterView view, IMetadataProposer proposer, AuditLog audit, TimeProvider time)
-        : this(new AccessUpdater(view, proposer, static _ => ValueTask.FromResult(true), time), audit)
-    {
-    }
-
     public RequestKind Kind => RequestKind.SetAccess;
 
     public ValueTask<Reply> HandleAsync(in Request request) => throw new InvalidOperationException("Changes of users and grants need the client's session, for the audit log.");

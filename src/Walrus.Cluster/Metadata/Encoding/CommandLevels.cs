@@ -10,6 +10,7 @@ public static class CommandLevels
     {
         CreateSecret or ConfirmSecret or SetListeners => FormatLevel.Two,
         _ when WithoutInheritance(command) is not null => FormatLevel.Two,
+        ChangeAccess access when access.Changes.Any(static change => change is Security.RevokeUser) => FormatLevel.Two,
         AdvanceStarts or AddPartitions or ChangeAccess or ContinueSegment => FormatLevel.One,
         CompleteSeal { Holes: > 0 } or CompleteSeal { Spare: not null } or CreateTopic { Starts.IsEmpty: false } => FormatLevel.One,
         _ when Keeps(command) || HasNewName(command) || WithoutFacts(command) is not null => FormatLevel.One,
