@@ -78,7 +78,8 @@ public sealed class QuotaTests : IAsyncLifetime
     {
         KafkaLine line = await KafkaLine.ConnectAsync(IPEndPoint.Parse(_broker.Address));
         await CallAsync(line, "SaslHandshake", 1, "'mechanism':'PLAIN'");
-        (await CallAsync(line, "SaslAuthenticate", 1, $@"'token':'\u0000admin\u0000{Password}'")).Error().ShouldBe(KafkaError.None);
+        string token = Convert.ToHexString(System.Text.Encoding.UTF8.GetBytes($"\0admin\0{Password}"));
+        (await CallAsync(line, "SaslAuthenticate", 1, $"'token':'{token}'")).Error().ShouldBe(KafkaError.None);
         return line;
     }
 }

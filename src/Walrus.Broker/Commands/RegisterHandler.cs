@@ -25,7 +25,7 @@ internal sealed class RegisterHandler(TopicLookup topics, MetadataChanges change
 
         if (KafkaNames.IsReserved(name.Value))
         {
-            return Reply.Error($"{ErrorTexts.InvalidTopicName}: {KafkaNames.ReservedReason(name.Value)}");
+            return Reply.Error($"invalid topic name {KafkaNames.ReservedReason(name.Value)}");
         }
 
         if (await placer.BeginAsync(partitions) is not { } places)

@@ -25,7 +25,7 @@ internal sealed class DescribeHandler(TopicLookup topics, IClusterView view, Com
             Name = topic.Name.Value,
             Id = topic.Id.Value,
             Settings = SettingsText.Of(view.State.SettingsOf(topic)),
-            OwnSettings = SettingsText.Of(topic.Configuration),
+            OwnSettings = SettingsText.Described(topic.Configuration, view.State.Configuration.TopicDefaults),
             Partitions = [.. topic.Partitions.Select((partition, number) =>
                 new DescribedPartitionDocument(number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]))]))],
         };

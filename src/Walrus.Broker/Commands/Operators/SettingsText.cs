@@ -24,6 +24,10 @@ internal static class SettingsText
         own.Sets(RetentionLimits.Age) ? (long)(own.Retention!.AgeMax?.TotalMilliseconds ?? 0) : null,
         own.Sets(RetentionLimits.Bytes) ? own.Retention!.BytesMax ?? 0 : null);
 
+    /// <summary>A topic's own settings in the released form of DESCRIBE, which reports both retention limits or neither.</summary>
+    public static OwnSettingsDocument Described(TopicConfiguration own, TopicSettings defaults) =>
+        Of(own.Retention is null ? own : own with { Retention = own.RetentionOver(defaults.Retention), InheritedRetention = default });
+
     /// <summary>The cluster's defaults, in the form of a topic that sets everything.</summary>
     public static OwnSettingsDocument OwnOf(TopicSettings settings) => Of(AllSet(settings));
 
