@@ -22,6 +22,8 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
     private long _maxTime;
     private long? _appendTime;
     private int _count;
+    private long _next = next;
+    private ProducerStamp _producer = producer;
 
     /// <summary>The batches that are complete.</summary>
     public Queue<RegroupedBatch> Completed { get; } = new();
@@ -48,21 +50,21 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
             rest = rest[length..];
             long time = unchecked(baseTime + ReadNumber(ref fields));
             long offset = header.Base.Value + ReadNumber(ref fields);
-            if (offset < next + (NeedsPlaceholder ? 1 : 0) || offset >= end)
+            if (offset < _next + (NeedsPlaceholder ? 1 : 0) || offset >= end)
             {
                 continue;
             }
 
             bool fits = appendTime == _appendTime && offset - _first < int.MaxValue;
-            if (offset == next && (prefersNewBatch || !fits || _records.WrittenCount + length > batchBytes))
+            if (offset == _next && (prefersNewBatch || !fits || _records.WrittenCount + length > batchBytes))
             {
                 Flush();
             }
 
             if (_count == 0)
             {
-                (_first, _baseTime, _maxTime, _appendTime) = (next, baseTime, long.MinValue, appendTime);
-                fits = offset == next || (NeedsPlaceholder && offset - next < int.MaxValue);
+                (_first, _baseTime, _maxTime, _appendTime) = (_next, baseTime, long.MinValue, appendTime);
+                fits = offset == _next || (NeedsPlaceholder && offset - _next < int.MaxValue);
             }
 
             if (!fits)
@@ -72,7 +74,7 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
 
             if (NeedsPlaceholder)
             {
-                Write(0, time, next, [1, 1, 0]); // A null key, a null value and no headers.
+                Write(0, time, _next, [1, 1, 0]); // A null key, a null value and no headers.
             }
 
             Write(recordAttributes, time, offset, fields);
@@ -97,9 +99,9 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
             BinaryPrimitives.WriteInt16BigEndian(batch.AsSpan(RecordBatchWriter.ChecksumFrom), RecordBatchWriter.AppendTimeBit);
         }
 
-        RecordBatchWriter.WriteHeader(batch, _count, (int)(next - _first - 1), _baseTime, _appendTime ?? _maxTime, producer);
-        Completed.Enqueue(new RegroupedBatch(batch, _first, next, _count));
-        producer = producer with { First = producer.First + _count };
+        RecordBatchWriter.WriteHeader(batch, _count, (int)(_next - _first - 1), _baseTime, _appendTime ?? _maxTime, _producer);
+        Completed.Enqueue(new RegroupedBatch(batch, _first, _next, _count));
+        _producer = _producer with { First = _producer.First + _count };
         _records.ResetWrittenCount();
         _count = 0;
     }
@@ -119,7 +121,7 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
         WriteNumber(timeDelta);
         WriteNumber(offset - _first);
         _records.Write(fields);
-        (next, _maxTime, _count) = (offset + 1, Math.Max(_maxTime, time), _count + 1);
+        (_next, _maxTime, _count) = (offset + 1, Math.Max(_maxTime, time), _count + 1);
     }
 
     private void WriteNumber(long number) => _records.Advance(VarInt.Write(_records.GetSpan(VarInt.BytesMax), number));
