@@ -8,9 +8,6 @@ internal static class FolderRules
     {
         ["Walrus.Broker"] = ["Clustering", "Commands", "Connections", "Hosting", "Http", "Identity", "Joining", "Kafka", "Links", "Metrics"],
         ["Walrus.Cli"] = ["", "Access", "Bench", "Commands", "Export", "Import", "Inspect", "Rendering", "Settings", "Shell", "Terminal"],
-        ["Walrus.Peers"] = ["", "Connections", "Frames", "Handshake", "Links", "Requests", "Services", "Transport"],
-        ["Walrus.Consensus"] = ["", "Elections", "Log", "Membership", "Messages", "Reads", "Replication", "Snapshots"],
-        ["Walrus.Consensus.Runtime"] = ["", "Links", "Loop", "Store", "Telemetry"],
         ["Walrus.Client"] = ["", "Groups", "Pipeline", "Producing", "Reading"],
         ["Walrus.Protocol"] = ["", "Groups", "Requests"],
     };
