@@ -46,7 +46,7 @@ internal sealed class DataPlane : IKafkaData, IAsyncDisposable
         _cursorHost = new CursorHost(view, Segments, Reader, proposer, parts.Time, parts.Logging, Ends);
         Cursors = new SharedCursors(view, _cursorHost, _calls, parts.Time, parts.Logging);
         Groups = new ConsumerGroups(view, _cursorHost, _calls, parts.Time, parts.Logging);
-        KafkaRelay = new GroupRelay(parts.Time);
+        KafkaRelay = new GroupRelay(_calls, parts.Time);
         KafkaGroups = new GroupHost(
             new CoordinationParts(view, Segments, Reader, proposer, parts.Time, parts.Logging.CreateLogger<GroupHost>()),
             _calls,
@@ -108,7 +108,6 @@ internal sealed class DataPlane : IKafkaData, IAsyncDisposable
         _calls.Join(network);
         await Segments.StartAsync(network, cancellationToken);
         _peers.Join(network);
-        KafkaRelay.Join(network);
     }
 
     /// <summary>Follows the metadata: leases first, then what rests on them. One caller at a time.</summary>

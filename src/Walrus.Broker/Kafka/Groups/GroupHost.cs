@@ -115,9 +115,7 @@ internal sealed class GroupHost : IAsyncDisposable
         : null;
 
     private static NodeLife? LeaderOf(IClusterView view, PartitionId partition) =>
-        view.State.FindPartition(partition)?.Last is { Status: SegmentStatus.Open } open && view.IsLive(open.Leader.Node)
-            ? open.Leader
-            : null;
+        CoordinatorRouter.Find(view.State.FindPartition(partition)) is { } leader && view.IsLive(leader.Node) ? leader : null;
 
     /// <summary>Waits through a rollover or a load, which take milliseconds: kafkajs leaves its group when it gets an error.</summary>
     private async Task<KafkaError> ConfirmAsync(PartitionId partition, CancellationToken hurry)

@@ -11,69 +11,39 @@ namespace Walrus.Broker.Kafka.Groups;
 /// Carries requests about groups to the node that coordinates them: so any node answers, and a client that comes to the wrong one need not look for the right
 /// one first. A request travels as the client sent it, behind the client's address; the answer comes back as the client gets it.
 /// </summary>
-internal sealed class GroupRelay(TimeProvider time) : IPeerRequestHandler
+internal sealed class GroupRelay(INodeCalls calls, TimeProvider time) : IPeerRequestHandler
 {
     private const short CommitVersion = 2;
 
     private static readonly MessageKind Kind = new(3);
     private static readonly RefusalCode NotReady = new(RefusalCode.ServicesFrom);
 
-    private PeerNetwork? _network;
     private KafkaDispatcher? _dispatcher;
 
     /// <summary>What other nodes ask of it.</summary>
     public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, Kind, this);
 
-    /// <summary>From here on others are reached by <paramref name="network"/>.</summary>
-    public void Join(PeerNetwork network) => Volatile.Write(ref _network, network);
-
     /// <summary>From here on <paramref name="dispatcher"/> carries out what others send.</summary>
     public void Serve(KafkaDispatcher dispatcher) => Volatile.Write(ref _dispatcher, dispatcher);
 
-    /// <summary>The answer of another node; null when there is none, and the client has to ask again.</summary>
-    public async ValueTask<IKafkaAnswer?> AskAsync(NodeId node, KafkaCall call, TimeSpan timeout)
+    /// <summary>Sends the client's request frame to another node.</summary>
+    public async ValueTask<NodeAnswer> ForwardAsync(NodeId node, KafkaCall call, TimeSpan timeout)
     {
-        if (Volatile.Read(ref _network)?.Find(node) is not { } link)
-        {
-            return null;
-        }
-
         byte[] host = Encoding.UTF8.GetBytes(call.Client.HostText);
-        PeerPayload question = new((byte[])[(byte)host.Length, .. host], call.Frame);
-        if (question.Length > Limits.PeerFrameBytesMax)
+        PeerPayload request = new((byte[])[(byte)host.Length, .. host], call.Frame);
+        if (request.Length > Limits.PeerFrameBytesMax)
         {
-            return null; // The client has to send it to the coordinator itself.
+            return new NodeAnswer(NodeAnswerFate.NotTaken, default, "the request is too large to forward");
         }
 
         try
         {
-            using PeerAnswer answer = await link.RequestAsync(ClusterChannels.Groups, Kind, question, timeout, call.Hurry);
-            return answer.IsAnswered ? new RelayedAnswer(answer.Payload.ToArray()) : null;
+            return await calls.AskAsync(node, ClusterChannels.Groups, Kind, request, timeout, call.Hurry);
         }
         catch (OperationCanceledException)
         {
-            return null;
+            return new NodeAnswer(NodeAnswerFate.Lost, default, "the request was cancelled");
         }
-    }
-
-    /// <summary>
-    /// What another node answers to <paramref name="request"/>, which stands in the place of the client's and has its version; null when there is no answer.
-    /// </summary>
-    public async ValueTask<TAnswer?> AskAsync<TAnswer>(NodeId node, KafkaCall call, IKafkaRequest request, ReadItem<TAnswer> read)
-        where TAnswer : class
-    {
-        RequestHeader header = call.Header;
-        ArrayBufferWriter<byte> frame = new();
-        header.Write(frame);
-        request.Write(new KafkaWriter(frame, header.Version, header.Range.IsFlexible(header.Version)));
-        if (await AskAsync(node, call with { Frame = frame.WrittenMemory }, Limits.RouteWaitMax) is not RelayedAnswer relayed)
-        {
-            return null;
-        }
-
-        KafkaReader from = new(relayed.Bytes, header.Version, header.Range.IsFlexible(header.Version));
-        TAnswer answer = read(ref from);
-        return from.IsBroken ? null : answer;
     }
 
     /// <summary>Commits positions of a group from outside of it, on whichever node coordinates it. Null, or why it was not done.</summary>
@@ -147,9 +117,4 @@ internal sealed class GroupRelay(TimeProvider time) : IPeerRequestHandler
 
     /// <summary>Writes the fields of a request.</summary>
     private delegate void WriteFields(KafkaWriter to);
-
-    private sealed record RelayedAnswer(byte[] Bytes) : IKafkaAnswer
-    {
-        public void Write(KafkaWriter to) => to.Raw(Bytes);
-    }
 }

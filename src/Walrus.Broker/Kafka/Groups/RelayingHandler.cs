@@ -1,3 +1,4 @@
+using System.Buffers;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
@@ -30,13 +31,13 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         NodeId[] coordinators = call.IsRelayed ? [] : [.. GroupsOf(call.Fields).Select(CoordinatorOf).Distinct()];
         return coordinators switch
         {
-            [var other] when other != Own => RelayAsync(other, Detach(call)),
             [_, _, ..] => SplitAsync(call),
 
             // The acknowledgement of a commit's record confirms the coordinator.
-            _ when call.Fields is OffsetCommitRequest commit && Groups.IsServing(commit.Group) => here.HandleAsync(call),
+            _ when call.Fields is OffsetCommitRequest commit && (coordinators is [] || coordinators[0] == Own)
+                && Groups.IsServing(commit.Group) => here.HandleAsync(call),
             [] => ConfirmAndHandleAsync(call, mayRelay: false),
-            _ => ConfirmAndHandleAsync(Detach(call), mayRelay: true),
+            [var coordinator] => RouteAsync(coordinator, Detach(call), TimeoutOf(call), mayRelay: true),
         };
     }
 
@@ -51,7 +52,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         IReadOnlyList<string> groups = GroupsOf(call.Fields);
         KafkaError error = await Groups.ConfirmAsync(groups, call.Hurry);
         return error == KafkaError.None ? await here.HandleAsync(call)
-            : mayRelay && groups is [var group] && CoordinatorOf(group) is var next && next != Own ? await RelayAsync(next, call)
+            : mayRelay && groups is [var group] && CoordinatorOf(group) is var next && next != Own
+                ? await RouteAsync(next, call, TimeoutOf(call), mayRelay: false)
             : Reject(call, error);
     }
 
@@ -61,13 +63,39 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         EndsConnection = call.Fields is OffsetFetchRequest && !context.View.HasMajority,
     };
 
-    private async ValueTask<KafkaReply> RelayAsync(NodeId node, KafkaCall call)
+    private static TimeSpan TimeoutOf(KafkaCall call)
     {
         TimeSpan timeout = (call.Fields as JoinGroupRequest)?.RebalanceTimeout ?? Limits.RouteWaitMax;
-        timeout = TimeSpan.FromTicks(Math.Clamp(timeout.Ticks, 0, TimeSpan.TicksPerHour)) + Margin;
-        return await context.Data.KafkaRelay.AskAsync(node, call, timeout) is { } response
-            ? new KafkaReply(response)
+        return TimeSpan.FromTicks(Math.Clamp(timeout.Ticks, 0, TimeSpan.TicksPerHour)) + Margin;
+    }
+
+    /// <summary>If the coordinator does not respond, this node may have replaced it, so the request is tried locally.</summary>
+    private async ValueTask<KafkaReply> RouteAsync(NodeId coordinator, KafkaCall call, TimeSpan timeout, bool mayRelay)
+    {
+        RoutedRequest request = new(this, context.Data.KafkaRelay, call, mayRelay);
+        return await CoordinatorRouter.SendAsync(context.View, coordinator, request, timeout)
+            is { Outcome: NodeAnswerFate.Answered, Response: { } reply }
+            ? reply
             : await ConfirmAndHandleAsync(call, mayRelay: false);
+    }
+
+    /// <summary>Routes one coordinator's part of a split request, encoded with the client's header.</summary>
+    private async ValueTask<TAnswer> RoutePartAsync<TAnswer>(NodeId coordinator, KafkaCall call, IKafkaRequest request, ReadItem<TAnswer> read)
+    {
+        RequestHeader header = call.Header;
+        ArrayBufferWriter<byte> frame = new();
+        header.Write(frame);
+        request.Write(new KafkaWriter(frame, header.Version, header.Range.IsFlexible(header.Version)));
+        KafkaCall part = call with { Fields = request, Frame = frame.WrittenMemory };
+        KafkaReply reply = await RouteAsync(coordinator, part, Limits.RouteWaitMax, mayRelay: false);
+        if (reply.Answer is not RelayedAnswer relayed)
+        {
+            return (TAnswer)reply.Answer!;
+        }
+
+        KafkaReader from = new(relayed.Bytes, header.Version, header.Range.IsFlexible(header.Version));
+        TAnswer response = read(ref from);
+        return from.IsBroken ? (TAnswer)(await ConfirmAndHandleAsync(part, mayRelay: false)).Answer! : response;
     }
 
     /// <summary>A request about groups of several coordinators: each is asked about its own.</summary>
@@ -91,9 +119,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         await Task.WhenAll(Enumerable.Range(0, items.Count).GroupBy(index => CoordinatorOf(groupOf(items[index]))).Select(async indexes =>
         {
             IKafkaRequest request = requestOf([.. indexes.Select(index => items[index])]);
-            KafkaCall part = call with { Fields = request };
-            TAnswer? relayed = indexes.Key == Own ? null : await context.Data.KafkaRelay.AskAsync(indexes.Key, part, request, read);
-            TAnswer response = relayed ?? (TAnswer)(await ConfirmAndHandleAsync(part, mayRelay: false)).Answer!;
+            TAnswer response = await RoutePartAsync(indexes.Key, call, request, read);
             foreach ((int index, TSaid one) in indexes.Zip(partsOf(response)))
             {
                 said[index] = one;
@@ -116,4 +142,19 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         DeleteGroupsRequest delete => delete.Groups,
         _ => [],
     };
+
+    private sealed class RoutedRequest(RelayingHandler handler, GroupRelay relay, KafkaCall call, bool mayRelay)
+        : ICoordinatorRequest<KafkaReply>
+    {
+        public ValueTask<KafkaReply> RunLocallyAsync(TimeSpan timeout) => handler.ConfirmAndHandleAsync(call, mayRelay);
+
+        public ValueTask<NodeAnswer> ForwardAsync(NodeId coordinator, TimeSpan timeout) => relay.ForwardAsync(coordinator, call, timeout);
+
+        public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload) => new(new RelayedAnswer(payload.ToArray()));
+    }
+
+    private sealed record RelayedAnswer(byte[] Bytes) : IKafkaAnswer
+    {
+        public void Write(KafkaWriter to) => to.Raw(Bytes);
+    }
 }

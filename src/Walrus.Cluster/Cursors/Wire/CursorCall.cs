@@ -5,11 +5,12 @@ internal sealed class CursorCall(OwnerRoute route, CursorQuestion question, Canc
 {
     protected override string Doubt => "the cursor may have moved";
 
-    protected override Task<CursorAnswer> AskHereAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+    protected override Task<CursorAnswer> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         WaitAsync(Route.Host.Take(new CursorTurn(Question, cancellationToken)), timeout, Doubt);
 
-    protected override ValueTask<NodeAnswer> AskThereAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
+    protected override ValueTask<NodeAnswer> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
         Route.Calls.AskAsync(owner, ClusterChannels.Cursors, CursorService.Kind, CursorQuestionCodec.Encode(Question), timeout, cancellationToken);
 
-    protected override CursorAnswer Read(NodeId owner, ReadOnlySpan<byte> bytes) => CursorAnswerCodec.TryDecode(bytes, out CursorAnswer read) ? read : Unreadable(owner);
+    public override CursorAnswer Decode(NodeId coordinator, ReadOnlySpan<byte> payload) =>
+        CursorAnswerCodec.TryDecode(payload, out CursorAnswer read) ? read : Unreadable(coordinator);
 }

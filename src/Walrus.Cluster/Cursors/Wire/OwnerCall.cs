@@ -6,7 +6,8 @@ internal sealed record OwnerRoute(IClusterView View, CursorHost Host, INodeCalls
 /// <summary>
 /// A call to a cursor or a group on its way to the owner: the leader of the open segment of its partition of the cursor topic, this node or another.
 /// </summary>
-internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestion question, CancellationToken cancellation) : RoutedCall
+internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestion question, CancellationToken cancellation)
+    : RoutedCall, ICoordinatorRequest<TAnswer>
     where TQuestion : IOwnerQuestion
     where TAnswer : IOwnerAnswer<TAnswer>
 {
@@ -53,34 +54,25 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
         }
 
         PartitionNumber number = Question.ShareOf(topic.Partitions.Length);
-        SegmentMetadata open = topic.Partitions[number.Value].Last;
-        if (open.Status != SegmentStatus.Open)
+        PartitionMetadata partition = topic.Partitions[number.Value];
+        if (CoordinatorRouter.Find(partition) is not { Node: var owner })
         {
-            return new RetryReason(state, $"segment {open.Number} of cursor partition {number} is being sealed");
+            return new RetryReason(state, $"segment {partition.Last.Number} of cursor partition {number} is being sealed");
         }
 
-        NodeId owner = open.Leader.Node;
         TAnswer answer;
         try
         {
-            if (owner == route.View.Own.Node)
+            CoordinatorResult<TAnswer> result = await CoordinatorRouter.SendAsync(route.View, owner, this, timeout);
+            switch (result.Outcome)
             {
-                answer = await AskHereAsync(timeout, cancellation);
+                case NodeAnswerFate.Unlinked:
+                    return new RetryReason(state, $"node {owner}, which owns the {TQuestion.Noun}, cannot be reached: {result.Reason}", owner);
+                case NodeAnswerFate.NotTaken:
+                    return new RetryReason(state, $"node {owner}, which owns the {TQuestion.Noun}, rejected the call: {result.Reason}");
             }
-            else
-            {
-                using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, route.Stopping);
-                using NodeAnswer sent = await AskThereAsync(owner, timeout, either.Token);
-                switch (sent.Fate)
-                {
-                    case NodeAnswerFate.Unlinked:
-                        return new RetryReason(state, $"node {owner}, which owns the {TQuestion.Noun}, cannot be reached: {sent.Text}", owner);
-                    case NodeAnswerFate.NotTaken:
-                        return new RetryReason(state, $"node {owner}, which owns the {TQuestion.Noun}, rejected the call: {sent.Text}");
-                }
 
-                answer = sent.Fate == NodeAnswerFate.Lost ? TAnswer.Unknown($"node {owner} was asked: {sent.Text}; {Doubt}") : Read(owner, sent.Payload.Span);
-            }
+            answer = result.Outcome == NodeAnswerFate.Lost ? TAnswer.Unknown($"node {owner} was asked: {result.Reason}; {Doubt}") : result.Response!;
         }
         catch (OperationCanceledException)
         {
@@ -103,18 +95,25 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
 
     public override void GiveUp(string reason) => Complete(TAnswer.Unmoved(reason));
 
+    public ValueTask<TAnswer> RunLocallyAsync(TimeSpan timeout) => new(SubmitLocalAsync(timeout, cancellation));
+
+    public async ValueTask<NodeAnswer> ForwardAsync(NodeId coordinator, TimeSpan timeout)
+    {
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, route.Stopping);
+        return await SendRemoteAsync(coordinator, timeout, either.Token);
+    }
+
+    public abstract TAnswer Decode(NodeId coordinator, ReadOnlySpan<byte> payload);
+
     protected void Complete(TAnswer answer) => _end.TrySetResult(answer);
 
     /// <summary>True when the call is tried again after that answer.</summary>
     protected virtual bool Repeats(TAnswer answer) => answer.Fate == CursorFate.Unavailable;
 
     /// <summary>Gives the call to this node's owner, and then <see cref="WaitAsync"/>.</summary>
-    protected abstract Task<TAnswer> AskHereAsync(TimeSpan timeout, CancellationToken cancellationToken);
+    protected abstract Task<TAnswer> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken);
 
-    protected abstract ValueTask<NodeAnswer> AskThereAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken);
-
-    /// <summary>The answer in these bytes, or <see cref="Unreadable"/>.</summary>
-    protected abstract TAnswer Read(NodeId owner, ReadOnlySpan<byte> bytes);
+    protected abstract ValueTask<NodeAnswer> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken);
 
     protected TAnswer Unreadable(NodeId owner)
     {

@@ -16,7 +16,7 @@ internal sealed class NodeKafka : IKafkaData
         (Segments, Router) = (data.Segments, data.Router);
         Reader = new PartitionReader(node.View, peers, Segments, peers.Log, node.Clock);
         Ends = new CommittedEnds(node.View, peers, node.Clock);
-        KafkaRelay = new GroupRelay(node.Clock);
+        KafkaRelay = new GroupRelay(calls, node.Clock);
         KafkaGroups = new GroupHost(
             new CoordinationParts(node.View, Segments, Reader, node.Proposer, node.Clock, node.Logs.CreateLogger<GroupHost>()),
             mistake?.SessionCalls ?? calls,

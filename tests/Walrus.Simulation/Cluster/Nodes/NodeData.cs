@@ -94,7 +94,6 @@ internal sealed class NodeData
         _calls.Join(network);
         await Segments.StartAsync(network, CancellationToken.None);
         _peers.Join(network);
-        Kafka?.KafkaRelay.Join(network);
     }
 
     public void Reconcile(ClusterMetadata state)

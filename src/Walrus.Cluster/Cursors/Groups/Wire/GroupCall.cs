@@ -47,11 +47,12 @@ internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestio
         return true;
     }
 
-    protected override Task<GroupAnswer> AskHereAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+    protected override Task<GroupAnswer> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         WaitAsync(Route.Host.Take(new GroupTurn(Question, Route.View.Own.Node, cancellationToken)), timeout, "it may have taken effect");
 
-    protected override ValueTask<NodeAnswer> AskThereAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
+    protected override ValueTask<NodeAnswer> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken) =>
         waits.ForwardAsync(owner, Question, timeout, cancellationToken);
 
-    protected override GroupAnswer Read(NodeId owner, ReadOnlySpan<byte> bytes) => GroupAnswerCodec.Decode(bytes) ?? Unreadable(owner);
+    public override GroupAnswer Decode(NodeId coordinator, ReadOnlySpan<byte> payload) =>
+        GroupAnswerCodec.Decode(payload) ?? Unreadable(coordinator);
 }
