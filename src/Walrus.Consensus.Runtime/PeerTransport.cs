@@ -4,35 +4,33 @@ using Walrus.Peers;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Raft's messages over the links between nodes, each as a one-way message (docs/formats/raft-messages.md). Pieces of snapshots go by the bulk lane, so
-/// that no heartbeat waits behind them; Raft asks for no order between messages. What the links drop or lose is reported to the host, which sends it
-/// again.
+/// Sends Raft messages as one-way peer messages (docs/formats/raft-messages.md). Snapshot chunks use the bulk lane so that they do not
+/// delay heartbeats. Losses are reported to the host, which retransmits.
 /// </summary>
 /// <remarks>
-/// To be put together in this order: <see cref="RegisterWith"/> the services, make the network, start the host with this as its transport, <see cref="Join"/>,
-/// start the network. Messages that come or go before are dropped. The network's owner tells it the peers. Links are between nodes, messages between members
-/// (<see cref="RaftMember"/>): one for a member that its node is not any more reaches the node, whose core drops it.
+/// Startup order: <see cref="RegisterWith"/>, create the network, start the host, <see cref="Join"/>, start the network. Earlier messages
+/// are dropped. A message for a node's former member ID (<see cref="RaftMember"/>) reaches the node, whose Raft core drops it.
 /// </remarks>
 public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerObserver
 {
     private PeerNetwork? _network;
     private RaftHost? _host;
 
-    /// <summary>The channel of everything but snapshots.</summary>
+    /// <summary>The channel for all Raft messages except snapshot chunks.</summary>
     public static PeerChannel Channel { get; } = new(1, PeerLane.Urgent);
 
     /// <summary>The channel of <see cref="SnapshotChunk"/>s.</summary>
     public static PeerChannel SnapshotChannel { get; } = new(2, PeerLane.Bulk);
 
-    /// <summary>The kind of all of them; what a message is, its own bytes say.</summary>
+    /// <summary>The peer message kind of all Raft messages. The payload identifies the Raft message type.</summary>
     public static Peers.MessageKind Kind { get; } = new(1);
 
-    /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
+    /// <summary>Registers the inbound handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) =>
         services.OnMessage(Channel, Kind, this).OnMessage(SnapshotChannel, Kind, this).Observe(this);
 
-    /// <summary>From here on messages go by <paramref name="network"/>, and what comes goes to <paramref name="host"/>. Once.</summary>
-    /// <exception cref="ArgumentException">The network's frames are too small for the largest message.</exception>
+    /// <summary>Attaches the peer network and the host that receives inbound messages. Call once.</summary>
+    /// <exception cref="ArgumentException">The network's frame size limit is too small.</exception>
     public void Join(PeerNetwork network, RaftHost host)
     {
         if (network.Options.FrameBytesMax < Limits.MessageBytesMax)
@@ -63,7 +61,9 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
         }
     }
 
-    /// <summary>Takes a message from a link. One that cannot be read, or that speaks for another node than it comes from, is dropped and counted.</summary>
+    /// <summary>
+    /// Decodes an inbound message. Drops and counts it if it is malformed or its sender ID does not match the connection.
+    /// </summary>
     public ValueTask HandleAsync(PeerMessage message, CancellationToken cancellationToken)
     {
         if (Volatile.Read(ref _host) is { } host)
@@ -82,7 +82,7 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>A link was lost, and with it what was on its way.</summary>
+    /// <summary>Reports the peer as unreachable, because in-flight messages may have been lost.</summary>
     public void Disconnected(NodeId peer, PeerLane lane, LinkEndReason reason, int messagesLost)
     {
         if (Volatile.Read(ref _host) is not { } host)

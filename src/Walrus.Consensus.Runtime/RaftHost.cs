@@ -3,13 +3,13 @@ using Walrus.Storage;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// One node of a Raft cluster at work: drives the core with a clock, keeps its promises in the engine's journal, applies what is committed to a state machine,
-/// and answers proposals and reads. Thread-safe.
+/// Runs one Raft node: drives its timer, persists its state in the storage engine, applies committed entries and serves proposals and
+/// reads. Thread-safe.
 /// </summary>
 /// <remarks>
-/// The first failure of the disk or the machine is final: the host stops, <see cref="Stopped"/> gives the cause, and every call from then on is
-/// answered as stopped. What was acknowledged is durable on a majority; restart the node. A full disk is such a failure: nothing that waited for it was
-/// acknowledged, and a restart goes on when there is space. The engine and the machine stay their owner's.
+/// Any storage or state machine failure, including a full disk, stops the host until the node restarts. <see cref="Stopped"/> returns the
+/// cause, and later calls complete with <see cref="RaftEnd.Stopped"/>. Acknowledged entries remain durable on a majority. The caller owns
+/// the engine and the state machine.
 /// </remarks>
 public sealed class RaftHost : IAsyncDisposable
 {
@@ -30,33 +30,33 @@ public sealed class RaftHost : IAsyncDisposable
 
         _loop = BackgroundWork.Start(loop.RunAsync);
 
-        // An idle node wakes for little else than this: ticks come together, as many as lie between two heartbeats.
+        // Deliver one heartbeat interval's ticks at once, to reduce wake-ups on an idle node.
         int ticks = Math.Min(parts.Options.Raft.HeartbeatTicks, Limits.RaftTicksAtOnceMax);
         TimeSpan period = parts.Options.Tick * ticks;
         _timer = parts.Options.Time.CreateTimer(_ => parts.Inbox.AddTicks(ticks), null, period, period);
     }
 
     /// <summary>
-    /// This node's role or leader changed, and <see cref="Status"/> shows it. Raised on the host's loop: handlers must return quickly. What it says of other
-    /// nodes may be out of date.
+    /// Raised after <see cref="Status"/> shows a new role or leader. Handlers run on the event loop and must return quickly. Information
+    /// about other nodes may be stale.
     /// </summary>
     public event EventHandler? RoleChanged;
 
-    /// <summary>How the node stands.</summary>
+    /// <summary>The latest status of this Raft node.</summary>
     public RaftStatus Status => _parts.Status;
 
     /// <summary>Completes when the host has stopped: with null when it was disposed, with the cause when it failed. Never faults.</summary>
     public Task<Exception?> Stopped => _loop;
 
     /// <summary>
-    /// Starts a node with what <paramref name="engine"/> holds of it; the machine must be in its first state, and is put to that of the newest snapshot. The
-    /// engine's journal files must be large enough for one entry of <see cref="Limits.ProposalBytesMax"/> and for one piece of a snapshot.
+    /// Starts a node from the Raft state in <paramref name="engine"/>. The state machine must be in its initial state and is restored from
+    /// the latest snapshot. A journal file must fit an entry of <see cref="Limits.ProposalBytesMax"/> and a snapshot chunk.
     /// </summary>
     /// <exception cref="RaftIdentityException">The store belongs to another node.</exception>
-    /// <exception cref="AlreadyClaimedException">Another host runs on this engine; it gives it free when it is disposed.</exception>
+    /// <exception cref="AlreadyClaimedException">Another host is using this engine.</exception>
     /// <exception cref="StorageException">The store cannot be read or written.</exception>
-    /// <exception cref="MachineFailedException">The machine could not take its snapshot.</exception>
-    /// <exception cref="ArgumentException">An option is out of its range.</exception>
+    /// <exception cref="MachineFailedException">The snapshot could not be restored.</exception>
+    /// <exception cref="ArgumentException">An option is out of range.</exception>
     public static async Task<RaftHost> StartAsync(
         RaftHostOptions options, LogEngine engine, IStateMachine machine, IRaftTransport transport, CancellationToken cancellationToken = default)
     {
@@ -82,11 +82,11 @@ public sealed class RaftHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Proposes a command and waits until it is committed and applied here, or until what became of it is known otherwise; that takes as long as there is
-    /// no majority and this node leads, and a few election times at most when it does not. Proposals that come together share a flush.
+    /// Proposes a command and waits until it is applied locally or fails. After a loss of leadership, the wait ends within a few election
+    /// timeouts. Concurrent proposals share a flush.
     /// </summary>
-    /// <param name="command">Given away: not to be changed any more.</param>
-    /// <param name="cancellationToken">Stops only the wait: the command may still be applied.</param>
+    /// <param name="command">The payload. The caller must not modify it afterwards.</param>
+    /// <param name="cancellationToken">Cancels only the wait. The command may still be applied.</param>
     public ValueTask<RaftAnswer> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
         AskAsync(new ProposeRequest(command), cancellationToken);
 
@@ -95,25 +95,24 @@ public sealed class RaftHost : IAsyncDisposable
         AskAsync(new MembershipRequest(change), cancellationToken);
 
     /// <summary>
-    /// A linearizable read barrier (thesis 6.4): once confirmed, this node's machine has applied everything that was answered anywhere before this call, and
-    /// may be read. Nothing is written for it. Taken by the leader only.
+    /// A linearizable read barrier (thesis 6.4). On success, the local state machine contains every write acknowledged before this call.
+    /// Leader only. Writes nothing to the log.
     /// </summary>
     public ValueTask<RaftAnswer> ReadIndexAsync(CancellationToken cancellationToken = default) => AskAsync(new ReadBarrierRequest(), cancellationToken);
 
     /// <summary>
-    /// Waits until this node's machine has applied everything through <paramref name="index"/>, so that <see cref="RaftStatus.Applied"/> shows it. False when
-    /// the host stops before. Does not ask whether such an entry will ever be: for an index that was answered by a proposal or a read.
+    /// Waits until <paramref name="index"/>, which should come from a completed proposal or read, is applied locally. Returns false if the
+    /// host stops first.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<bool> WaitAppliedAsync(LogIndex index, CancellationToken cancellationToken) => _parts.Applied.WaitAsync(index, cancellationToken);
 
-    /// <summary>Hands leadership over to <paramref name="to"/>; the result shows in <see cref="RoleChanged"/>.</summary>
+    /// <summary>Starts a leadership transfer to <paramref name="to"/>. <see cref="RoleChanged"/> reports the result.</summary>
     public ValueTask<RaftAnswer> TransferLeadershipAsync(NodeId to, CancellationToken cancellationToken = default) =>
         AskAsync(new TransferRequest(to), cancellationToken);
 
     /// <summary>
-    /// Takes a message from another node. Never blocks; whatever it holds does no harm. False when it was dropped, because too many wait or the host has
-    /// stopped.
+    /// Queues an inbound message without blocking. The core validates it. Returns false if the queue is full or the host has stopped.
     /// </summary>
     public bool Receive(Message message)
     {
@@ -126,17 +125,17 @@ public sealed class RaftHost : IAsyncDisposable
         return isTaken;
     }
 
-    /// <summary>The way to <paramref name="node"/> lost messages, so that what was on it is sent again.</summary>
+    /// <summary>Reports that messages to <paramref name="node"/> were lost, which triggers retransmission.</summary>
     public void ReportUnreachable(NodeId node) => _parts.Inbox.AddUnreachable(node);
 
-    /// <summary>What came from <paramref name="from"/> is nothing that this node understands, or pretends to come from another.</summary>
+    /// <summary>Counts and logs a message that is malformed or has a wrong sender ID.</summary>
     internal void ReportUnreadable(NodeId from, string reason)
     {
         _parts.Meter.Unreadable();
         _parts.Log.Unreadable(Status.Id, from, reason);
     }
 
-    /// <summary>Ends what is being written, answers all pending requests, and stops. Does not throw what <see cref="Stopped"/> says.</summary>
+    /// <summary>Finishes pending writes, completes all requests and stops. Does not rethrow the failure in <see cref="Stopped"/>.</summary>
     public async ValueTask DisposeAsync()
     {
         _parts.Inbox.Close();

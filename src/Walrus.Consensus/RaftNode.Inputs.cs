@@ -3,10 +3,7 @@ namespace Walrus.Consensus;
 /// <content>Ticks, proposals, reads and reports.</content>
 public sealed partial class RaftNode
 {
-    /// <summary>
-    /// A tick of the owner's clock. Ticks may be late, early or come in bursts: they decide when elections are held and when a leader gives up, never
-    /// what is true.
-    /// </summary>
+    /// <summary>Advances the logical clock. Irregular ticks affect election timing, but never safety.</summary>
     public void Tick()
     {
         Enter();
@@ -31,7 +28,7 @@ public sealed partial class RaftNode
         Leave();
     }
 
-    /// <summary>Stands for election without waiting: for the first node of a new cluster, which has no leader to expect. Nothing when it may not.</summary>
+    /// <summary>Starts an election immediately if this node is eligible. Used for the first node of a new cluster.</summary>
     public void Campaign()
     {
         Enter();
@@ -43,8 +40,9 @@ public sealed partial class RaftNode
         Leave();
     }
 
-    /// <summary>Proposes a command. Taken by the leader only; forwarding is left to the owner, which knows whether a retry is safe.</summary>
-    /// <param name="data">The command; not changed by the caller any more.</param>
+    /// <summary>
+    /// Proposes a command. Leader only; the host handles forwarding. The caller must not modify <paramref name="data"/> afterwards.
+    /// </summary>
     public ProposalResult Propose(ReadOnlyMemory<byte> data)
     {
         Enter();
@@ -55,7 +53,7 @@ public sealed partial class RaftNode
         return result;
     }
 
-    /// <summary>Proposes to change the membership by one node. Taken by the leader only, one at a time; in force as soon as it is appended.</summary>
+    /// <summary>Proposes a membership change, which takes effect when appended. Leader only, one change at a time.</summary>
     public ProposalResult ProposeMembership(MembershipChange change)
     {
         Enter();
@@ -67,7 +65,9 @@ public sealed partial class RaftNode
         return result;
     }
 
-    /// <summary>Hands leadership over to <paramref name="to"/> (thesis 3.10). Proposals are refused as busy meanwhile, for one election time at most.</summary>
+    /// <summary>
+    /// Transfers leadership to <paramref name="to"/> (thesis 3.10). Proposals are rejected as busy for up to one election timeout.
+    /// </summary>
     public TransferOutcome TransferLeadership(NodeId to)
     {
         Enter();
@@ -87,7 +87,7 @@ public sealed partial class RaftNode
         return outcome;
     }
 
-    /// <summary>Asks for a linearizable read (thesis 6.4). Taken by the leader only; ends in <see cref="Ready.Reads"/>.</summary>
+    /// <summary>Starts a linearizable read (thesis 6.4). Leader only. The result appears in <see cref="Ready.Reads"/>.</summary>
     public ReadOutcome ReadIndex(ReadRequest request)
     {
         Enter();
@@ -106,8 +106,8 @@ public sealed partial class RaftNode
         return outcome;
     }
 
-    /// <summary>What came of <see cref="Ready.Install"/>. False: its bytes are not what they should be, so it is fetched again.</summary>
-    /// <exception cref="BrokenInvariantException">No installation of <paramref name="snapshot"/> is under way.</exception>
+    /// <summary>Reports the result of <see cref="Ready.Install"/>. A snapshot that failed verification is fetched again.</summary>
+    /// <exception cref="BrokenInvariantException">This snapshot is not being installed.</exception>
     public void ReportSnapshot(Snapshot snapshot, bool isInstalled)
     {
         Enter();
@@ -115,7 +115,7 @@ public sealed partial class RaftNode
         Leave();
     }
 
-    /// <summary>The link to <paramref name="node"/> lost messages: what is on its way is sent again from where the logs are known to agree.</summary>
+    /// <summary>Reports that messages to <paramref name="node"/> were lost. Replication restarts from the node's match index.</summary>
     public void ReportUnreachable(NodeId node)
     {
         Enter();
@@ -146,7 +146,7 @@ public sealed partial class RaftNode
         return isBehind ? ProposalOutcome.NotCaughtUp : ProposalOutcome.Appended;
     }
 
-    /// <summary>A learner that has acknowledged nothing is behind however short the log is: it may be one that never will, because it may not vote.</summary>
+    /// <summary>A learner with no acknowledged entry always counts as lagging, because it may be barred from voting.</summary>
     private bool IsBehind(LogIndex matched) => matched == LogIndex.Zero || Last.Index - matched > Limits.PromotionLagEntriesMax;
 
     private ProposalResult Append(EntryKind kind, ReadOnlyMemory<byte> data)

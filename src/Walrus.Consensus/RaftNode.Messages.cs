@@ -3,7 +3,7 @@ namespace Walrus.Consensus;
 /// <content>Messages, and the changes of role that they lead to.</content>
 public sealed partial class RaftNode
 {
-    /// <summary>Takes a message from another node. Whatever it holds, it does not throw on account of it.</summary>
+    /// <summary>Processes an inbound message. An invalid message yields an outcome, never an exception.</summary>
     public StepOutcome Step(Message message)
     {
         Enter();
@@ -17,7 +17,7 @@ public sealed partial class RaftNode
         return outcome;
     }
 
-    /// <summary>Brings the node into the message's term when it is newer (paper, section 5.1), and ends what is old.</summary>
+    /// <summary>Adopts a newer term and rejects messages of older terms (paper, section 5.1).</summary>
     private StepOutcome CheckTerm(Message message)
     {
         if (message is VoteRequest request && message.Term >= Term && _voting.Ignores(request))
@@ -52,7 +52,7 @@ public sealed partial class RaftNode
                 Conclude(_candidacy.OnReply(reply));
                 break;
             case TimeoutNow when MayStand && _leadership is null:
-                // The leader hands over: no pre-vote, because it is alive and wants it so.
+                // A leadership transfer skips the pre-vote.
                 Conclude(_candidacy.StandForElection(isTransfer: true));
                 break;
             case AppendReply or HeartbeatReply or SnapshotReply:
@@ -93,7 +93,7 @@ public sealed partial class RaftNode
         };
     }
 
-    /// <summary>An old leader, or a candidate whose term fell behind while it was away, learns of the newer term and stops.</summary>
+    /// <summary>Sends the current term to a stale leader or candidate, so that it steps down.</summary>
     private void AnswerOldTerm(Message message)
     {
         if (message is VoteRequest { IsPreVote: true } request && _parts.Options.MayVote)
@@ -146,7 +146,7 @@ public sealed partial class RaftNode
         bool isVoter = _parts.Rules.Electorate(Members).Contains(Id);
         if (_leadership is { } leadership && _parts.Rules.StepsDown(isVoter, leadership.IsChangePending))
         {
-            // What is committed is told first: the others go on without having to find it out in an election.
+            // Send the commit index before stepping down, so that followers can apply without waiting for an election.
             leadership.Dispatch(_endedReads);
             Follow(Term, NodeId.None);
         }

@@ -3,37 +3,38 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>How a <see cref="RaftHost"/> runs. Read once, at start.</summary>
+/// <summary>Options for a <see cref="RaftHost"/>. Read once, at startup.</summary>
 public sealed record RaftHostOptions
 {
-    /// <summary>The core's options, among them the node's id. <see cref="RaftOptions.MayVote"/> is also taken away when the store lost its memory.</summary>
+    /// <summary>
+    /// Options of the Raft core, including the node ID. <see cref="RaftOptions.MayVote"/> is forced to false if persistent Raft state was
+    /// lost.
+    /// </summary>
     public required RaftOptions Raft { get; init; }
 
-    /// <summary>What an empty store means.</summary>
+    /// <summary>How to start if the store has no Raft state.</summary>
     public RaftStart Start { get; init; } = RaftStart.Resume;
 
     /// <summary>
-    /// The founding voters, the same on each of them. Means something only with <see cref="RaftStart.Found"/> and until the first entry is there.
+    /// The initial voters, identical on each of them. Used only with <see cref="RaftStart.Found"/>, until the first entry is appended.
     /// </summary>
     public MemberSet InitialMembers { get; init; } = MemberSet.Empty;
 
-    /// <summary>How long a tick is.</summary>
+    /// <summary>The duration of one Raft tick.</summary>
     public TimeSpan Tick { get; init; } = Limits.RaftTickDefault;
 
     /// <summary>When snapshots are taken and the log is compacted.</summary>
     public SnapshotPolicy Snapshots { get; init; } = new();
 
-    /// <summary>Spreads election timeouts; from the host's source of chance.</summary>
+    /// <summary>The source of randomness for election timeouts.</summary>
     public required ElectionJitter Jitter { get; init; }
 
-    /// <summary>The clock of ticks and measurements.</summary>
+    /// <summary>The clock for ticks and metrics.</summary>
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Where the host's log lines go. They never hold commands.</summary>
+    /// <summary>The logger factory. Command payloads are never logged.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 
-    /// <summary>Nothing when every value is in its range.</summary>
-    /// <exception cref="ArgumentException">One is not; the message names it.</exception>
     internal void Check()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Tick, Limits.RaftTickMin, nameof(Tick));
@@ -46,21 +47,20 @@ public sealed record RaftHostOptions
     }
 }
 
-/// <summary>What a node may do when its store remembers nothing of Raft. One that remembers goes on from there in any case.</summary>
+/// <summary>How a node starts if its store has no Raft state. A node that has state always resumes from it.</summary>
 public enum RaftStart
 {
-    /// <summary>Nothing may be missing: an empty store is a loss, and the node may not vote. What every start but the first should say.</summary>
+    /// <summary>An empty store counts as data loss, and the node may not vote. Use this for every start but the first.</summary>
     Resume = 0,
 
     /// <summary>
-    /// This is the first start of a founding member; an empty store begins a cluster. The operator asserts this: a node that starts so after losing its disk
-    /// can vote twice.
+    /// An empty store bootstraps a new cluster. Use only on the first start: a node that bootstraps after a disk loss could vote twice.
     /// </summary>
     Found = 1,
 
     /// <summary>
-    /// This node is to be added to a running cluster as a member that it never was before. An empty store waits to be contacted; a store of another node
-    /// id (one that was lost, say) is emptied of Raft's memory first.
+    /// The node joins a running cluster as a new member and waits for the leader to contact it. Raft state of another member ID is deleted
+    /// first.
     /// </summary>
     Join = 2,
 }

@@ -1,16 +1,16 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// How the group calls its members. An id names one life of one disk (decision 0006), but a node keeps its id when its disk is lost: so a member is a node
-/// together with which of the node's stores it is, from 0, in one number (decision 0011). Of a node's first store it is the node's id itself. Pure.
+/// Maps node IDs to Raft member IDs. A node keeps its ID when its disk is replaced, but Raft must treat it as a new member. A member ID
+/// therefore combines the node ID with a store generation (decisions 0006 and 0011). For generation 0, the two IDs are equal.
 /// </summary>
 public static class RaftMember
 {
     private const int NodeBits = 40;
 
-    /// <summary>The member that node <paramref name="node"/> is with its store number <paramref name="store"/>, 0 for the first.</summary>
+    /// <summary>Returns the member ID of <paramref name="node"/> with the zero-based store generation <paramref name="store"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The id is not 1 to <see cref="Limits.NodeIdMax"/>, or the store not 0 to <see cref="Limits.NodeStoresMax"/>.
+    /// The ID is outside 1 to <see cref="Limits.NodeIdMax"/>, or the generation outside 0 to <see cref="Limits.NodeStoresMax"/>.
     /// </exception>
     public static NodeId Of(NodeId node, long store)
     {
@@ -21,9 +21,9 @@ public static class RaftMember
         return new NodeId((store << NodeBits) | node.Value);
     }
 
-    /// <summary>The node that <paramref name="member"/> is; none for none.</summary>
+    /// <summary>Extracts the node ID from a member ID.</summary>
     public static NodeId NodeOf(NodeId member) => new(member.Value & Limits.NodeIdMax);
 
-    /// <summary>Which store of its node <paramref name="member"/> is.</summary>
+    /// <summary>Extracts the store generation from a member ID.</summary>
     public static long StoreOf(NodeId member) => member.Value >> NodeBits;
 }

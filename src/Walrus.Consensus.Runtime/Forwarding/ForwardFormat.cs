@@ -1,27 +1,26 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// The bytes of forwarded proposals and reads (docs/formats/raft-forwarding.md), little-endian. Reading is total. Lengths, framing and checksums are the
-/// link's.
+/// The wire format of forwarded proposals and reads (docs/formats/raft-forwarding.md). Decoding never throws. The peer link provides
+/// framing and checksums.
 /// </summary>
 internal static class ForwardFormat
 {
     public const byte Version = 1;
 
-    /// <summary>What stands in front of a command; of a read it is all there is.</summary>
+    /// <summary>The size of the request header. A read request has only the header.</summary>
     public const int RequestHeadBytes = sizeof(byte); // version
 
     public const int AnswerHeadBytes =
         sizeof(byte) // version
-        + sizeof(byte) // end
+        + sizeof(byte) // outcome
         + sizeof(ushort) // zero
         + MessageFormat.PositionBytes
         + sizeof(long); // leader
 
-    /// <summary>The head of every request.</summary>
     public static ReadOnlyMemory<byte> RequestHead { get; } = new byte[] { Version };
 
-    /// <summary>False for bytes of another version, or none.</summary>
+    /// <summary>Returns false if the input is empty or has an unknown version.</summary>
     public static bool TryReadRequest(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> command)
     {
         bool isRequest = bytes.Length >= RequestHeadBytes && bytes.Span[0] == Version;
@@ -29,7 +28,7 @@ internal static class ForwardFormat
         return isRequest;
     }
 
-    /// <summary>The answer without the machine's, whose bytes follow.</summary>
+    /// <summary>Encodes the response header. The state machine's result follows it on the wire.</summary>
     public static byte[] WriteAnswerHead(in RaftAnswer answer)
     {
         byte[] head = new byte[AnswerHeadBytes];
@@ -43,8 +42,8 @@ internal static class ForwardFormat
     }
 
     /// <summary>
-    /// False for bytes that no node of this version sends. <paramref name="machine"/>: the machine's answer, empty unless a proposal is done; it lies in
-    /// <paramref name="bytes"/>.
+    /// Returns false for a malformed response. <paramref name="machine"/> is the slice that holds the state machine's result, and is empty
+    /// unless a proposal succeeded.
     /// </summary>
     public static bool TryReadAnswer(ReadOnlySpan<byte> bytes, out RaftAnswer answer, out ReadOnlySpan<byte> machine)
     {

@@ -3,18 +3,16 @@ using Walrus.Peers;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// What a node does with proposals and reads of others: gives them to its own host, and answers what that says. It never sends them on: a node that does not
-/// lead says so, and names the leader that it knows.
+/// Serves proposals and reads that other nodes forward. Never forwards them again: a follower responds with NotLeader and a leader hint.
 /// </summary>
 internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
 {
     private readonly Occupancy _room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
     private RaftHost? _host;
 
-    /// <summary>The request is of no version that this node understands; nothing was done.</summary>
+    /// <summary>The request was not executed because its version is unknown.</summary>
     public static RefusalCode Unreadable { get; } = new(RefusalCode.ServicesFrom);
 
-    /// <summary>From here on requests go to <paramref name="host"/>.</summary>
     public void Join(RaftHost host) => Volatile.Write(ref _host, host);
 
     /// <inheritdoc/>
@@ -46,7 +44,8 @@ internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
         {
             return isRead
                 ? Reply(await host.ReadIndexAsync(cancellationToken))
-                : Reply(await host.ProposeAsync(command.ToArray(), cancellationToken), hasAnswer: true); // The link takes its bytes back.
+                // Copied, because the link reuses its buffer.
+                : Reply(await host.ProposeAsync(command.ToArray(), cancellationToken), hasAnswer: true);
         }
         finally
         {

@@ -1,16 +1,14 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>The state machine's answers as bytes, on their way from the leader to the node that proposed. Called concurrently.</summary>
+/// <summary>Serializes state machine results that the leader returns to a proposing node. Must be thread-safe.</summary>
 public interface IAnswerCodec
 {
     /// <summary>
-    /// The bytes of an answer, at most <see cref="Limits.ForwardAnswerBytesMax"/>; of null, too, where the machine gives none. If this throws, or gives more,
-    /// the proposer is told that the outcome is unknown.
+    /// Encodes a result, which may be null. If this throws or exceeds <see cref="Limits.ForwardAnswerBytesMax"/>, the proposer sees an
+    /// unknown outcome.
     /// </summary>
     byte[] Encode(object? answer);
 
-    /// <summary>
-    /// The answer of which another node of the cluster says that these are its bytes. False when they are not; must not throw whatever they hold.
-    /// </summary>
+    /// <summary>Decodes a result from another node. Returns false for invalid input and must not throw.</summary>
     bool TryDecode(ReadOnlySpan<byte> bytes, out object? answer);
 }

@@ -1,9 +1,9 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>What to do after a try.</summary>
+/// <summary>The action after a forwarding attempt.</summary>
 internal enum RedirectStep
 {
-    /// <summary>Its end is the end of the whole.</summary>
+    /// <summary>Return this attempt's result to the caller.</summary>
     End = 0,
 
     /// <summary>Try again at once.</summary>
@@ -14,16 +14,15 @@ internal enum RedirectStep
 }
 
 /// <summary>
-/// Which node to ask, and whether to ask again, for one proposal or read. Pure. What may have been carried out is never repeated, unless it is idempotent.
+/// The retry policy of one proposal or read. A request that may have been executed is retried only if it is idempotent
+/// (<paramref name="isRepeatable"/>).
 /// </summary>
-/// <param name="self">This node.</param>
-/// <param name="isRepeatable">True for what does no harm twice: a read.</param>
 internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
 {
     private NodeId _named;
     private int _hops;
 
-    /// <summary>The node to ask next: this one when it leads or was named, else the reported leader; <see cref="NodeId.None"/> when there is none.</summary>
+    /// <summary>Returns the next target: the hinted leader, else the known leader, else <see cref="NodeId.None"/>.</summary>
     public NodeId Next(RaftStatus status)
     {
         NodeId named = _named;
@@ -31,7 +30,7 @@ internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
         return !named.IsNone ? named : status.IsLeader ? self : status.Leader;
     }
 
-    /// <summary>What to do when <paramref name="asked"/> has answered.</summary>
+    /// <summary>Decides whether to retry after a response from <paramref name="asked"/>.</summary>
     public RedirectStep After(NodeId asked, in RaftAnswer answer)
     {
         switch (answer.End)

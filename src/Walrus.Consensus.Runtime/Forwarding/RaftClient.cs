@@ -2,19 +2,15 @@ using Walrus.Peers;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>
-/// Proposes and reads through the leader, from any node of the cluster, learners included: at this node's own host when that leads, else by a request to the
-/// leader (docs/formats/raft-forwarding.md). Thread-safe.
-/// </summary>
+/// <summary>Submits proposals and linearizable reads from any node, forwarding them to the Raft leader if necessary. Thread-safe.</summary>
 /// <remarks>
-/// <para>What was not carried out is tried again, here or at the next leader, until the caller's token is cancelled. What may have been carried out is not:
-/// an answer that got lost is <see cref="RaftEnd.Unknown"/>, and the caller knows whether a repetition does harm.</para>
-/// <para>To be put together in this order: <see cref="RegisterWith"/> the services, make the network, start the host, <see cref="Join"/>, start the
-/// network. Lives as long as the host.</para>
+/// <para>Requests that were not executed are retried until cancelled. A proposal whose response is lost is not retried and completes with
+/// <see cref="RaftEnd.Unknown"/>.</para>
+/// <para>Startup order: <see cref="RegisterWith"/>, create the network, start the host, <see cref="Join"/>, start the network.</para>
 /// </remarks>
-/// <param name="channel">Carries the requests: the same on all nodes, used for nothing else, and of a lane that bulk data does not fill.</param>
-/// <param name="codec">The machine's answers as bytes.</param>
-/// <param name="time">The clock of the pauses between tries.</param>
+/// <param name="channel">A dedicated channel, identical on all nodes, on a lane without bulk traffic.</param>
+/// <param name="codec">Serializes state machine results.</param>
+/// <param name="time">The clock for retry delays.</param>
 public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProvider time)
 {
     private readonly ForwardService _service = new(codec);
@@ -22,20 +18,20 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
     private PeerNetwork? _network;
     private RaftHost? _host;
 
-    /// <summary>The kind of proposals on the channel.</summary>
+    /// <summary>The message kind of a forwarded proposal.</summary>
     public static Peers.MessageKind ProposalKind { get; } = new(1);
 
-    /// <summary>The kind of read barriers on the channel.</summary>
+    /// <summary>The message kind of a forwarded read barrier.</summary>
     public static Peers.MessageKind ReadKind { get; } = new(2);
 
-    /// <summary>How long an answer is waited for.</summary>
+    /// <summary>The response timeout of one attempt.</summary>
     internal TimeSpan Timeout { get; init; } = Limits.ForwardTimeout;
 
-    /// <summary>Adds what this node does for others to the services of a network that has not started.</summary>
+    /// <summary>Registers the forwarding handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services.OnRequest(channel, ProposalKind, _service).OnRequest(channel, ReadKind, _service);
 
-    /// <summary>From here on this node's host is <paramref name="host"/>, and the others are reached by <paramref name="network"/>. Once.</summary>
-    /// <exception cref="ArgumentException">The network's frames are too small.</exception>
+    /// <summary>Attaches the peer network and the local host. Call once.</summary>
+    /// <exception cref="ArgumentException">The network's frame size limit is too small.</exception>
     public void Join(PeerNetwork network, RaftHost host)
     {
         int bytesMax = Math.Max(ForwardFormat.RequestHeadBytes + Limits.ProposalBytesMax, ForwardFormat.AnswerHeadBytes + Limits.ForwardAnswerBytesMax);
@@ -52,13 +48,11 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
     }
 
     /// <summary>
-    /// Proposes a command through the leader, and waits until it is committed and <b>applied on this node</b>, so that the proposer reads its own write. Ends
-    /// as <see cref="RaftEnd.Done"/>, <see cref="RaftEnd.TooLarge"/>, <see cref="RaftEnd.Stopped"/> (of this node's own host) or <see cref="RaftEnd.Unknown"/>;
-    /// everything else is tried again for as long as the token lasts.
+    /// Proposes a command and waits until it is applied <b>on this node</b>, which gives read-your-writes consistency. Retries until the
+    /// outcome is <see cref="RaftEnd.Done"/>, <see cref="RaftEnd.TooLarge"/>, <see cref="RaftEnd.Stopped"/> (local host) or
+    /// <see cref="RaftEnd.Unknown"/>. The caller must not modify <paramref name="command"/> afterwards.
     /// </summary>
-    /// <param name="command">Given away: not to be changed any more.</param>
-    /// <param name="cancellationToken">Bounds the whole; what was under way may still be applied.</param>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled. The command may still be applied.</exception>
     /// <exception cref="InvalidOperationException"><see cref="Join"/> was not called.</exception>
     public async ValueTask<RaftAnswer> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
@@ -75,9 +69,8 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
     }
 
     /// <summary>
-    /// A linearizable read barrier from any node: once confirmed, <b>this node's</b> machine has applied everything that was answered anywhere before this
-    /// call, and may be read. Tried again for as long as the token lasts. Ends as <see cref="RaftEnd.Done"/> or, of this node's own host,
-    /// <see cref="RaftEnd.Stopped"/>.
+    /// A linearizable read barrier for any node. After <see cref="RaftEnd.Done"/>, the <b>local</b> state machine contains every write
+    /// acknowledged before this call. Retries until it succeeds or the local host stops.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="InvalidOperationException"><see cref="Join"/> was not called.</exception>
@@ -92,7 +85,7 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
 
     private RaftHost Joined() => Volatile.Read(ref _host) ?? throw new InvalidOperationException($"Call {nameof(Join)} before proposing or reading.");
 
-    /// <summary>Tries until an end that is one.</summary>
+    /// <summary>Retries until the outcome is final.</summary>
     private async ValueTask<RaftAnswer> RunAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         LeaderRedirect course = new(host.Status.Id, isRepeatable: kind == ReadKind);
@@ -117,7 +110,7 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
 
             if (step == RedirectStep.Pause)
             {
-                // Briefly, or until the leader changes.
+                // Back off briefly. A leader change ends the wait early.
                 await news.WaitAsync(Limits.ForwardPause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }
         }
@@ -126,7 +119,6 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
     private static ValueTask<RaftAnswer> AskHereAsync(RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
         kind == ReadKind ? host.ReadIndexAsync(cancellationToken) : host.ProposeAsync(command, cancellationToken);
 
-    /// <summary>One request to <paramref name="to"/>.</summary>
     private async ValueTask<RaftAnswer> AskAsync(NodeId to, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         if (to.IsNone || _network!.Find(RaftMember.NodeOf(to)) is not { } link)
@@ -151,7 +143,7 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
         return new RaftAnswer(RaftEnd.Unknown);
     }
 
-    /// <summary>A request that did not come to an answer: what was certainly not carried out may be tried again.</summary>
+    /// <summary>Classifies a transport failure. Only a request that was certainly not executed is retriable.</summary>
     private static RaftEnd EndOf(PeerAnswer answer)
     {
         bool isUndone = answer.Outcome is PeerOutcome.LinkDown or PeerOutcome.QueueFull

@@ -2,11 +2,14 @@ using Walrus.Storage;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>Makes the core of what the store holds. A memory that contradicts itself, or cannot be read as it was written, costs the node its vote.</summary>
+/// <summary>
+/// Creates the <see cref="RaftNode"/> from persisted state. If that state is corrupt or inconsistent, the node starts without the right to
+/// vote.
+/// </summary>
 internal static class CoreOpening
 {
-    /// <summary>The core, with the machine at its snapshot.</summary>
-    /// <exception cref="StorageException">The store cannot be read for a reason that may pass: that is no loss.</exception>
+    /// <summary>Restores the state machine from the latest snapshot and creates the node.</summary>
+    /// <exception cref="StorageException">A read failed for a possibly transient reason, which does not count as state loss.</exception>
     public static async ValueTask<RaftNode> OpenAsync(HostContext parts)
     {
         RaftNode core;

@@ -3,15 +3,15 @@ using System.Collections.Immutable;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// The one thread of thought of a node: takes inputs to the core, performs one <see cref="Ready"/> at a time in the order that it prescribes, and
-/// everything that came meanwhile goes into the next one. Ends when the inbox is closed, or with the first failure.
+/// The Raft event loop. Feeds inputs to the core and processes one <see cref="Ready"/> at a time; inputs that arrive meanwhile are batched
+/// into the next. Stops when the inbox closes or on the first failure.
 /// </summary>
 internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChanged)
 {
     private readonly PendingRequests _requests = new(parts, core);
     private readonly Snapshotter _snapshots = new(parts, core);
 
-    /// <summary>Runs until the inbox is closed. Returns the failure that ended it before; null when there was none. Throws nothing.</summary>
+    /// <summary>Runs until the inbox closes. Returns the exception that stopped the loop, or null. Never throws.</summary>
     public async Task<Exception?> RunAsync()
     {
         Exception? cause = null;
@@ -43,7 +43,7 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
         return cause;
     }
 
-    /// <summary>Tells how the node stands: before the loop runs, and after each <see cref="Ready"/>.</summary>
+    /// <summary>Publishes the node's status. Called before the loop starts and after each <see cref="Ready"/>.</summary>
     public void PublishStatus()
     {
         ImmutableArray<FollowerStatus> followers = [.. core.Members.All.Select(FollowerOf).OfType<FollowerStatus>()];
@@ -64,7 +64,7 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
             Step(message);
         }
 
-        // After the messages: the leader's sign of life may be among them.
+        // Process ticks after messages, so that a queued heartbeat resets the election timer first.
         int ticks = Math.Min(inbox.TakeTicks(), Limits.RaftTicksAtOnceMax);
         for (int i = 0; i < ticks; i++)
         {
@@ -149,7 +149,7 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
         }
         catch (Exception fault)
         {
-            parts.Log.WatcherFailed(fault, core.Id); // An observer's fault is no reason to stop taking part.
+            parts.Log.WatcherFailed(fault, core.Id); // A failing observer must not stop Raft.
         }
     }
 

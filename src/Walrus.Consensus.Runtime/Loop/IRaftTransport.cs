@@ -1,11 +1,11 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Carries messages to other nodes. May lose, delay, repeat and reorder them; must not change them. What comes in goes to
-/// <see cref="RaftHost.Receive"/>, and what is known to be lost to <see cref="RaftHost.ReportUnreachable"/>.
+/// Sends Raft messages. May drop, delay, duplicate and reorder them, but must not corrupt them. An implementation passes inbound messages
+/// to <see cref="RaftHost.Receive"/> and reports known losses to <see cref="RaftHost.ReportUnreachable"/>.
 /// </summary>
 public interface IRaftTransport
 {
-    /// <summary>Takes a message for <see cref="Message.To"/>. Never blocks and never throws: what there is no room for is dropped.</summary>
+    /// <summary>Queues a message for <see cref="Message.To"/>, or drops it if the queue is full. Never blocks or throws.</summary>
     void Send(Message message);
 }

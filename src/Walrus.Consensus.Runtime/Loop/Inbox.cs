@@ -5,8 +5,8 @@ using System.Threading.Channels;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// What waits for the host's loop, bounded: messages are dropped when there is no room, because Raft repeats them; callers with requests wait; ticks and
-/// reports add up. Written by any thread, read by the loop.
+/// The event loop's bounded input queues, with many writers and one reader. When full, Raft messages are dropped (Raft retransmits) and
+/// local requests wait. Ticks and unreachable reports are coalesced.
 /// </summary>
 internal sealed class Inbox
 {
@@ -16,16 +16,15 @@ internal sealed class Inbox
     private readonly Channel<HostRequest> _requests =
         Channel.CreateBounded<HostRequest>(new BoundedChannelOptions(Limits.RaftRequestsMax) { SingleReader = true });
 
-    private readonly WakeSignal _signal = new(); // However often it is raised, the loop wakes once and then looks at everything.
+    private readonly WakeSignal _signal = new(); // Several signals coalesce into one wake-up.
     private ImmutableHashSet<NodeId> _unreachable = [];
     private long _messageBytes;
     private int _ticks;
     private volatile bool _isClosed;
 
-    /// <summary>True once the loop is to end.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>False when it was dropped, because too many or too large ones wait, or because the loop has stopped.</summary>
+    /// <summary>Returns false if the message was dropped because the queue is full or closed.</summary>
     public bool TryAdd(Message message)
     {
         long bytes = BytesOf(message);
@@ -39,7 +38,7 @@ internal sealed class Inbox
         return true;
     }
 
-    /// <summary>Completes when the request waits for the loop; false when there is none any more.</summary>
+    /// <summary>Enqueues a request, waiting for capacity. Returns false if the inbox is closed.</summary>
     public async ValueTask<bool> AddAsync(HostRequest request, CancellationToken cancellationToken)
     {
         try
@@ -55,7 +54,6 @@ internal sealed class Inbox
         return true;
     }
 
-    /// <summary>So many ticks of the clock have passed.</summary>
     public void AddTicks(int count)
     {
         _ = Interlocked.Add(ref _ticks, count);
@@ -70,10 +68,9 @@ internal sealed class Inbox
         Wake();
     }
 
-    /// <summary>Lets the loop look again.</summary>
     public void Wake() => _signal.Raise();
 
-    /// <summary>The loop is to end; requests that wait in vain from now on say so.</summary>
+    /// <summary>Stops the event loop and rejects further input.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -82,10 +79,9 @@ internal sealed class Inbox
         Wake();
     }
 
-    /// <summary>Completes when something may have come.</summary>
+    /// <summary>Completes when new input may be available.</summary>
     public ValueTask WaitAsync() => _signal.WaitAsync();
 
-    /// <summary>The next message.</summary>
     public bool TryTake([NotNullWhen(true)] out Message? message)
     {
         bool isThere = _messages.Reader.TryRead(out message);
@@ -97,10 +93,8 @@ internal sealed class Inbox
         return isThere;
     }
 
-    /// <summary>The next request.</summary>
     public bool TryTake([NotNullWhen(true)] out HostRequest? request) => _requests.Reader.TryRead(out request);
 
-    /// <summary>The ticks since the last call.</summary>
     public int TakeTicks() => Interlocked.Exchange(ref _ticks, 0);
 
     /// <summary>Nodes reported since the last call; empty in nearly all cases.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>Passes callers' requests to the core, tracks the pending ones, and answers them. Belongs to the loop.</summary>
+/// <summary>Submits local requests to the Raft core and completes them when their outcome is known. Used only by the event loop.</summary>
 internal sealed class PendingRequests(HostContext parts, RaftNode core)
 {
     private readonly PendingProposals<HostRequest> _proposals = new();
@@ -8,7 +8,6 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     private long _ticks;
     private bool _wasLeader;
 
-    /// <summary>Takes one request to the core.</summary>
     public void Take(HostRequest request)
     {
         switch (request)
@@ -34,9 +33,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         }
     }
 
-    /// <summary>
-    /// The entry at <paramref name="committed"/> was applied, with the machine's <paramref name="answer"/>: ends the proposals whose fate that decides.
-    /// </summary>
+    /// <summary>Completes the proposals up to the applied entry, as done or as replaced by another leader's entry.</summary>
     public void Applied(LogPosition committed, object? answer)
     {
         foreach ((HostRequest proposal, LogPosition position) in _proposals.TakeThrough(committed.Index))
@@ -47,7 +44,8 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     }
 
     /// <summary>
-    /// The entries through <paramref name="through"/> will not be seen here, as after a snapshot was installed: the outcome of their proposals is unknown.
+    /// Completes the proposals up to <paramref name="through"/> with an unknown outcome, for example because a snapshot replaced their
+    /// entries.
     /// </summary>
     public void Skipped(LogIndex through)
     {
@@ -57,7 +55,6 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         }
     }
 
-    /// <summary>The core's answers to reads.</summary>
     public void Concluded(IReadOnlyList<ReadResult> results)
     {
         for (int i = 0; i < results.Count; i++)
@@ -66,7 +63,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         }
     }
 
-    /// <summary>Everything through <paramref name="applied"/> is applied: ends the reads that waited for it.</summary>
+    /// <summary>Completes the reads whose read index is now applied.</summary>
     public void Reached(LogIndex applied)
     {
         foreach (HostRequest read in _reads.TakeThrough(applied))
@@ -75,7 +72,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         }
     }
 
-    /// <summary>Notes whether this node leads; to be called after every <see cref="Ready"/>.</summary>
+    /// <summary>Starts the timeout of pending proposals when leadership is lost. Call after every <see cref="Ready"/>.</summary>
     public void Watch(bool isLeader)
     {
         if (_wasLeader && !isLeader)
@@ -86,10 +83,10 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         _wasLeader = isLeader;
     }
 
-    /// <summary>A tick has passed: proposals that were waited for too long end as unknown.</summary>
+    /// <summary>Completes timed-out proposals with an unknown outcome.</summary>
     public void Tick() => Array.ForEach(_proposals.Expire(++_ticks), expired => End(expired, RaftEnd.Unknown));
 
-    /// <summary>The host stops: ends all pending requests.</summary>
+    /// <summary>Completes all pending requests at shutdown.</summary>
     public void Close()
     {
         Skipped(new LogIndex(long.MaxValue));

@@ -3,15 +3,15 @@ using Walrus.Storage;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Takes snapshots of the machine when the policy says so and compacts the log behind them; installs those that the leader sends. Taking one holds the
-/// loop only while the machine writes its state to memory: the bytes go to the disk beside it.
+/// Takes snapshots, compacts the log and installs snapshots from the leader. Only serialization blocks the event loop; the disk write runs
+/// in the background.
 /// </summary>
 internal sealed class Snapshotter(HostContext parts, RaftNode core)
 {
     private LogIndex _lastTried = parts.Store.Snapshot?.Position.Index ?? LogIndex.Zero;
     private Task<IWrittenSnapshot>? _writing;
 
-    /// <summary>Begins a snapshot when one is due, and ends one that has been written.</summary>
+    /// <summary>Activates a snapshot whose write has finished, and starts a new snapshot if one is due.</summary>
     public async ValueTask TendAsync()
     {
         if (_writing is { IsCompleted: true } written)
@@ -28,7 +28,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
         }
     }
 
-    /// <summary>Installs what the leader sent, if its bytes are right, and tells the core either way.</summary>
+    /// <summary>Installs a received snapshot if its checksum matches, and reports the result to the core.</summary>
     public async ValueTask InstallAsync(Snapshot snapshot)
     {
         ReadOnlyMemory<byte>? bytes = await parts.Store.InstallAsync(snapshot);
@@ -48,7 +48,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
         core.ReportSnapshot(snapshot, bytes is not null);
     }
 
-    /// <summary>Waits for what is being written. Its failure is not news to a host that stops.</summary>
+    /// <summary>Waits for a snapshot write in progress and ignores its failure.</summary>
     public async ValueTask CloseAsync()
     {
         if (_writing is { } writing)

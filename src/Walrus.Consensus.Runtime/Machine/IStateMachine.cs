@@ -3,22 +3,22 @@ using System.Buffers;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// What is replicated: the same commands in the same order give the same state and the same answers on every node, whatever the commands hold.
-/// Called by one host, one call at a time, never concurrently. An exception out of any member stops the host.
+/// The replicated state machine. It must be deterministic for any command bytes. Calls are never concurrent, and any exception stops the
+/// host.
 /// </summary>
 public interface IStateMachine
 {
     /// <summary>
-    /// Applies a committed command, and returns what its proposer on this node gets. Commands come in order, each once in the life of this object; after a
-    /// restart those behind the newest snapshot come again.
+    /// Applies a committed command and returns the result for its proposer. Commands arrive once and in order; after a restart, those after
+    /// the latest snapshot are replayed.
     /// </summary>
-    /// <param name="position">Its place in the log; rises from command to command, not always by one.</param>
-    /// <param name="command">What was proposed. Stays valid and unchanged.</param>
+    /// <param name="position">The log position. Increasing, possibly with gaps.</param>
+    /// <param name="command">The payload. Remains valid after the call.</param>
     object? Apply(LogPosition position, ReadOnlyMemory<byte> command);
 
     /// <summary>
-    /// Writes the whole state, at most <see cref="Limits.SnapshotBytesMax"/> bytes. Equal states should give equal bytes. Runs between two
-    /// commands, which wait meanwhile.
+    /// Serializes the whole state, up to <see cref="Limits.SnapshotBytesMax"/> bytes. Equal states should produce equal bytes. No command
+    /// is applied during the call.
     /// </summary>
     void TakeSnapshot(IBufferWriter<byte> into);
 
@@ -30,7 +30,7 @@ public interface IStateMachine
 }
 
 /// <summary>
-/// The state machine threw, so this node can no longer tell what its state is: the host stops. <see cref="Exception.InnerException"/> is the cause.
+/// The state machine threw, so its state is undefined and the host stops. <see cref="Exception.InnerException"/> is the cause.
 /// </summary>
 public sealed class MachineFailedException(string during, Exception cause)
     : Exception($"The state machine failed during {during}: {cause?.Message} This node has left the metadata group; fix the cause and restart the node.", cause);

@@ -2,17 +2,16 @@ using System.Buffers;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>Gives committed commands to the machine, and keeps count of how far it is.</summary>
+/// <summary>Applies committed entries to the state machine and tracks the applied position.</summary>
 internal sealed class MachineDriver(IStateMachine machine)
 {
-    /// <summary>The last committed entry that the machine has behind it, of whatever kind.</summary>
+    /// <summary>The last applied entry, including no-op and membership entries.</summary>
     public LogPosition Applied { get; private set; }
 
     /// <summary>Bytes of entries applied since the last snapshot was begun or restored.</summary>
     public long BytesSinceSnapshot { get; private set; }
 
-    /// <summary>Applies a committed entry, of which only commands are the machine's. Returns its answer.</summary>
-    /// <exception cref="MachineFailedException">The machine threw.</exception>
+    /// <summary>Applies a committed entry. Returns the state machine's result for a command, and null for other entries.</summary>
     public object? Apply(LogEntry entry)
     {
         Applied = entry.Position;
@@ -26,8 +25,6 @@ internal sealed class MachineDriver(IStateMachine machine)
         return answer;
     }
 
-    /// <summary>The machine's state as bytes.</summary>
-    /// <exception cref="MachineFailedException">The machine threw.</exception>
     public ReadOnlyMemory<byte> TakeSnapshot()
     {
         BytesSinceSnapshot = 0;
@@ -36,8 +33,6 @@ internal sealed class MachineDriver(IStateMachine machine)
         return into.WrittenMemory;
     }
 
-    /// <summary>Puts the machine to the state of a snapshot.</summary>
-    /// <exception cref="MachineFailedException">The machine threw.</exception>
     public void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot)
     {
         Guarded("Restore", () => machine.Restore(position, snapshot));

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>What a caller asks of the host's loop. Answered exactly once, by the loop or by the caller when the loop has stopped.</summary>
+/// <summary>A request to the event loop. Completed exactly once: by the loop, or by the caller if the loop has stopped.</summary>
 internal abstract record HostRequest
 {
     // Continuations are callers' code and must not run in the loop.
@@ -10,18 +10,14 @@ internal abstract record HostRequest
 
     public void Answer(RaftAnswer answer) => _answer.TrySetResult(answer);
 
-    /// <summary>The host has stopped, and has done nothing about this.</summary>
+    /// <summary>Completes the request as not executed because the host has stopped.</summary>
     public void Stopped() => Answer(new RaftAnswer(RaftEnd.Stopped));
 }
 
-/// <summary>A command.</summary>
 internal sealed record ProposeRequest(ReadOnlyMemory<byte> Command) : HostRequest;
 
-/// <summary>A membership change.</summary>
 internal sealed record MembershipRequest(MembershipChange Change) : HostRequest;
 
-/// <summary>A linearizable read barrier.</summary>
 internal sealed record ReadBarrierRequest : HostRequest;
 
-/// <summary>Leadership is to go to another node.</summary>
 internal sealed record TransferRequest(NodeId To) : HostRequest;

@@ -1,24 +1,22 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Proposals that are in the log and whose end is not known. What decides is the entry that is handed over at a proposal's index: the very position
-/// means committed, another term means that it is lost for good (paper, section 5.4, State Machine Safety). Bounded by its owner.
+/// Tracks appended proposals until an entry is applied at their index. The same term means that the proposal committed; another term means
+/// that it never will (paper, section 5.4). The caller limits the count.
 /// </summary>
 /// <remarks>
-/// A leader that is deposed and elected again may append at indexes at which older proposals of its wait; those are not lost yet, because a third
-/// node may hold them and be elected next. So several may wait at one index, each of another term.
+/// Proposals of different terms can share an index: a re-elected leader may reuse it while a third node still holds the older entry and
+/// could be elected.
 /// </remarks>
 internal sealed class PendingProposals<T>
 {
     private PriorityQueue<(T Proposal, long? Deadline), (LogIndex Index, Term Term)> _waiting = new();
 
-    /// <summary>How many wait.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>A proposal was appended.</summary>
     public void Add(LogPosition position, T proposal) => _waiting.Enqueue((proposal, null), (position.Index, position.Term));
 
-    /// <summary>Takes out, in the order of the log, those at or before <paramref name="through"/>, each with the position at which it was appended.</summary>
+    /// <summary>Removes and returns the proposals up to <paramref name="through"/>, in log order.</summary>
     public IEnumerable<(T Proposal, LogPosition Position)> TakeThrough(LogIndex through)
     {
         while (_waiting.TryPeek(out _, out (LogIndex Index, Term Term) place) && place.Index <= through)
@@ -27,14 +25,11 @@ internal sealed class PendingProposals<T>
         }
     }
 
-    /// <summary>
-    /// Leadership is lost: what waits now may still be committed by others, and is waited for until <paramref name="deadline"/> (in ticks), unless it has one
-    /// already.
-    /// </summary>
+    /// <summary>Sets a deadline, in ticks, on proposals that have none. The next leader may still commit them.</summary>
     public void LeadershipLost(long deadline) =>
         _waiting = new(_waiting.UnorderedItems.Select(item => (item.Element with { Deadline = item.Element.Deadline ?? deadline }, item.Priority)));
 
-    /// <summary>Takes out those whose deadline is over at <paramref name="now"/>: their outcome is unknown.</summary>
+    /// <summary>Removes and returns the timed-out proposals, whose outcome is unknown.</summary>
     public T[] Expire(long now)
     {
         T[] ended = [.. _waiting.UnorderedItems.Where(item => item.Element.Deadline <= now).Select(item => item.Element.Proposal)];

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>Read barriers: first they wait for the core's confirmation, then until what was committed when they were asked is applied.</summary>
+/// <summary>Tracks read barriers. Each waits for leadership to be confirmed, and then for its read index to be applied.</summary>
 internal sealed class PendingReads<T>
     where T : class
 {
@@ -8,16 +8,13 @@ internal sealed class PendingReads<T>
     private readonly PriorityQueue<T, LogIndex> _confirmed = new();
     private long _last;
 
-    /// <summary>Whatever waits, for either.</summary>
     public IEnumerable<T> All => _confirmed.UnorderedItems.Select(item => item.Element).Concat(_asked.Values);
 
-    /// <summary>The name under which the next read goes to the core.</summary>
     public ReadRequest NextName() => new(++_last);
 
-    /// <summary>The core has taken it.</summary>
     public void Add(ReadRequest name, T read) => _asked.Add(name, read);
 
-    /// <summary>The core's answer. A read that is not confirmed ends here, and is returned.</summary>
+    /// <summary>Records a ReadIndex result. Returns the read if it failed, and null otherwise.</summary>
     public T? Concluded(ReadResult result)
     {
         if (!_asked.Remove(result.Request, out T? read))
@@ -34,7 +31,7 @@ internal sealed class PendingReads<T>
         return null;
     }
 
-    /// <summary>Takes out the reads that everything up to <paramref name="applied"/> suffices for.</summary>
+    /// <summary>Removes and returns the confirmed reads whose index is at most <paramref name="applied"/>.</summary>
     public IEnumerable<T> TakeThrough(LogIndex applied)
     {
         while (_confirmed.TryPeek(out _, out LogIndex index) && index <= applied)

@@ -1,55 +1,49 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>The end of a proposal, a membership change, a read barrier or a hand-over of leadership, at this node or at the one that it asked.</summary>
-/// <param name="End">How it ended.</param>
-/// <param name="Position">
-/// Of a proposal or a change, its place in the log, if it was given one. Of a read that is done, an index that is applied at least.
-/// </param>
-/// <param name="Leader">The leader, as far as the answering node knows; <see cref="NodeId.None"/> when it does not.</param>
-/// <param name="Answer">What the state machine answered; null unless a proposal is done.</param>
+/// <summary>The result of a proposal, membership change, read barrier or leadership transfer.</summary>
+/// <param name="End">The outcome.</param>
+/// <param name="Position">The entry's log position, if assigned. For a successful read, an index that has been applied.</param>
+/// <param name="Leader">The leader known to the responding node, or <see cref="NodeId.None"/>.</param>
+/// <param name="Answer">The state machine's result. Null unless a proposal succeeded.</param>
 public readonly record struct RaftAnswer(RaftEnd End, LogPosition Position = default, NodeId Leader = default, object? Answer = null);
 
 /// <summary>
-/// How a request to the group ended. The numbers up to <see cref="Unknown"/> are on the wire (docs/formats/raft-forwarding.md); the others end what is never
-/// forwarded.
+/// The outcome of a Raft request. The values up to <see cref="Unknown"/> are part of the wire format (docs/formats/raft-forwarding.md).
 /// </summary>
 public enum RaftEnd
 {
-    /// <summary>
-    /// A proposal or a change is committed, durable on a majority, and applied. After a read, the machine's answers include everything that was answered
-    /// anywhere before it was asked for. A hand-over is under way; its result shows within an election timeout.
-    /// </summary>
+    /// <summary>Success. The entry is committed and applied, the read barrier has passed, or the leadership transfer has started.</summary>
     Done = 0,
 
-    /// <summary>Nothing was done: the node does not lead, or no longer. <see cref="RaftAnswer.Leader"/> may.</summary>
+    /// <summary>Rejected: the node is not the leader. <see cref="RaftAnswer.Leader"/> may hold a hint.</summary>
     NotLeader = 1,
 
-    /// <summary>Nothing was done: too much waits, leadership is being handed over, or there is no way to the leader now. Try again later.</summary>
+    /// <summary>
+    /// Rejected: too many requests are pending, leadership is being transferred, or the leader is unreachable. Retry later.
+    /// </summary>
     Busy = 2,
 
-    /// <summary>Nothing was done: it is longer than <see cref="Limits.ProposalBytesMax"/>, or than the node's store takes.</summary>
+    /// <summary>Rejected: the command exceeds <see cref="Limits.ProposalBytesMax"/> or the store's entry size limit.</summary>
     TooLarge = 3,
 
-    /// <summary>It will never be applied: another leader's entry took its place. Safe to propose again.</summary>
+    /// <summary>Another leader overwrote the entry, so it will never be applied. Safe to retry.</summary>
     Replaced = 4,
 
-    /// <summary>Nothing was done: the node's host has stopped.</summary>
+    /// <summary>Rejected: the host has stopped.</summary>
     Stopped = 5,
 
     /// <summary>
-    /// It may be applied, now or later, or never: leadership was lost and the outcome was not learned in time, a snapshot passed its place, the answer got
-    /// lost, or the host stopped. Ask the state before proposing again, or propose what does no harm twice.
+    /// The command may or may not be applied: leadership was lost, a snapshot replaced the entry, the response was lost, or the host
+    /// stopped. Retry only idempotent commands, or check the state first.
     /// </summary>
     Unknown = 6,
 
-    /// <summary>Nothing was done: another membership change is under way, or the leader is too new. Try again later.</summary>
+    /// <summary>Rejected: another membership change is in progress, or the leader has not committed in its term yet. Retry later.</summary>
     ChangePending = 7,
 
-    /// <summary>
-    /// Nothing was done: the change makes no sense with the members as they are, or leadership was to go to this node or to one that is no voter.
-    /// </summary>
+    /// <summary>Rejected: the change does not fit the current membership, or the transfer target is this node or is not a voter.</summary>
     Invalid = 8,
 
-    /// <summary>Nothing was done: the learner lacks too much to become a voter. Try again later.</summary>
+    /// <summary>Rejected: the learner lags too far to be promoted. Retry later.</summary>
     NotCaughtUp = 9,
 }

@@ -4,13 +4,10 @@ using Walrus.Storage;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <content>Opening: what lies there, what is thought of it, and what is done about it.</content>
 internal sealed partial class EngineStore
 {
-    /// <summary>
-    /// The memory of <c>options.Raft.Id</c> in <paramref name="engine"/>; a new one where the options allow that, a lost one where something is wrong.
-    /// </summary>
-    /// <exception cref="RaftIdentityException">It is another node's.</exception>
+    /// <summary>Opens this node's Raft state, or creates it if the start mode allows. Inconsistent state is marked as lost.</summary>
+    /// <exception cref="RaftIdentityException">The state belongs to another node.</exception>
     /// <exception cref="AlreadyClaimedException">Another host has it open.</exception>
     /// <exception cref="StorageException">The store cannot be read or written.</exception>
     public static async ValueTask<EngineStore> OpenAsync(LogEngine engine, RaftHostOptions options, CancellationToken cancellationToken)
@@ -73,7 +70,7 @@ internal sealed partial class EngineStore
 
     private static StoreFacts Survey(LogEngine engine)
     {
-        ReadOnlyMemory<byte> value = engine.FindValue(StoreNames.State) ?? default; // An empty value is none.
+        ReadOnlyMemory<byte> value = engine.FindValue(StoreNames.State) ?? default; // An empty value counts as missing.
         return new StoreFacts
         {
             Store = engine.StoreId,
@@ -87,7 +84,7 @@ internal sealed partial class EngineStore
         StoreNames.TryParse(topic.Name, out StoreTopicKind kind, out long number) ? new FoundTopic(kind, number, topic.Partitions[0].Start, topic.Partitions[0].End) : null;
 
     /// <summary>
-    /// The term stays, where it can be read: so that old leaders are still known to be old. The vote and the founders' right to begin do not.
+    /// Builds the state after data loss. Keeps the term, if readable, to reject stale leaders. Drops the vote and the initial members.
     /// </summary>
     private static StateValue LostState(StoreFacts facts, NodeId node, string loss) => new()
     {
@@ -98,7 +95,9 @@ internal sealed partial class EngineStore
         Loss = facts.State?.Loss is { } before && facts.State.Node == node ? before : loss,
     };
 
-    /// <summary>The log first, then the value that names it: an empty log that nothing names is what an interrupted beginning leaves.</summary>
+    /// <summary>
+    /// Creates the log topic before the state value that references it, so that a crash leaves only an empty, unreferenced topic.
+    /// </summary>
     private static async ValueTask<EngineStore> BeginAsync(
         LogEngine engine, RaftHostOptions options, long lastNumber, StateValue state, CancellationToken cancellationToken)
     {
@@ -109,7 +108,9 @@ internal sealed partial class EngineStore
         return new EngineStore(engine, begun, number, options.Raft.SnapshotChunkBytes);
     }
 
-    /// <summary>A trim that the value speaks of and the crash prevented, and topics that nothing names. What a lost node left behind stays.</summary>
+    /// <summary>
+    /// Finishes a trim that a crash interrupted, and deletes unreferenced topics. After data loss, they are kept for inspection.
+    /// </summary>
     private async ValueTask FinishInterruptedAsync(StoreFacts facts, CancellationToken cancellationToken)
     {
         FoundTopic log = facts.Topics.First(topic => topic.Kind == StoreTopicKind.Log && topic.Number == _state.Log);

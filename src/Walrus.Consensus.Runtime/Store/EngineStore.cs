@@ -3,12 +3,12 @@ using Walrus.Storage;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// A node's memory in its engine: one topic for the log, one for each snapshot, and one value that holds term and vote and names the topics in force.
-/// Everything goes through the engine's one journal, so a Ready costs one flush, which others share.
+/// Stores Raft state in the storage engine: a topic for the log, a topic per snapshot, and a state value that holds term and vote and
+/// references the current topics. All writes use the engine's journal, so a Ready costs one shared flush.
 /// </summary>
 /// <remarks>
-/// A change that replaces a topic makes the new one durable first and then names it in the value, in one step; what an interrupted change left behind is
-/// named nowhere and deleted at the next start. A value is set only by the loop. One host at a time: two would vote twice.
+/// A new topic is made durable before the state value atomically switches to it. Unreferenced topics are deleted at startup. Only the event
+/// loop writes the value, and only one host may use an engine.
 /// </remarks>
 internal sealed partial class EngineStore : IRaftStore
 {
@@ -86,7 +86,7 @@ internal sealed partial class EngineStore : IRaftStore
         _hardState = hard ?? _hardState;
         if (!ready.MustFlush)
         {
-            return; // How far it is committed is written with the next thing that matters: it only spares a restarted node a wait.
+            return; // The commit index only speeds up a restart, so it is written with the next flush.
         }
 
         CheckAlone();
@@ -101,7 +101,7 @@ internal sealed partial class EngineStore : IRaftStore
                 appended = _log.AppendAsync(ready.Entries, written, ready.Entries.Count - written);
             }
 
-            // The journal is one stream: what is durable last makes everything before it durable.
+            // The journal is sequential: flushing the last write also flushes all earlier writes.
             durable = state == _state ? _engine.FlushAsync() : WriteAsync(state);
         }
 
@@ -165,7 +165,7 @@ internal sealed partial class EngineStore : IRaftStore
         await DropAsync(old);
         if (_receiving is { } overtaken && overtaken.Snapshot.Position.Index <= topic.Snapshot.Position.Index)
         {
-            _receiving = null; // The entries came themselves; the core takes no more pieces of what the machine is past.
+            _receiving = null; // Log replication overtook the snapshot being received.
             await DropAsync(overtaken);
         }
 
@@ -179,7 +179,7 @@ internal sealed partial class EngineStore : IRaftStore
         await _log.TrimAsync(through);
     }
 
-    /// <summary>Another host may open the memory from here on.</summary>
+    /// <summary>Releases the store for another host.</summary>
     public void Dispose() => _claim?.Dispose();
 
     private Term TermAt(LogIndex index)
@@ -190,8 +190,8 @@ internal sealed partial class EngineStore : IRaftStore
     }
 
     /// <summary>
-    /// Cuts off what is replaced, and writes the batches before the last one, each after the one before: a batch that the engine refuses (a full disk) must
-    /// not be followed by one that would land in its place. Returns how many entries were written.
+    /// Truncates conflicting entries and writes all batches but the last. Each is awaited, so that no batch can take the offsets of a
+    /// rejected one. Returns the number of entries written.
     /// </summary>
     private async ValueTask<int> WriteAllButLastBatchAsync(IReadOnlyList<LogEntry> entries)
     {
@@ -219,7 +219,7 @@ internal sealed partial class EngineStore : IRaftStore
         }
         finally
         {
-            // Awaited whatever the other says: an append's result must not be left lying about.
+            // The append's ValueTask must be awaited even if the flush failed.
             if (written < entries.Count)
             {
                 Check(await appended, entries[written]);
@@ -258,12 +258,12 @@ internal sealed partial class EngineStore : IRaftStore
 
     private async Task<SnapshotTopic> NewSnapshotAsync(Snapshot snapshot)
     {
-        long number = Interlocked.Increment(ref _lastNumber); // A snapshot of this node's machine is written beside the loop.
+        long number = Interlocked.Increment(ref _lastNumber); // Local snapshots are written concurrently with the event loop.
         Topic topic = await _engine.CreateTopicAsync(StoreNames.Of(StoreTopicKind.Snapshot, number), Offset.Zero, isEssential: true);
         return new SnapshotTopic(Essential(topic), number, snapshot, _pieceBytesMax);
     }
 
-    /// <summary>Without agreement nothing can be deleted, on a full disk too.</summary>
+    /// <summary>Lets Raft use the disk reserve, because deleting data from a full disk requires consensus.</summary>
     private static PartitionLog Essential(Topic topic)
     {
         PartitionLog log = topic.Partitions[0];
@@ -271,7 +271,7 @@ internal sealed partial class EngineStore : IRaftStore
         return log;
     }
 
-    /// <summary>Awaits a step towards a snapshot. Without room for it, what is there of the snapshot takes space that is short; letting go works on a full disk.</summary>
+    /// <summary>Awaits a snapshot write. If storage is full, deletes the partial snapshot and rethrows.</summary>
     private async ValueTask DropIfRefusedAsync(SnapshotTopic topic, ValueTask step)
     {
         try
@@ -298,7 +298,7 @@ internal sealed partial class EngineStore : IRaftStore
         CheckAlone();
         byte[] bytes = StateValueCodec.Encode(state);
         await _engine.SetValueAsync(StoreNames.State, bytes);
-        (_state, _stateBytes) = (state, bytes); // Not before: a value that is refused stands as it was.
+        (_state, _stateBytes) = (state, bytes); // Update only on success: a rejected write keeps the old value.
     }
 
     private ValueTask WriteAsync(StateValue state)
@@ -307,7 +307,7 @@ internal sealed partial class EngineStore : IRaftStore
         return _engine.SetValueAsync(StoreNames.State, _stateBytes);
     }
 
-    /// <summary>Two hosts over one engine would each keep a vote of its own: the one that comes second to find the other's stops.</summary>
+    /// <summary>Detects a second host on the same engine, which would let this node vote twice.</summary>
     private void CheckAlone()
     {
         if (!(_engine.FindValue(StoreNames.State) ?? default).Span.SequenceEqual(_stateBytes))

@@ -1,8 +1,8 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// What a log entry's store entry has as its key: index, term (8 bytes each) and kind (1 byte), little-endian; its value is the data as it is. The index is
-/// also the offset; that it stands here too shows an entry that lies in the wrong place.
+/// The storage key of a Raft entry: index (8 bytes), term (8) and kind (1), little-endian. The index repeats the offset, to detect
+/// misplaced entries.
 /// </summary>
 internal static class EntryKey
 {
@@ -18,7 +18,7 @@ internal static class EntryKey
         writer.Byte((byte)entry.Kind);
     }
 
-    /// <summary>False when it is no such key, or that of another index.</summary>
+    /// <summary>Returns false if the key is malformed or has a different index.</summary>
     public static bool TryRead(ReadOnlySpan<byte> key, LogIndex index, out Term term, out EntryKind kind)
     {
         SpanReader reader = new(key);

@@ -6,23 +6,25 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>The Raft log as a partition of the store: an entry's offset is its index.</summary>
 internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
 {
-    /// <summary>Bytes that a store entry may take beside its key and value, generously.</summary>
+    /// <summary>An upper estimate of the storage overhead per entry.</summary>
     private const int OverheadBytes = 64;
 
-    /// <summary>Bytes that a batch may take beside its entries, generously.</summary>
+    /// <summary>An upper estimate of the storage overhead per batch.</summary>
     private const int BatchOverheadBytes = 128;
 
     private readonly long _batchBytes = Math.Min(Limits.RaftBatchBytesMax, batchBytesMax - BatchOverheadBytes);
     private byte[] _keys = [];
     private NewEntry[] _batch = [];
 
-    /// <summary>The last entry's index; that before the first when there is none.</summary>
+    /// <summary>The last entry's index, or the base index if the log is empty.</summary>
     public LogIndex Last => new(partition.End.Value - 1);
 
-    /// <summary>The largest data of an entry that a store with such batches takes.</summary>
+    /// <summary>Returns the largest entry payload that fits the batch size limit.</summary>
     public static int EntryBytesMax(int batchBytesMax) => batchBytesMax - BatchOverheadBytes - OverheadBytes - EntryKey.Bytes;
 
-    /// <summary>How many of <paramref name="entries"/> from <paramref name="from"/> on make one batch; at least one.</summary>
+    /// <summary>
+    /// Returns how many entries, starting at <paramref name="from"/>, fit one batch. An oversized entry forms its own batch.
+    /// </summary>
     public int BatchAt(IReadOnlyList<LogEntry> entries, int from)
     {
         long bytes = 0;
@@ -41,7 +43,7 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
         return at - from;
     }
 
-    /// <summary>Appends <paramref name="count"/> of <paramref name="entries"/> from <paramref name="from"/> on as one batch, all or nothing.</summary>
+    /// <summary>Appends a range of <paramref name="entries"/> as one atomic batch.</summary>
     public ValueTask<AppendResult> AppendAsync(IReadOnlyList<LogEntry> entries, int from, int count)
     {
         if (_batch.Length < count)
@@ -59,7 +61,7 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
         }
 
         ValueTask<AppendResult> appended = partition.AppendAsync(_batch.AsSpan(0, count));
-        Array.Clear(_batch, 0, count); // The data belongs to the log, not to this buffer. Only what was used: after one large batch the rest is megabytes.
+        Array.Clear(_batch, 0, count); // Release the payload references. Clear only the used part, because the array can be large.
         return appended;
     }
 
@@ -69,9 +71,8 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
     /// <summary>Drops everything through <paramref name="through"/>.</summary>
     public async ValueTask TrimAsync(LogIndex through) => _ = await partition.TrimAsync(new Offset(through.Value + 1));
 
-    /// <summary>As <see cref="ILogReader.Read"/>.</summary>
-    /// <exception cref="RestoredStateException">What lies there is no entry of that index.</exception>
-    /// <exception cref="StorageException">The store cannot read it.</exception>
+    /// <summary>Implements <see cref="ILogReader.Read"/>.</summary>
+    /// <exception cref="RestoredStateException">An entry is missing or has the wrong index.</exception>
     public void Read(LogIndex from, LogIndex through, long bytesMax, List<LogEntry> into)
     {
         LogIndex at = from;

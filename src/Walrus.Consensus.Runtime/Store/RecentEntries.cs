@@ -1,13 +1,13 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>The newest entries of the log, at most so many bytes of them, so that followers and the machine are seldom served from the store.</summary>
+/// <summary>A size-limited cache of the log's tail, which avoids most storage reads for replication and apply.</summary>
 internal sealed class RecentEntries(long bytesMax)
 {
     private readonly List<LogEntry> _entries = [];
     private int _from;
     private long _bytes;
 
-    /// <summary>Adds what was written; whatever was there from its first index on is replaced.</summary>
+    /// <summary>Caches written entries, replacing any at or after their first index.</summary>
     public void Add(IReadOnlyList<LogEntry> written)
     {
         if (written.Count == 0)
@@ -34,7 +34,6 @@ internal sealed class RecentEntries(long bytesMax)
         }
     }
 
-    /// <summary>Forgets everything.</summary>
     public void Clear()
     {
         _entries.Clear();
@@ -42,9 +41,7 @@ internal sealed class RecentEntries(long bytesMax)
         _bytes = 0;
     }
 
-    /// <summary>
-    /// Adds entries from <paramref name="from"/> through <paramref name="through"/> until the budget is spent, at least one; false when the first is not here.
-    /// </summary>
+    /// <summary>Reads an inclusive range up to the byte budget. Returns false if the first entry is not cached.</summary>
     public bool TryRead(LogIndex from, LogIndex through, long bytesBudget, List<LogEntry> into)
     {
         if (_entries.Count == _from || from < _entries[_from].Index || from > _entries[^1].Index)
@@ -69,7 +66,7 @@ internal sealed class RecentEntries(long bytesMax)
             _entries.RemoveAt(_entries.Count - 1);
         }
 
-        // A gap: a snapshot took the place of what is here.
+        // After a gap, caused by a snapshot install, the cached entries are obsolete.
         if (_entries.Count == _from || _entries[^1].Index.Next != first)
         {
             Clear();

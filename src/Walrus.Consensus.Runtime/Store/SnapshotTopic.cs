@@ -4,23 +4,21 @@ using StoredEntries = Walrus.Storage.ReadResult;
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// The bytes of one snapshot as a partition of the store: each entry is a piece, in order. Where each begins is kept in memory, a number for every
-/// piece. Written by one caller, read by one caller.
+/// Stores one snapshot as a partition with one chunk per entry. Chunk positions are indexed in memory. One writer and one reader.
 /// </summary>
 internal sealed class SnapshotTopic(PartitionLog partition, long number, Snapshot snapshot, int pieceBytesMax) : IWrittenSnapshot
 {
     private readonly List<long> _begins = [];
 
-    /// <summary>The topic's number.</summary>
     public long Number => number;
 
     /// <inheritdoc/>
     public Snapshot Snapshot => snapshot;
 
-    /// <summary>Bytes that were appended or found.</summary>
+    /// <summary>The number of bytes written, or read back, so far.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Appends bytes, in pieces that the store takes.</summary>
+    /// <summary>Appends the bytes, split into chunks that fit the entry size limit.</summary>
     public async ValueTask AppendAsync(ReadOnlyMemory<byte> bytes)
     {
         while (!bytes.IsEmpty)
@@ -32,8 +30,7 @@ internal sealed class SnapshotTopic(PartitionLog partition, long number, Snapsho
         }
     }
 
-    /// <summary>All bytes, checked against the snapshot's length and checksum; null when they are not what it says.</summary>
-    /// <exception cref="StorageException">The store cannot read them.</exception>
+    /// <summary>Reads the whole snapshot. Returns null if its length or checksum does not match.</summary>
     public byte[]? ReadWhole()
     {
         byte[] whole = new byte[snapshot.Bytes];
@@ -64,7 +61,9 @@ internal sealed class SnapshotTopic(PartitionLog partition, long number, Snapsho
         return Bytes == snapshot.Bytes && Crc32C.Compute(whole) == snapshot.Checksum ? whole : null;
     }
 
-    /// <summary>Copies bytes from <paramref name="position"/> on; returns how many. Fewer than asked for when the topic is gone or ends.</summary>
+    /// <summary>
+    /// Reads at <paramref name="position"/> and returns the byte count. The read is short at the end, or if the topic was deleted.
+    /// </summary>
     public int Read(long position, Span<byte> into)
     {
         int done = 0;

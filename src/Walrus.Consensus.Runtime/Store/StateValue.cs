@@ -1,18 +1,16 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>
-/// Everything of Raft's memory but entries and snapshot bytes, as one durable value: so vote and term change together, and a log with its snapshot is
-/// replaced in one step. Never changes.
+/// All persistent Raft state except entries and snapshot data. It is stored as one value, so that term, vote, log and snapshot change
+/// atomically.
 /// </summary>
 internal sealed record StateValue
 {
-    /// <summary>The store that it was written in. A repaired store is another one, and may lack what this value speaks of.</summary>
+    /// <summary>The ID of the store that wrote this value. A repaired store has a new ID and may lack entries.</summary>
     public required Guid Store { get; init; }
 
-    /// <summary>Whose memory this is.</summary>
     public required NodeId Node { get; init; }
 
-    /// <summary>Term, vote and what was known to be committed.</summary>
     public HardState HardState { get; init; }
 
     /// <summary>The number of the topic that holds the log.</summary>
@@ -21,12 +19,12 @@ internal sealed record StateValue
     /// <summary>The position before the log's first entry.</summary>
     public LogPosition Base { get; init; }
 
-    /// <summary>The founding members of a node that founded its cluster; else empty.</summary>
+    /// <summary>The initial members if this node bootstrapped the cluster; otherwise empty.</summary>
     public MemberSet Founders { get; init; } = MemberSet.Empty;
 
     /// <summary>The newest snapshot, and the number of the topic that holds it; null while there is none.</summary>
     public (long Number, Snapshot Snapshot)? Snapshot { get; init; }
 
-    /// <summary>Why this node may not vote; null for one that may.</summary>
+    /// <summary>The reason why this node may not vote, or null.</summary>
     public string? Loss { get; init; }
 }

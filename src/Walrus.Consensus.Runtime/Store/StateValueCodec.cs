@@ -3,14 +3,14 @@ using System.Text;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>The bytes of a <see cref="StateValue"/> (docs/formats/raft-store.md), little-endian, closed by a CRC-32C over all before.</summary>
+/// <summary>Serializes a <see cref="StateValue"/>, little-endian with a trailing CRC-32C (docs/formats/raft-store.md).</summary>
 internal static class StateValueCodec
 {
     private const byte Version = 1;
     private const byte HasLoss = 1;
     private const byte HasSnapshot = 2;
 
-    /// <summary>The bytes of <paramref name="state"/>, at most <see cref="Limits.ValueBytesMax"/>.</summary>
+    /// <summary>The result is at most <see cref="Limits.ValueBytesMax"/> bytes long.</summary>
     public static byte[] Encode(StateValue state)
     {
         Span<byte> bytes = stackalloc byte[Limits.ValueBytesMax];
@@ -40,7 +40,7 @@ internal static class StateValueCodec
         return bytes[..writer.Written].ToArray();
     }
 
-    /// <summary>False when the bytes are not exactly one sound state.</summary>
+    /// <summary>Returns false unless the input is exactly one valid state value.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out StateValue? state)
     {
         SpanReader reader = new(bytes);

@@ -2,19 +2,18 @@ using System.Collections.Immutable;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>What is to be done with what was found.</summary>
 internal enum StoreVerdict
 {
-    /// <summary>All is there: go on.</summary>
+    /// <summary>The state is complete. Resume from it.</summary>
     Resume = 0,
 
-    /// <summary>A new node: begin with nothing.</summary>
+    /// <summary>The node is new. Start with empty state.</summary>
     Begin = 1,
 
-    /// <summary>The memory is another node's, which is given up: begin with nothing, and delete that.</summary>
+    /// <summary>The state belongs to another member. Delete it and start empty.</summary>
     TakeOver = 2,
 
-    /// <summary>Something is missing or contradicts the rest: begin with nothing and without a vote; what was found is kept for inspection.</summary>
+    /// <summary>The state is incomplete or inconsistent. Start empty as a non-voter, and keep the old data for inspection.</summary>
     Lost = 3,
 
     /// <summary>The store is another node's, and the options do not allow taking it over: do nothing.</summary>
@@ -22,14 +21,11 @@ internal enum StoreVerdict
 }
 
 /// <summary>
-/// Judges a node's memory at start. Pure. A promise may have been made and forgotten wherever something is missing, so anything but "all is there" and
-/// "nothing ever was" costs the vote.
+/// Validates persisted Raft state at startup. Missing data could be a forgotten vote or acknowledgement, so only a complete or brand-new
+/// store may vote. <paramref name="Loss"/> describes the problem for <see cref="StoreVerdict.Lost"/>.
 /// </summary>
-/// <param name="Verdict">What is to be done.</param>
-/// <param name="Loss">What is broken, as a sentence; null unless <paramref name="Verdict"/> is <see cref="StoreVerdict.Lost"/>.</param>
 internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Loss = null)
 {
-    /// <summary>The verdict about <paramref name="facts"/> for <paramref name="node"/>.</summary>
     public static StoreDiagnosis Of(StoreFacts facts, NodeId node, RaftStart start)
     {
         if (facts.State is { } state)
@@ -96,28 +92,21 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
     private static StoreDiagnosis Lost(string what) => new(StoreVerdict.Lost, what);
 }
 
-/// <summary>A topic of Raft's memory that was found.</summary>
-/// <param name="Kind">What it holds.</param>
-/// <param name="Number">Its number.</param>
-/// <param name="Start">Its first offset.</param>
-/// <param name="End">Past its last.</param>
+/// <summary>A Raft log or snapshot topic found at startup, with its offset range. <paramref name="End"/> is exclusive.</summary>
 internal sealed record FoundTopic(StoreTopicKind Kind, long Number, Offset Start, Offset End)
 {
     public bool IsEmpty => End <= Start;
 }
 
-/// <summary>What a store holds, before diagnosis.</summary>
+/// <summary>The Raft data found in a store at startup.</summary>
 internal sealed record StoreFacts
 {
-    /// <summary>The store's identity.</summary>
     public required Guid Store { get; init; }
 
-    /// <summary>True when there is a state value.</summary>
     public bool HasState { get; init; }
 
     /// <summary>The state value; null when there is none or it cannot be read.</summary>
     public StateValue? State { get; init; }
 
-    /// <summary>The topics.</summary>
     public ImmutableArray<FoundTopic> Topics { get; init; } = [];
 }

@@ -2,29 +2,28 @@ using System.Globalization;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>What a topic of Raft's memory holds.</summary>
 internal enum StoreTopicKind
 {
     /// <summary>Log entries; the offset is the index.</summary>
     Log = 0,
 
-    /// <summary>The pieces of one snapshot.</summary>
+    /// <summary>The chunks of one snapshot.</summary>
     Snapshot = 1,
 }
 
 /// <summary>
-/// The names under which Raft's memory lies in a node's store. They begin with <c>__</c>, so clients cannot use them
-/// (<see cref="TopicName.IsInternal"/>). Each topic's number is used once: what an unfinished change left behind is never mistaken for what came later.
+/// The names of Raft's internal topics and value. The <c>__</c> prefix bars clients from them. Topic numbers are never reused, so leftovers
+/// of a crash cannot be mistaken for newer data.
 /// </summary>
 internal static class StoreNames
 {
     private const string LogPrefix = "__raft.log.";
     private const string SnapshotPrefix = "__raft.snapshot.";
 
-    /// <summary>The value that says which topics are in force, and holds the hard state.</summary>
+    /// <summary>The value that holds the hard state and references the current topics.</summary>
     public static ValueName State { get; } = new("__raft.state");
 
-    /// <summary>What a host claims of its engine: all of the above.</summary>
+    /// <summary>The name of the exclusive lock that a host takes on its engine.</summary>
     public const string Claim = "__raft";
 
     public static TopicName Of(StoreTopicKind kind, long number) =>

@@ -2,17 +2,17 @@ using System.Collections.Immutable;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>How a node stands, as of the last thing that its loop did. A snapshot.</summary>
-/// <param name="Id">This node.</param>
-/// <param name="Role">Its role.</param>
-/// <param name="Leader">The leader, as far as it knows.</param>
-/// <param name="Term">The newest term that it saw.</param>
-/// <param name="Last">The end of its log.</param>
-/// <param name="Committed">The last entry that it knows to be committed.</param>
-/// <param name="Applied">The last entry that its machine has behind it.</param>
-/// <param name="Members">The membership in force.</param>
-/// <param name="Followers">Of a leader: how far each other member is. Else empty.</param>
-/// <param name="Loss">Why it may not vote: what of its memory was lost. Null for a node that may.</param>
+/// <summary>An immutable view of a Raft node's state.</summary>
+/// <param name="Id">This member.</param>
+/// <param name="Role">The current role.</param>
+/// <param name="Leader">The last known leader.</param>
+/// <param name="Term">The current term.</param>
+/// <param name="Last">The last log position.</param>
+/// <param name="Committed">The commit index.</param>
+/// <param name="Applied">The last applied index.</param>
+/// <param name="Members">The current membership.</param>
+/// <param name="Followers">Replication progress per member. Empty unless this node is the leader.</param>
+/// <param name="Loss">The data loss that bars this node from voting, or null.</param>
 public sealed record RaftStatus(
     NodeId Id,
     Role Role,
@@ -29,8 +29,7 @@ public sealed record RaftStatus(
     public bool IsLeader => Role == Role.Leader;
 }
 
-/// <summary>How far a member is, as its leader knows it.</summary>
-/// <param name="Id">The member.</param>
-/// <param name="State">How entries are sent to it.</param>
-/// <param name="Matched">The last entry known to be on its disk.</param>
+/// <summary>
+/// A member's replication progress as seen by the leader. <paramref name="Matched"/> is the last index known to be durable on that member.
+/// </summary>
 public readonly record struct FollowerStatus(NodeId Id, ProgressState State, LogIndex Matched);

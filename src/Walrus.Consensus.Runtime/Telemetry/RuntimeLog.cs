@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>What the host logs. Never the bytes of a command.</summary>
+/// <summary>Log messages of the Raft host. Command payloads are never logged.</summary>
 internal sealed partial class RuntimeLog(ILogger logger)
 {
     public const string Category = "Walrus.Consensus.Runtime";
@@ -11,7 +11,9 @@ internal sealed partial class RuntimeLog(ILogger logger)
     private long _rejected;
     private long _unreadable;
 
-    /// <summary>A message that no correct node sends. Logged less and less often, so that a broken peer does not fill the disk.</summary>
+    /// <summary>
+    /// Logs an invalid message. Only occurrences 1, 2, 4, 8 and so on are logged, so that a faulty peer cannot fill the disk.
+    /// </summary>
     public void Rejected(NodeId node, Message message, StepOutcome outcome)
     {
         _rejected++;
@@ -21,7 +23,7 @@ internal sealed partial class RuntimeLog(ILogger logger)
         }
     }
 
-    /// <summary>Called by links' threads; logged less and less often, as <see cref="Rejected"/>.</summary>
+    /// <summary>Logs an undecodable message, throttled like <see cref="Rejected"/>. Thread-safe.</summary>
     public void Unreadable(NodeId node, NodeId from, string reason)
     {
         long count = Interlocked.Increment(ref _unreadable);

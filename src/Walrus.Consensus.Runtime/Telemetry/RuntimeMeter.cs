@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>The host's measurements, as instruments of a meter named <see cref="Name"/>, one per host; its tag tells the nodes of one process apart.</summary>
+/// <summary>Raft metrics. Each host has its own meter, tagged with the node ID.</summary>
 internal sealed class RuntimeMeter : IDisposable
 {
     public const string Name = "Walrus.Consensus";

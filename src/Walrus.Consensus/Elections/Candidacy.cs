@@ -2,33 +2,30 @@ using System.Collections.Immutable;
 
 namespace Walrus.Consensus;
 
-/// <summary>How an election stands.</summary>
 internal enum ElectionState
 {
-    /// <summary>Neither a majority for nor one against.</summary>
     Open = 0,
 
-    /// <summary>A majority is for it.</summary>
     Won = 1,
 
     /// <summary>A majority is against it.</summary>
     Lost = 2,
 }
 
-/// <summary>The candidate's side of an election: first the question whether it would be elected (thesis 9.6), then the election (paper, section 5.2).</summary>
+/// <summary>The candidate's side of an election: pre-vote (thesis 9.6), then the vote (paper, section 5.2).</summary>
 internal sealed class Candidacy(NodeContext parts)
 {
-    private readonly Dictionary<NodeId, bool> _votes = []; // The first answer of each node.
+    private readonly Dictionary<NodeId, bool> _votes = []; // Only the first response of each node counts.
     private bool _isTransfer;
 
-    /// <summary>Asks the other voters whether they would elect this node.</summary>
+    /// <summary>Starts the pre-vote phase.</summary>
     public ElectionState AskBeforeElection()
     {
         parts.Standing.AskBeforeElection();
         return Ask(parts.Standing.Term.Next, isPreVote: true);
     }
 
-    /// <summary>Enters the next term and asks for votes. <paramref name="isTransfer"/>: the leader wants it so.</summary>
+    /// <summary>Increments the term and requests votes. <paramref name="isTransfer"/> marks a leadership transfer.</summary>
     public ElectionState StandForElection(bool isTransfer)
     {
         _isTransfer = isTransfer;
@@ -36,7 +33,7 @@ internal sealed class Candidacy(NodeContext parts)
         return Ask(parts.Standing.Term, isPreVote: false);
     }
 
-    /// <summary>Counts an answer to the question that is open; others are too late.</summary>
+    /// <summary>Counts a response for the current election phase and ignores stale responses.</summary>
     public ElectionState OnReply(VoteReply reply)
     {
         bool isPreVote = parts.Standing.Role == Role.PreCandidate;
@@ -66,7 +63,7 @@ internal sealed class Candidacy(NodeContext parts)
         return Count();
     }
 
-    /// <summary>Counts the voters of the membership in force now: it can change while votes come in.</summary>
+    /// <summary>Tallies the votes against the current membership, which can change during the election.</summary>
     private ElectionState Count()
     {
         ImmutableArray<NodeId> electorate = parts.Rules.Electorate(parts.Members);

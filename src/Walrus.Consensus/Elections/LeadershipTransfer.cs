@@ -1,15 +1,14 @@
 namespace Walrus.Consensus;
 
-/// <summary>A leader that hands over (thesis 3.10): takes no proposals until the other has caught up and was told to stand, or time is up.</summary>
+/// <summary>Tracks a leadership transfer (thesis 3.10). The leader rejects proposals until the transfer completes or times out.</summary>
 internal sealed class LeadershipTransfer
 {
     private bool _isTold;
     private int _ticks;
 
-    /// <summary>The next leader; none when no transfer is under way.</summary>
+    /// <summary>The transfer target, or none if no transfer is in progress.</summary>
     public NodeId To { get; private set; }
 
-    /// <summary>True while leadership is being handed over.</summary>
     public bool IsUnderWay => !To.IsNone;
 
     /// <summary>Begins a transfer, or restarts it with another target.</summary>
@@ -20,7 +19,7 @@ internal sealed class LeadershipTransfer
         _ticks = 0;
     }
 
-    /// <summary>True, once, when <paramref name="matched"/> is all that the leader has.</summary>
+    /// <summary>Returns true once, when the target has caught up with the leader's log.</summary>
     public bool IsReady(NodeId node, LogIndex matched, LogIndex last)
     {
         bool isReady = node == To && !_isTold && matched == last;
@@ -28,7 +27,7 @@ internal sealed class LeadershipTransfer
         return isReady;
     }
 
-    /// <summary>One tick has passed; after <paramref name="ticksMax"/> the leader goes on as if nothing had been said.</summary>
+    /// <summary>Aborts the transfer after <paramref name="ticksMax"/> ticks.</summary>
     public void Tick(int ticksMax)
     {
         _ticks++;

@@ -1,14 +1,14 @@
 namespace Walrus.Consensus;
 
-/// <summary>What became of the wish to hand leadership over.</summary>
+/// <summary>The result of requesting a leadership transfer.</summary>
 public enum TransferOutcome
 {
-    /// <summary>It is under way; the result shows within an election timeout.</summary>
+    /// <summary>The transfer has started. It completes or aborts within an election timeout.</summary>
     Begun = 0,
 
-    /// <summary>This node does not lead.</summary>
+    /// <summary>This node is not the leader.</summary>
     NotLeader = 1,
 
-    /// <summary>The other is no voter, or is this node.</summary>
+    /// <summary>The target is this node or is not a voter.</summary>
     Invalid = 2,
 }

@@ -1,15 +1,15 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The voter's side of an election. A node answers candidates whatever its own membership says: it may not have learned yet that it is a voter now (thesis
-/// 4.1), and the candidate counts only voters.
+/// The voter's side of an election. A node responds regardless of its membership, because it may not know yet that it was promoted (thesis
+/// 4.1). The candidate counts only voters.
 /// </summary>
 internal sealed class Voting(NodeContext parts)
 {
-    /// <summary>True when <paramref name="request"/> is not even considered: the present leader is alive, and did not ask for this election.</summary>
+    /// <summary>True if this node may not vote, or if the leader is alive and the request is not part of a leadership transfer.</summary>
     public bool Ignores(VoteRequest request) => !parts.Options.MayVote || (parts.Standing.HoldsToLeader && !request.IsTransfer);
 
-    /// <summary>Answers a request whose term is the node's own, or later when it is a pre-vote.</summary>
+    /// <summary>Responds to a vote request of the current term, or to a pre-vote for a later term.</summary>
     public void Answer(VoteRequest request)
     {
         Standing standing = parts.Standing;
@@ -23,7 +23,7 @@ internal sealed class Voting(NodeContext parts)
         Reply(request, isGranted);
     }
 
-    /// <summary>Refuses a pre-vote of an old term, so that its sender learns the new one.</summary>
+    /// <summary>Rejects a stale pre-vote, so that its sender learns the current term.</summary>
     public void Refuse(VoteRequest request) => Reply(request, isGranted: false);
 
     private void Reply(VoteRequest request, bool isGranted)

@@ -5,8 +5,6 @@ namespace Walrus.Consensus;
 /// <summary>Checks that stay on in Release: continuing after a violation could break Raft's guarantees.</summary>
 internal static class Invariant
 {
-    /// <summary>Nothing when <paramref name="condition"/> holds.</summary>
-    /// <exception cref="BrokenInvariantException">It does not; the node's owner stops it.</exception>
     public static void Holds([DoesNotReturnIf(false)] bool condition, string what)
     {
         if (!condition)

@@ -1,10 +1,9 @@
 namespace Walrus.Consensus;
 
-/// <summary>What must survive a restart beside the log (paper, figure 2).</summary>
-/// <param name="Term">The newest term seen.</param>
-/// <param name="Vote">The node's vote in that term.</param>
+/// <summary>Raft's persistent state other than the log (paper, figure 2).</summary>
+/// <param name="Term">The current term.</param>
+/// <param name="Vote">The vote cast in that term.</param>
 /// <param name="Committed">
-/// How far the log was known committed: only spares a restarted node the wait for a leader's word. Never past what is already durable, so it holds
-/// whichever part of a <see cref="Ready"/> reaches the disk first.
+/// The commit index, stored only to speed up restarts. It never exceeds the durable log, so a partly written <see cref="Ready"/> is safe.
 /// </param>
 public readonly record struct HardState(Term Term, NodeId Vote, LogIndex Committed);

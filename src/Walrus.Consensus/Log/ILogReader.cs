@@ -1,8 +1,8 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// What the core reads back of what the owner has persisted. Reads are synchronous and see exactly the <see cref="Ready"/>s that were performed,
-/// so an implementation answers from memory or from a mapping. What it cannot read (a bad checksum) it throws, which stops the node.
+/// Gives the Raft core synchronous access to the persisted log and snapshot. Reads reflect exactly the <see cref="Ready"/> batches
+/// processed so far. A failed read throws, which stops the node.
 /// </summary>
 public interface ILogReader
 {
@@ -13,8 +13,8 @@ public interface ILogReader
     LogIndex Last { get; }
 
     /// <summary>
-    /// The newest durable snapshot, at or after <see cref="Base"/> and at or before <see cref="Last"/>; null while the log was never compacted and
-    /// none was taken. After a crash between an installed snapshot and the log's reset, the owner finishes the reset before it starts the core.
+    /// The latest durable snapshot, between <see cref="Base"/> and <see cref="Last"/> inclusive, or null. If a crash interrupted a snapshot
+    /// install, the host must finish resetting the log before starting the core.
     /// </summary>
     Snapshot? Snapshot { get; }
 
@@ -25,8 +25,8 @@ public interface ILogReader
     void Read(LogIndex from, LogIndex through, long bytesMax, List<LogEntry> into);
 
     /// <summary>
-    /// Copies the bytes of <paramref name="snapshot"/> from <paramref name="position"/> on; returns how many. Fewer than asked for means that this
-    /// snapshot is no longer there: a newer one replaced it.
+    /// Reads snapshot data at <paramref name="position"/> and returns the byte count. A short read means that a newer snapshot has replaced
+    /// this one.
     /// </summary>
     int ReadSnapshot(Snapshot snapshot, long position, Span<byte> into);
 }

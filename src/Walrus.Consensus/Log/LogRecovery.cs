@@ -1,15 +1,13 @@
 namespace Walrus.Consensus;
 
-/// <summary>
-/// Makes the log of a node that starts: reads every kept entry once, for its term and for the memberships, and refuses what does not fit together.
-/// </summary>
+/// <summary>Scans the persisted log at startup, to rebuild the term and membership indexes and check consistency.</summary>
 internal static class LogRecovery
 {
-    /// <summary>Bytes of entries looked at together.</summary>
+    /// <summary>The read size of the scan.</summary>
     private const int PieceBytes = 1024 * 1024;
 
-    /// <summary>The log of <paramref name="reader"/>.</summary>
-    /// <exception cref="RestoredStateException">Log, snapshot and hard state contradict one another.</exception>
+    /// <summary>Loads the log.</summary>
+    /// <exception cref="RestoredStateException">The log, snapshot and hard state are inconsistent.</exception>
     public static RaftLog Open(ILogReader reader, RestoredState restored)
     {
         LogIndex start = reader.Snapshot?.Position.Index ?? LogIndex.Zero;

@@ -1,37 +1,34 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The memberships that the log holds, by index. The newest is in force from the moment it is appended, committed or not (thesis 4.1); when its
-/// entry is truncated, the one before is in force again.
+/// The memberships in the log, by index. The latest takes effect when appended, even if uncommitted (thesis 4.1). Truncating it restores
+/// the previous membership.
 /// </summary>
 internal sealed class MembershipHistory
 {
     private readonly List<(LogIndex Index, MemberSet Members)> _known = [];
 
-    /// <summary>A history that begins with <paramref name="members"/> at <paramref name="index"/>.</summary>
     public MembershipHistory(LogIndex index, MemberSet members) => Reset(index, members);
 
-    /// <summary>The membership in force.</summary>
     public MemberSet Current => _known[^1].Members;
 
-    /// <summary>The entry that <see cref="Current"/> comes from.</summary>
+    /// <summary>The log index of <see cref="Current"/>.</summary>
     public LogIndex CurrentIndex => _known[^1].Index;
 
-    /// <summary>Begins again, as after a snapshot was installed.</summary>
+    /// <summary>Replaces the history, for example after a snapshot install.</summary>
     public void Reset(LogIndex index, MemberSet members)
     {
         _known.Clear();
         _known.Add((index, members));
     }
 
-    /// <summary>A membership was appended.</summary>
     public void Add(LogIndex index, MemberSet members)
     {
         Invariant.Holds(index > CurrentIndex, "memberships are appended in order");
         _known.Add((index, members));
     }
 
-    /// <summary>The entries from <paramref name="first"/> on are gone.</summary>
+    /// <summary>Removes the memberships at or after <paramref name="first"/>.</summary>
     public void Truncate(LogIndex first)
     {
         int kept = Find(first.Previous) + 1;
@@ -41,10 +38,10 @@ internal sealed class MembershipHistory
     /// <summary>Forgets memberships before <paramref name="through"/>.</summary>
     public void Compact(LogIndex through) => _known.RemoveRange(0, Find(through));
 
-    /// <summary>The membership that was newest at <paramref name="index"/>; what a snapshot taken there records.</summary>
+    /// <summary>Returns the membership in effect at <paramref name="index"/>.</summary>
     public MemberSet At(LogIndex index) => _known[Find(index)].Members;
 
-    /// <summary>The entry that <see cref="At"/> comes from.</summary>
+    /// <summary>Returns the log index of the membership that <see cref="At"/> returns.</summary>
     public LogIndex IndexAt(LogIndex index) => _known[Find(index)].Index;
 
     private int Find(LogIndex index) => Math.Max(0, _known.FindLastIndex(item => item.Index <= index));

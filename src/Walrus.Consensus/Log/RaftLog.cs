@@ -1,17 +1,13 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The whole log as the core sees it: what is durable (read through <see cref="ILogReader"/>), what is not yet, what is committed and what was handed
-/// over. Always Base &lt;= Applied &lt;= Committed &lt;= Last and Base &lt;= Stable &lt;= Last.
+/// The Raft log: the durable part (<see cref="ILogReader"/>) plus the unflushed tail. Invariants: Base &lt;= Applied &lt;= Committed &lt;=
+/// Last, and Base &lt;= Stable &lt;= Last.
 /// </summary>
-/// <remarks>
-/// It begins as what <paramref name="reader"/> holds, whose entries have been read into <paramref name="terms"/> and <paramref name="memberships"/>.
-/// </remarks>
 internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHistory memberships, LogIndex committed)
 {
     private readonly UnstableTail _tail = new(terms.Last.Index);
 
-    /// <summary>The memberships that the log holds.</summary>
     public MembershipHistory Memberships => memberships;
 
     /// <summary>The end of the log, durable or not.</summary>
@@ -23,10 +19,10 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <summary>The last durable entry.</summary>
     public LogIndex Stable => _tail.Stable;
 
-    /// <summary>The last entry known to be committed. Never goes back.</summary>
+    /// <summary>The commit index. Never decreases.</summary>
     public LogIndex Committed { get; private set; } = committed;
 
-    /// <summary>The last entry handed over to be applied. Never goes back.</summary>
+    /// <summary>The last index delivered to the host for applying. Never decreases.</summary>
     public LogIndex Applied { get; private set; } = reader.Snapshot?.Position.Index ?? terms.Base.Index;
 
     /// <summary>The entries that the next <see cref="Ready"/> makes durable.</summary>
@@ -41,10 +37,10 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <inheritdoc cref="TermRuns.LastAtMost"/>
     public LogPosition LastAtMost(LogIndex index, Term term) => terms.LastAtMost(index, term);
 
-    /// <summary>True when this log holds that very entry.</summary>
+    /// <summary>True if the log has an entry with this index and term.</summary>
     public bool Holds(LogPosition position) => terms.TryGet(position.Index, out Term term) && term == position.Term;
 
-    /// <summary>Adds an entry at the end; a membership is in force at once.</summary>
+    /// <summary>Appends an entry. A membership entry takes effect immediately.</summary>
     public void Append(LogEntry entry)
     {
         terms.Add(entry.Position);
@@ -69,14 +65,14 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
         }
     }
 
-    /// <summary>Everything up to <paramref name="index"/> is committed; less than before says nothing.</summary>
+    /// <summary>Advances the commit index. A lower value is ignored.</summary>
     public void Commit(LogIndex index)
     {
         Invariant.Holds(index <= Last.Index, "only entries of the log are committed");
         Committed = LogIndex.Max(Committed, index);
     }
 
-    /// <summary>Everything up to <paramref name="index"/> has been handed over.</summary>
+    /// <summary>Records that the entries up to <paramref name="index"/> were delivered for applying.</summary>
     public void HandOver(LogIndex index)
     {
         Invariant.Holds(index > Applied && index <= Last.Index, "entries are handed over once and in order");
@@ -86,14 +82,14 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <inheritdoc cref="UnstableTail.Persisted"/>
     public void Persisted(LogPosition written) => _tail.Persisted(written);
 
-    /// <summary>The owner drops the entries up to <paramref name="through"/>.</summary>
+    /// <summary>Records that the host discards the entries up to <paramref name="through"/>.</summary>
     public void Compact(LogIndex through)
     {
         terms.Compact(through);
         Memberships.Compact(through);
     }
 
-    /// <summary>An installed snapshot takes the place of the whole log (paper, section 7).</summary>
+    /// <summary>Replaces the whole log with a snapshot (paper, section 7).</summary>
     public void Install(Snapshot snapshot)
     {
         LogIndex index = snapshot.Position.Index;
@@ -104,9 +100,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
         Applied = index;
     }
 
-    /// <summary>
-    /// Adds entries from <paramref name="from"/> through <paramref name="through"/> until a budget is spent, but at least one when there is one.
-    /// </summary>
+    /// <summary>Reads an inclusive range up to <paramref name="bytesMax"/>, and at least one entry if the range is not empty.</summary>
     public void Read(LogIndex from, LogIndex through, long bytesMax, List<LogEntry> into)
     {
         Invariant.Holds(from > Base.Index, "compacted entries are not read");
@@ -129,7 +123,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
         }
     }
 
-    /// <summary>Copies bytes of <paramref name="snapshot"/>; null when it is no longer there.</summary>
+    /// <summary>Reads a snapshot chunk. Returns null if the snapshot has been replaced.</summary>
     public byte[]? ReadSnapshot(Snapshot snapshot, long position, int bytesMax)
     {
         byte[] bytes = new byte[Math.Min(bytesMax, snapshot.Bytes - position)];

@@ -1,15 +1,14 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Names one snapshot. Equal snapshots have equal bytes: the checksum is part of the name, so a transfer begun by one leader can be resumed by the
-/// next only when both hold the very same bytes.
+/// Identifies a snapshot. The identity includes the checksum, so a new leader resumes a transfer only if its snapshot has the same bytes.
 /// </summary>
-/// <param name="Position">The last entry that it covers; committed and applied.</param>
-/// <param name="Members">The membership at <paramref name="Position"/> (thesis 5.1): <see cref="RaftNode.MembersAt"/>.</param>
-/// <param name="Bytes">Its length; may be 0.</param>
-/// <param name="Checksum">CRC-32C of its bytes. The receiver checks it before installing.</param>
+/// <param name="Position">The last included entry.</param>
+/// <param name="Members">The membership at that entry (thesis 5.1).</param>
+/// <param name="Bytes">The length, possibly 0.</param>
+/// <param name="Checksum">The CRC-32C, verified before installing.</param>
 public sealed record Snapshot(LogPosition Position, MemberSet Members, long Bytes, uint Checksum)
 {
-    /// <summary>Position, membership and length, as transcripts write them.</summary>
+    /// <summary>Formats the position, membership and length.</summary>
     public override string ToString() => $"snapshot {Position} {Members} {Bytes} B";
 }

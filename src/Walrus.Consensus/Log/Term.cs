@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Walrus.Consensus;
 
-/// <summary>Raft's logical time (paper, section 5.1): at most one leader each. 0 before the first election.</summary>
+/// <summary>A Raft term (paper, section 5.1). Each term has at most one leader.</summary>
 public readonly record struct Term(long Value) : IComparable<Term>
 {
-    /// <summary>The term of a cluster that has never elected, and of the position before the first entry.</summary>
+    /// <summary>The term before the first election.</summary>
     public static Term Zero => default;
 
     /// <summary>The term that a candidate enters.</summary>
@@ -23,9 +23,9 @@ public readonly record struct Term(long Value) : IComparable<Term>
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(Term left, Term right) => left.Value >= right.Value;
 
-    /// <summary>Orders terms by time.</summary>
+    /// <summary>Compares terms numerically.</summary>
     public int CompareTo(Term other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Formats the term as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -1,17 +1,16 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The terms of all entries of a log, as runs of equal terms: a log has as many runs as it saw leaders, so all terms fit into memory, and a conflict
-/// is found by jumping over whole terms (paper, end of section 5.3) without reading an entry.
+/// A run-length encoded, in-memory index of the log's terms. Conflict search skips whole terms without reading entries (paper, section
+/// 5.3).
 /// </summary>
 internal sealed class TermRuns
 {
     private static readonly Comparer<LogPosition> ByIndex = Comparer<LogPosition>.Create(static (left, right) => left.Index.CompareTo(right.Index));
 
-    private readonly List<LogPosition> _runs = []; // Where each begins; the first one at the base.
+    private readonly List<LogPosition> _runs = []; // The first position of each run, starting with the base.
     private LogIndex _last;
 
-    /// <summary>Runs of an empty log behind <paramref name="start"/>.</summary>
     public TermRuns(LogPosition start) => Reset(start);
 
     /// <summary>The position before the first entry.</summary>
@@ -20,7 +19,6 @@ internal sealed class TermRuns
     /// <summary>The last entry's position, or <see cref="Base"/>.</summary>
     public LogPosition Last => new(_last, _runs[^1].Term);
 
-    /// <summary>Starts again behind <paramref name="start"/>.</summary>
     public void Reset(LogPosition start)
     {
         _runs.Clear();
@@ -28,7 +26,6 @@ internal sealed class TermRuns
         _last = start.Index;
     }
 
-    /// <summary>Adds the next entry's term.</summary>
     public void Add(LogPosition entry)
     {
         Invariant.Holds(entry.Index == _last.Next, "entries are appended without gaps");
@@ -49,7 +46,7 @@ internal sealed class TermRuns
         return isKnown;
     }
 
-    /// <summary>Forgets the terms from <paramref name="first"/> on; it lies after <see cref="Base"/>.</summary>
+    /// <summary>Removes the terms at or after <paramref name="first"/>, which must be greater than <see cref="Base"/>.</summary>
     public void Truncate(LogIndex first)
     {
         Invariant.Holds(first > Base.Index, "what was compacted is never truncated");

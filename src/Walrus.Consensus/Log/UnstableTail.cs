@@ -1,12 +1,12 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The entries that are not durable yet, behind the durable part of the log:
+/// The entries that are not durable yet:
 /// <code>
 ///   Base ............ Stable | Stable+1 ............ Last
 ///   (on disk: ILogReader)      (here, and in the next Ready)
 /// </code>
-/// A conflict below Stable moves Stable back: the disk still holds old entries there, which the next <see cref="Ready"/> replaces.
+/// A conflict below Stable lowers Stable. The next <see cref="Ready"/> overwrites the obsolete entries on disk.
 /// </summary>
 internal sealed class UnstableTail(LogIndex stable)
 {
@@ -15,10 +15,9 @@ internal sealed class UnstableTail(LogIndex stable)
     /// <summary>The last entry that is durable and still valid.</summary>
     public LogIndex Stable { get; private set; } = stable;
 
-    /// <summary>The entries behind <see cref="Stable"/>, in order.</summary>
+    /// <summary>The entries after <see cref="Stable"/>, in order.</summary>
     public IReadOnlyList<LogEntry> Entries => _entries;
 
-    /// <summary>Adds an entry directly behind the last.</summary>
     public void Add(LogEntry entry) => _entries.Add(entry);
 
     /// <summary>Forgets everything from <paramref name="first"/> on, durable or not.</summary>
@@ -29,8 +28,8 @@ internal sealed class UnstableTail(LogIndex stable)
     }
 
     /// <summary>
-    /// Everything up to <paramref name="written"/> was made durable. Says nothing when that entry has been replaced meanwhile: then part of what was
-    /// written is void, and all of it is written again.
+    /// Marks the entries up to <paramref name="written"/> as durable. Ignored if that entry was replaced during the write; the tail is then
+    /// written again.
     /// </summary>
     public void Persisted(LogPosition written)
     {
@@ -42,14 +41,14 @@ internal sealed class UnstableTail(LogIndex stable)
         }
     }
 
-    /// <summary>A snapshot replaced the log up to <paramref name="index"/>, and all behind it.</summary>
+    /// <summary>Clears the tail after a snapshot was installed at <paramref name="index"/>.</summary>
     public void Reset(LogIndex index)
     {
         _entries.Clear();
         Stable = index;
     }
 
-    /// <summary>Adds entries from <paramref name="from"/> (behind <see cref="Stable"/>) through <paramref name="through"/> until a budget is spent.</summary>
+    /// <summary>Reads an inclusive range of entries after <see cref="Stable"/>, up to <paramref name="bytesMax"/>.</summary>
     public void Read(LogIndex from, LogIndex through, long bytesMax, List<LogEntry> into)
     {
         for (int at = (int)(from - Stable) - 1; at < _entries.Count && _entries[at].Index <= through && bytesMax > 0; at++)

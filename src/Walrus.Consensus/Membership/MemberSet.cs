@@ -17,16 +17,16 @@ public sealed class MemberSet : IEquatable<MemberSet>
     /// <summary>No members: the state of a node that waits to be added.</summary>
     public static MemberSet Empty { get; } = new([], []);
 
-    /// <summary>The voters by id.</summary>
+    /// <summary>The voters, sorted by ID.</summary>
     public ImmutableArray<NodeId> Voters { get; }
 
-    /// <summary>The learners by id.</summary>
+    /// <summary>The learners, sorted by ID.</summary>
     public ImmutableArray<NodeId> Learners { get; }
 
     /// <summary>The voters, then the learners.</summary>
     public ImmutableArray<NodeId> All => Voters.AddRange(Learners);
 
-    /// <summary>Voters and learners together.</summary>
+    /// <summary>The total number of voters and learners.</summary>
     public int Count => Voters.Length + Learners.Length;
 
     /// <summary>
@@ -41,15 +41,15 @@ public sealed class MemberSet : IEquatable<MemberSet>
         return isSound ? members : null;
     }
 
-    /// <summary>The voters of a new cluster.</summary>
-    /// <exception cref="ArgumentException">See <see cref="TryCreate"/>.</exception>
+    /// <summary>Creates a membership with voters only.</summary>
+    /// <exception cref="ArgumentException">The IDs are invalid; see <see cref="TryCreate"/>.</exception>
     public static MemberSet OfVoters(params ReadOnlySpan<NodeId> voters) =>
         TryCreate(voters.ToArray(), []) ?? throw new ArgumentException($"At most {Limits.VotersMax} different voters with positive ids.", nameof(voters));
 
-    /// <summary>True when <paramref name="node"/> votes.</summary>
+    /// <summary>True if <paramref name="node"/> is a voter.</summary>
     public bool IsVoter(NodeId node) => Voters.BinarySearch(node) >= 0;
 
-    /// <summary>True when <paramref name="node"/> learns.</summary>
+    /// <summary>True if <paramref name="node"/> is a learner.</summary>
     public bool IsLearner(NodeId node) => Learners.BinarySearch(node) >= 0;
 
     /// <summary>True when <paramref name="node"/> belongs to the cluster.</summary>
@@ -65,6 +65,6 @@ public sealed class MemberSet : IEquatable<MemberSet>
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Voters.Length, Learners.Length, Voters.FirstOrDefault(), Learners.FirstOrDefault());
 
-    /// <summary>As transcripts write it: voters, then learners behind a plus sign.</summary>
+    /// <summary>Formats the set as <c>{voters + learners}</c>.</summary>
     public override string ToString() => Learners.IsEmpty ? $"{{{string.Join(' ', Voters)}}}" : $"{{{string.Join(' ', Voters)} + {string.Join(' ', Learners)}}}";
 }

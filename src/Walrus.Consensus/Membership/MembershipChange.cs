@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Consensus;
 
-/// <summary>What a membership change does with its node.</summary>
+/// <summary>The type of a membership change.</summary>
 public enum MembershipChangeKind
 {
     /// <summary>A new node starts to receive the log.</summary>
@@ -19,16 +19,13 @@ public enum MembershipChangeKind
 }
 
 /// <summary>
-/// A change by one node (thesis 4.1). The voters before and after differ by at most one, so any majority of the one meets any majority of the
-/// other, and no joint membership is needed.
+/// A single-server membership change (thesis 4.1). The old and new majorities always overlap, so joint consensus is not needed.
 /// </summary>
-/// <param name="Kind">What happens to the node.</param>
-/// <param name="Node">The node.</param>
 public readonly record struct MembershipChange(MembershipChangeKind Kind, NodeId Node)
 {
     /// <summary>
-    /// The members after this change of <paramref name="members"/>. Null when it makes no sense there: the node has that part already or has none
-    /// to lose, no voter would be left, or a limit is passed.
+    /// Returns the resulting membership. Returns null if the change does not fit the node's role, removes the last voter, or exceeds a
+    /// limit.
     /// </summary>
     public MemberSet? ApplyTo(MemberSet members)
     {

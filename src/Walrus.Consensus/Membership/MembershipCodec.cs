@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus.Consensus;
 
 /// <summary>
-/// A membership as the bytes of a log entry: version (1 byte, 1), voters (2 bytes), learners (2 bytes), then the ids of both (8 bytes each), all
-/// little-endian. The whole membership, not the change: a truncated change is rolled back by reading the one before.
+/// Serializes a membership: version (1 byte), voter count (2), learner count (2) and the IDs (8 each), little-endian. An entry holds the
+/// full membership, so a rollback only needs the previous entry.
 /// </summary>
 public static class MembershipCodec
 {
@@ -15,10 +15,10 @@ public static class MembershipCodec
         + sizeof(ushort) // voters
         + sizeof(ushort); // learners
 
-    /// <summary>How many bytes <see cref="Encode"/> gives.</summary>
+    /// <summary>Returns the encoded size in bytes.</summary>
     public static int EncodedBytes(MemberSet members) => HeaderBytes + (members.Count * sizeof(long));
 
-    /// <summary>The bytes of <paramref name="members"/>.</summary>
+    /// <summary>Encodes a membership.</summary>
     public static byte[] Encode(MemberSet members)
     {
         byte[] bytes = new byte[EncodedBytes(members)];

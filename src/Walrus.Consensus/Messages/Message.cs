@@ -1,86 +1,62 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// What one node says to another. What comes from a wire may hold anything: <see cref="RaftNode.Step"/> checks it and drops what makes no sense.
+/// A Raft message. <paramref name="Term"/> is the sender's term, or its next term in a pre-vote. <see cref="RaftNode.Step"/> validates
+/// inbound messages.
 /// </summary>
-/// <param name="From">The sender.</param>
-/// <param name="To">The node it is for.</param>
-/// <param name="Term">The sender's term; of a pre-vote, the term that it would enter.</param>
 public abstract record Message(NodeId From, NodeId To, Term Term);
 
-/// <summary>Asks for a vote (paper, section 5.2), or whether there would be one (thesis 9.6).</summary>
-/// <param name="From">The candidate.</param>
-/// <param name="To">The node it is for.</param>
-/// <param name="Term">The term it is, or would be, a candidate of.</param>
-/// <param name="Last">The end of the candidate's log.</param>
-/// <param name="IsPreVote">True when nothing is promised yet.</param>
-/// <param name="IsTransfer">True when the leader asked for this election: voters need not stick to it (thesis 4.2.3).</param>
+/// <summary>
+/// RequestVote (paper, section 5.2) or PreVote (thesis 9.6). <paramref name="Last"/> is the candidate's last log position.
+/// <paramref name="IsTransfer"/> marks a leadership transfer, which voters honour even while the leader is alive (thesis 4.2.3).
+/// </summary>
 public sealed record VoteRequest(NodeId From, NodeId To, Term Term, LogPosition Last, bool IsPreVote, bool IsTransfer) : Message(From, To, Term);
 
-/// <summary>Answers a <see cref="VoteRequest"/>.</summary>
-/// <param name="From">The voter.</param>
-/// <param name="To">The candidate.</param>
-/// <param name="Term">Of a granted vote the asked term, else the voter's own.</param>
-/// <param name="IsPreVote">Which of the two questions it answers.</param>
-/// <param name="IsGranted">Yes or no.</param>
+/// <summary>
+/// The response to a <see cref="VoteRequest"/>. <paramref name="Term"/> is the requested term if the vote is granted, and the voter's term
+/// otherwise.
+/// </summary>
 public sealed record VoteReply(NodeId From, NodeId To, Term Term, bool IsPreVote, bool IsGranted) : Message(From, To, Term);
 
-/// <summary>Replicates entries (paper, section 5.3).</summary>
-/// <param name="From">The leader.</param>
-/// <param name="To">The follower or learner.</param>
-/// <param name="Term">The leader's term.</param>
-/// <param name="Previous">The entry directly before <paramref name="Entries"/>.</param>
-/// <param name="Entries">The entries, without gaps; none to probe or to tell what is committed.</param>
-/// <param name="Committed">How far the leader's log is committed.</param>
+/// <summary>
+/// AppendEntries (paper, section 5.3). <paramref name="Previous"/> is the position before the first entry. <paramref name="Entries"/> is
+/// empty in a probe or a commit index update.
+/// </summary>
 public sealed record AppendRequest(NodeId From, NodeId To, Term Term, LogPosition Previous, IReadOnlyList<LogEntry> Entries, LogIndex Committed)
     : Message(From, To, Term);
 
-/// <summary>Answers an <see cref="AppendRequest"/>, and tells an old leader of a newer term.</summary>
-/// <param name="From">The follower.</param>
-/// <param name="To">The leader.</param>
-/// <param name="Term">The follower's term.</param>
-/// <param name="Index">
-/// Accepted: the last entry known to equal the leader's, durable. Rejected: the index of the previous entry that did not match; 0 from a node that promises
-/// nothing, because it may not vote, or that is in a newer term.
-/// </param>
-/// <param name="IsRejected">True when the previous entry did not match, or when nothing is promised.</param>
-/// <param name="Hint">Rejected: the follower's last entry at or before that index which can match at all; with an index of 0, what it received so far.</param>
+/// <summary>
+/// The response to an <see cref="AppendRequest"/>. On success, <paramref name="Index"/> is the follower's durable match index. On
+/// rejection, it is the index that did not match, and <paramref name="Hint"/> is the last position that could match.
+/// </summary>
+/// <remarks>
+/// A rejection with index 0 comes from a node in a newer term, or from a node that may not vote. The latter reports in the hint how far it
+/// has received the log.
+/// </remarks>
 public sealed record AppendReply(NodeId From, NodeId To, Term Term, LogIndex Index, bool IsRejected, LogPosition Hint) : Message(From, To, Term);
 
-/// <summary>Keeps leadership, and asks for its confirmation (thesis 6.4).</summary>
-/// <param name="From">The leader.</param>
-/// <param name="To">The follower or learner.</param>
-/// <param name="Term">The leader's term.</param>
-/// <param name="Committed">How far the leader is committed, never past what the receiver has acknowledged.</param>
-/// <param name="Round">The leader's newest round of reads, answered unchanged.</param>
+/// <summary>
+/// Maintains leadership and confirms it for the ReadIndex round <paramref name="Round"/> (thesis 6.4). <paramref name="Committed"/> never
+/// exceeds the receiver's match index.
+/// </summary>
 public sealed record Heartbeat(NodeId From, NodeId To, Term Term, LogIndex Committed, long Round) : Message(From, To, Term);
 
-/// <summary>Answers a <see cref="Heartbeat"/>.</summary>
-/// <param name="From">The follower.</param>
-/// <param name="To">The leader.</param>
-/// <param name="Term">The follower's term.</param>
-/// <param name="Round">The heartbeat's round; 0 from a node that promises nothing, because it may not vote.</param>
+/// <summary>
+/// The response to a <see cref="Heartbeat"/>. Echoes <paramref name="Round"/>, or returns 0 from a node that may not vote.
+/// </summary>
 public sealed record HeartbeatReply(NodeId From, NodeId To, Term Term, long Round) : Message(From, To, Term);
 
-/// <summary>A piece of a snapshot for a follower that needs entries which are compacted (paper, section 7).</summary>
-/// <param name="From">The leader.</param>
-/// <param name="To">The follower or learner.</param>
-/// <param name="Term">The leader's term.</param>
-/// <param name="Snapshot">The snapshot.</param>
-/// <param name="Position">Where in it the bytes belong.</param>
-/// <param name="Data">The bytes; the last piece ends where the snapshot does.</param>
+/// <summary>
+/// One chunk of InstallSnapshot (paper, section 7). <paramref name="Position"/> is the byte offset of <paramref name="Data"/> within the
+/// snapshot.
+/// </summary>
 public sealed record SnapshotChunk(NodeId From, NodeId To, Term Term, Snapshot Snapshot, long Position, ReadOnlyMemory<byte> Data) : Message(From, To, Term);
 
-/// <summary>Says which piece comes next, also after a loss or a restart. A snapshot that is installed is answered by an <see cref="AppendReply"/>.</summary>
-/// <param name="From">The follower.</param>
-/// <param name="To">The leader.</param>
-/// <param name="Term">The follower's term.</param>
-/// <param name="Snapshot">The position of the snapshot.</param>
-/// <param name="Next">Where the next piece begins.</param>
+/// <summary>
+/// Reports the byte offset of the next expected snapshot chunk. A completed install is acknowledged with an <see cref="AppendReply"/>
+/// instead.
+/// </summary>
 public sealed record SnapshotReply(NodeId From, NodeId To, Term Term, LogPosition Snapshot, long Next) : Message(From, To, Term);
 
-/// <summary>Asks its receiver to stand for election at once (thesis 3.10).</summary>
-/// <param name="From">The leader.</param>
-/// <param name="To">The voter that is to lead.</param>
-/// <param name="Term">The leader's term.</param>
+/// <summary>Makes the target of a leadership transfer start an election immediately (thesis 3.10).</summary>
 public sealed record TimeoutNow(NodeId From, NodeId To, Term Term) : Message(From, To, Term);

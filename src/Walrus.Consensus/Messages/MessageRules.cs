@@ -1,8 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// What a message must satisfy to be looked at. Behind this gate indexes and terms are in range and entries are in order, so the rest of the core
-/// can do arithmetic without doubt.
+/// Validates inbound messages, so that the rest of the core can assume that indexes and terms are in range and entries are in order.
 /// </summary>
 internal static class MessageRules
 {
@@ -63,7 +62,7 @@ internal static class MessageRules
         && chunk.Position >= 0 && chunk.Position <= snapshot.Bytes - chunk.Data.Length
         && (chunk.Data.Length > 0 || snapshot.Bytes == 0);
 
-    /// <summary>Index and term are both 0 or both not.</summary>
+    /// <summary>Index and term must be both zero or both positive.</summary>
     private static bool IsSound(LogPosition position) =>
         IsSound(position.Index) && position.Term.Value is >= 0 and <= Limits.LogPositionMax
         && position.Index == LogIndex.Zero == (position.Term == Term.Zero);

@@ -1,26 +1,28 @@
 namespace Walrus.Consensus;
 
-/// <summary>What the core did with a message. Everything but <see cref="Taken"/> is worth a counter; none is an error of the node.</summary>
+/// <summary>The result of processing an inbound message, for metrics. No value indicates a local failure.</summary>
 public enum StepOutcome
 {
-    /// <summary>It was acted on, or was an ordinary late answer.</summary>
+    /// <summary>The message was processed, or was a harmless late response.</summary>
     Taken = 0,
 
-    /// <summary>No correct node could have sent it, or it is for another node.</summary>
+    /// <summary>The message is invalid or addressed to another node.</summary>
     Malformed = 1,
 
-    /// <summary>It belongs to an old term; a sender that seems to lead was told so.</summary>
+    /// <summary>The message has an old term. A stale leader is sent the current term.</summary>
     Stale = 2,
 
-    /// <summary>It asks for a vote while the leader is alive, or of a node that may not vote.</summary>
+    /// <summary>A vote request was ignored because the leader is alive or this node may not vote.</summary>
     VoteNotConsidered = 3,
 
-    /// <summary>It answers something that this node never asked of that sender.</summary>
+    /// <summary>A response came from a node that is not a member.</summary>
     UnknownSender = 4,
 
-    /// <summary>It contradicts what is committed here, or claims to lead the term that this node leads: a sign of a damaged or misconfigured peer.</summary>
+    /// <summary>
+    /// The message conflicts with committed entries or with the term's known leader. The peer is corrupt or misconfigured.
+    /// </summary>
     Contradiction = 5,
 
-    /// <summary>It came while a snapshot is being installed; its sender repeats it.</summary>
+    /// <summary>The message was dropped during a snapshot install. The sender will retransmit it.</summary>
     Installing = 6,
 }

@@ -3,7 +3,7 @@ namespace Walrus.Consensus;
 /// <summary>Sizes and flags that <see cref="MessageWriter"/> and <see cref="MessageReader"/> share. See docs/formats/raft-messages.md.</summary>
 internal static class MessageFormat
 {
-    /// <summary>The version of everything here. A node that meets another one drops the message and counts it.</summary>
+    /// <summary>The wire format version. Messages of other versions are dropped and counted.</summary>
     public const byte Version = 1;
 
     public const int HeaderBytes =
@@ -30,17 +30,17 @@ internal static class MessageFormat
         + sizeof(int); // entries
 
     public const int ChunkFixedBytes =
-        PositionBytes // of the snapshot
+        PositionBytes // snapshot position
         + sizeof(long) // bytes of the snapshot
         + sizeof(uint) // its checksum
         + sizeof(ushort) // bytes of the membership
         + sizeof(long) // position of the data
         + sizeof(int); // bytes of data
 
-    /// <summary>Flag of votes: nothing is promised yet.</summary>
+    /// <summary>Marks a vote request or response as a pre-vote.</summary>
     public const byte IsPreVote = 1;
 
-    /// <summary>Flag of a vote request: the leader asked for this election.</summary>
+    /// <summary>Marks a vote request as part of a leadership transfer.</summary>
     public const byte IsTransfer = 2;
 
     /// <summary>Flag of a vote reply.</summary>

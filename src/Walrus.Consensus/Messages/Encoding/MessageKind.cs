@@ -1,6 +1,8 @@
 namespace Walrus.Consensus;
 
-/// <summary>What follows a message's header. The numbers are a format (docs/formats/raft-messages.md): none is ever given twice.</summary>
+/// <summary>
+/// The message type in the header. The values are part of the wire format and are never reused (docs/formats/raft-messages.md).
+/// </summary>
 internal enum MessageKind : byte
 {
     VoteRequest = 1,

@@ -1,17 +1,17 @@
 namespace Walrus.Consensus;
 
-/// <summary>What came of reading a message's bytes.</summary>
+/// <summary>The result of decoding a Raft message.</summary>
 public enum MessageReadOutcome
 {
-    /// <summary>There is a message. Whether it makes sense says <see cref="RaftNode.Step"/>.</summary>
+    /// <summary>The message was decoded. <see cref="RaftNode.Step"/> validates its content.</summary>
     Read = 0,
 
-    /// <summary>Its first byte names a format that this code does not know.</summary>
+    /// <summary>The format version is unknown.</summary>
     OtherVersion = 1,
 
-    /// <summary>Its kind is not known: from a newer node, or garbage.</summary>
+    /// <summary>The message type is unknown. The sender is newer, or the data is corrupt.</summary>
     UnknownKind = 2,
 
-    /// <summary>Its fields do not fit its bytes, it is longer than <see cref="Limits.MessageBytesMax"/>, or a count is out of range.</summary>
+    /// <summary>A length or count is invalid, or the message exceeds <see cref="Limits.MessageBytesMax"/>.</summary>
     Malformed = 3,
 }

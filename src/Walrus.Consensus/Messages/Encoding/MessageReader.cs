@@ -1,15 +1,13 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Messages from bytes, the mirror of <see cref="MessageWriter"/>. Total: any bytes give an outcome, never an exception, and never more memory than
-/// their own length and some header. Lengths and counts are checked before anything is taken; whether a message makes sense is checked by
-/// <see cref="RaftNode.Step"/>.
+/// Decodes Raft messages. Never throws, and checks lengths and counts before allocating. <see cref="RaftNode.Step"/> does the semantic
+/// validation.
 /// </summary>
 public static class MessageReader
 {
     /// <summary>
-    /// Reads the message that <paramref name="bytes"/> are, from first to last. Data is copied: the bytes are the caller's again afterwards.
-    /// <paramref name="message"/> is not null exactly when the outcome is <see cref="MessageReadOutcome.Read"/>.
+    /// Decodes exactly one message and copies its data. <paramref name="message"/> is set only for <see cref="MessageReadOutcome.Read"/>.
     /// </summary>
     public static MessageReadOutcome TryRead(ReadOnlySpan<byte> bytes, out Message? message)
     {
@@ -74,7 +72,7 @@ public static class MessageReader
         LogIndex committed = reader.Index();
         int count = reader.Int32();
 
-        // Each entry takes its header at least, so a count that the bytes cannot hold is found before anything is taken for it.
+        // Every entry needs at least a header, which limits the count before anything is allocated.
         bool isPossible = count is >= 0 and <= Limits.AppendEntriesMax && count * MessageFormat.EntryHeaderBytes <= reader.Remaining
             && previous.Index.Value is >= 0 and <= Limits.LogPositionMax;
         if (reader.IsFailed || !isPossible)
@@ -82,7 +80,7 @@ public static class MessageReader
             return null;
         }
 
-        // One copy of all entries' data, in which each has its part.
+        // All entries share one payload buffer.
         byte[] data = count == 0 ? [] : new byte[reader.Remaining - (count * MessageFormat.EntryHeaderBytes)];
         LogEntry[] entries = new LogEntry[count];
         int at = 0;

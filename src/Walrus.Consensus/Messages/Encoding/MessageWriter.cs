@@ -1,12 +1,12 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Messages as bytes (docs/formats/raft-messages.md): a header of <see cref="MessageFormat.HeaderBytes"/>, then what the kind says, little-endian.
-/// Framing and checksums are the link's. Allocates nothing, but for the membership of a snapshot.
+/// Encodes Raft messages (docs/formats/raft-messages.md). The peer link provides framing and checksums. Allocates only for a snapshot's
+/// membership.
 /// </summary>
 public static class MessageWriter
 {
-    /// <summary>Bytes that <paramref name="message"/> takes, at most <see cref="Limits.MessageBytesMax"/> for what a core sends.</summary>
+    /// <summary>Returns the encoded size. Messages from the Raft core never exceed <see cref="Limits.MessageBytesMax"/>.</summary>
     public static int Bytes(Message message) => MessageFormat.HeaderBytes + message switch
     {
         VoteRequest => MessageFormat.PositionBytes,
@@ -21,8 +21,7 @@ public static class MessageWriter
     };
 
     /// <summary>
-    /// Writes <paramref name="message"/> to the beginning of <paramref name="into"/>, which has room for <see cref="Bytes"/>; returns how many were written.
-    /// Its indexes must be those that a core gives: entries follow the previous one without gaps.
+    /// Encodes a message into a buffer of at least <see cref="Bytes"/> bytes and returns the length. Entry indexes must be consecutive.
     /// </summary>
     public static int Write(Message message, Span<byte> into)
     {

@@ -7,7 +7,7 @@ internal static class RaftFields
 
     public static LogPosition Position(this ref SpanReader reader) => new(reader.Index(), new Term(reader.Int64()));
 
-    /// <summary>A membership behind its length. No bytes are no members where it <paramref name="mayBeEmpty"/>.</summary>
+    /// <summary>Reads a length-prefixed membership. Length 0 is valid only if <paramref name="mayBeEmpty"/> is set.</summary>
     public static MemberSet Members(this ref SpanReader reader, bool mayBeEmpty = false)
     {
         ReadOnlySpan<byte> bytes = reader.Bytes(reader.UInt16());
@@ -27,7 +27,7 @@ internal static class RaftFields
         writer.Int64(value.Term.Value);
     }
 
-    /// <summary>Bytes behind their number, which takes two.</summary>
+    /// <summary>Writes bytes with a 16-bit length prefix.</summary>
     public static void Counted(this ref SpanWriter writer, byte[] bytes)
     {
         writer.UInt16((ushort)bytes.Length);
