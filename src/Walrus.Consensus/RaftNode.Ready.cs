@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Consensus;
 
-/// <content>What comes out.</content>
+/// <content>Produces <see cref="Ready"/> batches.</content>
 public sealed partial class RaftNode
 {
     private readonly Ready _ready = new();
@@ -15,9 +15,10 @@ public sealed partial class RaftNode
     private bool IsTermDurable => Term == _persisted.Term && Vote == _persisted.Vote;
 
     /// <summary>
-    /// The next thing to do; false when there is nothing. Everything that was put in since the last one is in it, so many inputs share one flush.
+    /// Returns the next batch of work, or false if there is none. A batch covers all inputs since the previous batch, so they share one
+    /// flush.
     /// </summary>
-    /// <exception cref="BrokenInvariantException">The one before has not been ended by <see cref="Advance"/>.</exception>
+    /// <exception cref="BrokenInvariantException"><see cref="Advance"/> was not called for the previous batch.</exception>
     public bool TryTakeReady([NotNullWhen(true)] out Ready? ready)
     {
         Enter();
@@ -38,10 +39,9 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// The last <see cref="Ready"/> has been performed: what it persists is durable, its messages are handed to the links, its committed entries are
-    /// applied. Only a snapshot to install may still be under way.
+    /// Reports that the last <see cref="Ready"/> has been persisted, sent and applied. Only a snapshot install may still be in progress.
     /// </summary>
-    /// <exception cref="BrokenInvariantException">None is out.</exception>
+    /// <exception cref="BrokenInvariantException">No batch is outstanding.</exception>
     public void Advance()
     {
         Enter();
@@ -70,10 +70,7 @@ public sealed partial class RaftNode
         _ready.MustFlush = !IsTermDurable || log.Unstable.Count > 0;
     }
 
-    /// <summary>
-    /// While this node leads, and its term and vote are durable, what a leader says need not wait for its own disk (thesis 10.2.1): it counts its own copy only
-    /// when that is durable.
-    /// </summary>
+    /// <summary>Once its term and vote are durable, a leader may replicate in parallel with its own disk write (thesis 10.2.1).</summary>
     private void FillMessages()
     {
         bool mayBeEarly = _leadership is not null && IsTermDurable;

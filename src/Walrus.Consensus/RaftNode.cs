@@ -1,11 +1,11 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// One node of a Raft cluster as a step machine. Inputs (<see cref="Step"/>, <see cref="Tick"/>, proposals) change its state and return at once;
-/// what has to be done about it comes out of <see cref="TryTakeReady"/>, one <see cref="Ready"/> at a time. Inputs may come while a
-/// <see cref="Ready"/> is being performed. Not safe for concurrent use.
+/// A Raft node as a deterministic state machine without I/O. Inputs (<see cref="Step"/>, <see cref="Tick"/>, proposals) return immediately,
+/// and <see cref="TryTakeReady"/> returns the resulting work. Inputs are allowed while a <see cref="Ready"/> is being processed. Not
+/// thread-safe.
 /// </summary>
-/// <remarks>An exception out of any member is final: every later call throws <see cref="BrokenInvariantException"/>.</remarks>
+/// <remarks>After any exception, every later call throws <see cref="BrokenInvariantException"/>.</remarks>
 public sealed partial class RaftNode
 {
     private readonly NodeContext _parts;
@@ -16,13 +16,9 @@ public sealed partial class RaftNode
     private Leadership? _leadership;
     private bool _isInside;
 
-    /// <summary>A node that starts, as a follower, with what it remembers.</summary>
-    /// <param name="options">How it behaves.</param>
-    /// <param name="restored">What it remembers beside the log.</param>
-    /// <param name="log">Its log; read from here on.</param>
-    /// <param name="jitter">Spreads election timeouts.</param>
+    /// <summary>Creates a follower from persisted state.</summary>
     /// <exception cref="ArgumentException">An option is out of range.</exception>
-    /// <exception cref="RestoredStateException">What it remembers does not fit together.</exception>
+    /// <exception cref="RestoredStateException">The persisted state is inconsistent.</exception>
     public RaftNode(RaftOptions options, RestoredState restored, ILogReader log, ElectionJitter jitter)
         : this(options, restored, log, jitter, SafetyRules.Standard)
     {
@@ -33,7 +29,7 @@ public sealed partial class RaftNode
         options.Check();
         RaftLog raftLog = LogRecovery.Open(log, restored);
 
-        // Entries can be durable without the term that they brought: then no vote of that term was ever sent, and the node starts in it without one.
+        // A crash can persist entries but not their term. No vote was sent in that term, so the node starts in it without a vote.
         HardState hard = restored.HardState;
         bool isBehindLog = raftLog.Last.Term > hard.Term;
         Standing standing = isBehindLog
@@ -47,19 +43,19 @@ public sealed partial class RaftNode
         _persisted = hard;
     }
 
-    /// <summary>This node.</summary>
+    /// <summary>This node's member ID.</summary>
     public NodeId Id => _parts.Id;
 
-    /// <summary>The newest term seen.</summary>
+    /// <summary>The current term.</summary>
     public Term Term => _parts.Standing.Term;
 
-    /// <summary>The present role.</summary>
+    /// <summary>The current role.</summary>
     public Role Role => _parts.Standing.Role;
 
     /// <summary>The leader, if known.</summary>
     public NodeId Leader => _parts.Standing.Leader;
 
-    /// <summary>The membership in force: the newest in the log, committed or not.</summary>
+    /// <summary>The latest membership in the log, committed or not.</summary>
     public MemberSet Members => _parts.Members;
 
     /// <summary>The end of the log, durable or not.</summary>
@@ -68,28 +64,29 @@ public sealed partial class RaftNode
     /// <summary>The last entry known to be committed.</summary>
     public LogIndex Committed => _parts.Log.Committed;
 
-    /// <summary>The last entry that was handed over to be applied.</summary>
+    /// <summary>The last index delivered to the host for applying.</summary>
     public LogIndex Applied => _parts.Log.Applied;
 
     /// <summary>This node's vote in <see cref="Term"/>.</summary>
     internal NodeId Vote => _parts.Standing.Vote;
 
-    /// <summary>The log, for tests and oracles to look at.</summary>
+    /// <summary>Exposed for tests and the simulator's checks.</summary>
     internal RaftLog Log => _parts.Log;
 
-    /// <summary>The membership at <paramref name="index"/>, applied and not compacted: what a snapshot taken there records.</summary>
+    /// <summary>
+    /// Returns the membership to record in a snapshot at <paramref name="index"/>, which must be applied and not compacted.
+    /// </summary>
     public MemberSet MembersAt(LogIndex index) => _parts.Log.Memberships.At(index);
 
     /// <summary>
-    /// How a leader sends to <paramref name="node"/> and what it knows to be there; null when this node does not lead or knows no such member.
+    /// Returns a member's replication state and match index. Null if this node is not the leader or the member is unknown.
     /// </summary>
     public (ProgressState State, LogIndex Matched)? ProgressOf(NodeId node) =>
         _leadership?.Table.Find(node) is { } progress ? (progress.State, progress.Matched) : null;
 
     /// <summary>
-    /// The owner is about to drop the entries up to <paramref name="through"/>, of which a durable snapshot exists. False, and nothing may be dropped, when
-    /// some are not applied, not covered by the snapshot, or dropped already, or when the snapshot could not be sent: without members, or longer than
-    /// <see cref="Limits.SnapshotBytesMax"/>.
+    /// Compacts the in-memory log up to <paramref name="through"/>. The host may delete the entries only if this returns true: they must be
+    /// applied, durable, and covered by a snapshot that has members and fits <see cref="Limits.SnapshotBytesMax"/>.
     /// </summary>
     public bool Compact(LogIndex through)
     {
@@ -116,6 +113,6 @@ public sealed partial class RaftNode
         _isInside = true;
     }
 
-    /// <summary>Not reached when something was thrown, which leaves the node stopped.</summary>
+    /// <summary>Deliberately not in a finally block: an exception leaves the node permanently stopped.</summary>
     private void Leave() => _isInside = false;
 }

@@ -6,25 +6,24 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Peers;
 
 /// <summary>
-/// The peer port, with a life of its own: it stands before there is a network, so that a port that was taken from the free ones can be
-/// advertised, and it ends after the clients' ports, because requests of theirs that are under way need the other nodes.
+/// Listens on the peer port. It binds before the network exists, so that an ephemeral port can be advertised. It closes after the client
+/// ports, whose in-flight requests need other nodes. Connections wait until <see cref="Serve"/> is called.
 /// </summary>
-/// <remarks>Binds a TCP port; connections wait for <see cref="Serve"/>.</remarks>
-/// <exception cref="System.Net.Sockets.SocketException">The address is in use or not of this machine.</exception>
+/// <exception cref="System.Net.Sockets.SocketException">The address is in use or not local.</exception>
 public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time, ILoggerFactory loggers) : IAsyncDisposable
 {
     private readonly SocketListener _listener = new(SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint), Limits.PeerReadBytesMax);
     private readonly ILogger _log = loggers.CreateLogger<PeerListener>();
-    private readonly Occupancy _serving = new(int.MaxValue); // The network bounds them.
+    private readonly Occupancy _serving = new(int.MaxValue); // PeerNetwork enforces the connection limit.
     private Task _accepting = Task.CompletedTask;
     private PeerNetwork? _network;
 
-    /// <summary>What was bound: port 0 has become a real one.</summary>
+    /// <summary>The bound endpoint, with the actual port if port 0 was requested.</summary>
     public IPEndPoint EndPoint => (IPEndPoint)_listener.EndPoint;
 
     /// <summary>
-    /// Gives what comes from now on to <paramref name="network"/>. May be called again with another one, by one caller at a time: a node that waits to be taken
-    /// into a cluster has another identity than the one that it becomes. Connections that are open stay with the network that has them.
+    /// Passes new connections to <paramref name="network"/>. A joining node calls this again once it has its identity; open connections
+    /// stay with the old network. Not thread-safe.
     /// </summary>
     public void Serve(PeerNetwork network)
     {
@@ -37,8 +36,7 @@ public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time,
     }
 
     /// <summary>
-    /// Accepts no more, and waits for what was accepted, but not for handlers that the network has given up. Stop the network first, or connections stay until
-    /// their peers go.
+    /// Stops accepting and waits a limited time for open connections. Stop the network first, because this does not close them.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -72,7 +70,7 @@ public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time,
 
     private async Task ServeAsync(PeerNetwork network, ConnectionContext connection)
     {
-        await Task.Yield(); // What a connection does at once must not hold up the next one.
+        await Task.Yield(); // Keep the connection's synchronous work off the accept loop.
         try
         {
             await network.AcceptAsync(connection); // Never fails.

@@ -4,26 +4,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>
-/// A node's links to the other nodes of its cluster: dials those that it is told of, and serves those that call.
-/// </summary>
+/// <summary>Manages a node's inbound and outbound connections to the other nodes of its cluster.</summary>
 /// <remarks>
-/// <para>How a service uses it:</para>
-/// <list type="number">
-/// <item>It has a channel, <c>new PeerChannel(7, PeerLane.Normal)</c>, the same on all nodes, and numbers its message kinds. The lane says with which services it shares a
-/// connection: Raft is on the urgent one, what clients wait for on the normal one, catch-up on the bulk one.</item>
-/// <item>It registers handlers with <see cref="PeerServices"/> before <see cref="Start"/>: <see cref="IPeerMessageHandler"/> for one-way messages,
-/// <see cref="IPeerRequestHandler"/>; and an <see cref="IPeerObserver"/> when it wants to know about losses.</item>
-/// <item>It sends through <see cref="Find"/>: <see cref="PeerLink.TrySend"/> (never waits, may drop and says so), <see cref="PeerLink.SendAsync"/> (waits for room),
-/// <see cref="PeerLink.RequestAsync"/> (one answer, one outcome).</item>
-/// <item>It handles the outcomes: a message that was queued may be lost with its connection, and a request that timed out may have been carried out. There are
-/// no retries here: whether something may be repeated only the service knows.</item>
-/// </list>
-/// <para>The set of peers comes from outside and may change at any time: <see cref="SetPeer(NodeId, PeerAddress)"/>, <see cref="RemovePeer"/>. Where a peer is, its own calls tell too: when it
-/// cannot be reached, or has started anew, it is dialled where it says that it is. Nodes that this one was not told of are peers as soon as they call, when
-/// they belong to the
-/// cluster: they may have joined while this one was away, and it could not learn of them if it could not answer.</para>
-/// <para>Bad input ends the connection it came from, is counted by reason (meter <c>Walrus.Peers</c>), and does nothing else.</para>
+/// <para>A service defines a <see cref="PeerChannel"/>, registers handlers with <see cref="PeerServices"/> before <see cref="Start"/>, and
+/// sends through the <see cref="PeerLink"/> that <see cref="Find"/> returns. This layer never retries: a queued message can be lost, and a
+/// timed-out request may have been executed.</para>
+/// <para>Peers can be added, moved and removed at any time. An inbound handshake also adds an unknown member, and updates the address of a
+/// restarted or unreachable peer.</para>
+/// <para>Invalid input closes only its own connection, and is counted in the <c>Walrus.Peers</c> meter.</para>
 /// </remarks>
 public sealed partial class PeerNetwork : IAsyncDisposable
 {
@@ -38,13 +26,10 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     private bool _isStarted;
     private Task? _stopping;
 
-    /// <summary>A network that does nothing before <see cref="Start"/>.</summary>
-    /// <param name="options">This node's identity and bounds.</param>
-    /// <param name="services">What it does for others; may be added to until the start.</param>
-    /// <param name="connections">Makes connections: <see cref="SocketConnectionFactory"/>, or a test's own. Not disposed.</param>
-    /// <param name="jitter">Spreads reconnection; used by one thread at a time.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="loggers">Where logs go.</param>
+    /// <summary>
+    /// Creates a network, which is idle until <see cref="Start"/>. Handlers may be added until then. <paramref name="jitter"/> randomizes
+    /// reconnect delays. The caller owns <paramref name="connections"/>.
+    /// </summary>
     /// <exception cref="ArgumentException">An option is out of range.</exception>
     public PeerNetwork(
         PeerOptions options, PeerServices services, IConnectionFactory connections, Random jitter, TimeProvider time, ILoggerFactory loggers)
@@ -56,17 +41,17 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         _jitter = jitter;
     }
 
-    /// <summary>This node's identity and bounds.</summary>
+    /// <summary>This node's identity, limits and timeouts.</summary>
     public PeerOptions Options => _context.Options;
 
-    /// <summary>What is open or rented now: for tests of leaks.</summary>
+    /// <summary>Open connections and rented buffers, for leak tests.</summary>
     internal (int Connections, int Accepted, int Payloads) Counts => (_context.Live.All.Count, _reception.Places.Count, _context.Payloads.Outstanding);
 
-    /// <summary>The peers that it dials.</summary>
+    /// <summary>The outbound links to all known peers.</summary>
     public IReadOnlyList<PeerLink> Peers => [.. _links.Values];
 
-    /// <summary>Begins to dial and to serve. Services do not change from here on.</summary>
-    /// <exception cref="InvalidOperationException">It was started or stopped before.</exception>
+    /// <summary>Starts connecting and serving, and freezes the handler registrations.</summary>
+    /// <exception cref="InvalidOperationException">The network was already started or stopped.</exception>
     public void Start()
     {
         lock (_gate)
@@ -87,10 +72,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         _reception.Open();
     }
 
-    /// <summary>
-    /// Names a peer and its address, or a new address of one that is known: then its connections are made anew. A peer that was removed is welcome again.
-    /// </summary>
-    /// <exception cref="ArgumentException">It is this node itself, or no node.</exception>
+    /// <summary>Adds or re-adds a peer, or changes its address and reconnects.</summary>
+    /// <exception cref="ArgumentException">The ID is invalid or is this node's own.</exception>
     /// <exception cref="InvalidOperationException">The network has stopped.</exception>
     public PeerLink SetPeer(NodeId node, PeerAddress address)
     {
@@ -119,18 +102,18 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// As above, with the address that a peer had in one of its lives. When a later one has called or answered, the peer is where that one says that it is:
-    /// metadata may be older than what the peer tells, and a node that followed it could not answer the very leader that brings it up to date.
+    /// Sets a peer's address as of <paramref name="incarnation"/>. The address from a newer incarnation's handshake takes precedence, so
+    /// that stale metadata cannot disconnect this node from the Raft leader.
     /// </summary>
-    /// <exception cref="ArgumentException">It is this node itself, or no node.</exception>
+    /// <exception cref="ArgumentException">The ID is invalid or is this node's own.</exception>
     /// <exception cref="InvalidOperationException">The network has stopped.</exception>
     public PeerLink SetPeer(NodeId node, PeerAddress address, Incarnation incarnation) =>
         SetPeer(node, _context.Roster.Newest(node) is { } newest && newest.Incarnation > incarnation ? newest.Advertised : address);
 
-    /// <summary>The link to a peer; null for a node that was not named or was removed.</summary>
+    /// <summary>Returns the link to a peer, or null if the peer is unknown or removed.</summary>
     public PeerLink? Find(NodeId node) => _links.GetValueOrDefault(node);
 
-    /// <summary>Forgets a peer: its connections end, in both directions, and it is refused until it is set again. False when it was not known.</summary>
+    /// <summary>Closes a peer's connections and rejects it until it is added again. Returns false if it was unknown.</summary>
     public bool RemovePeer(NodeId node)
     {
         PeerLink? link;
@@ -150,10 +133,10 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         return link is not null;
     }
 
-    /// <summary>What a peer's build reads and writes, by its last introduction; null before it has introduced itself.</summary>
+    /// <summary>Returns the format level from a peer's last handshake, or null before its first handshake.</summary>
     public FormatLevel? LevelOf(NodeId node) => _context.Roster.Newest(node)?.Level;
 
-    /// <summary>The cluster is at <paramref name="level"/>: nodes of older builds are refused from here on, and connections with them end.</summary>
+    /// <summary>Disconnects and rejects peers that do not support the format level <paramref name="level"/>.</summary>
     public void Require(FormatLevel level)
     {
         NodeId[] below = _context.Roster.Require(level);
@@ -170,8 +153,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     public Task AcceptAsync(ConnectionContext connection) => _reception.ServeAsync(connection);
 
     /// <summary>
-    /// Takes no more, lets what is in flight end, then closes everything; each of the two within <see cref="Limits.PeerDrainMax"/>. May be called again; the
-    /// token cuts the first part short.
+    /// Drains in-flight work and then closes all connections, each phase within <see cref="Limits.PeerDrainMax"/>. The token aborts the
+    /// draining. Idempotent.
     /// </summary>
     public Task StopAsync(CancellationToken cancellationToken)
     {
@@ -181,7 +164,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops, if that has not happened, and releases everything.</summary>
+    /// <summary>Stops the network if necessary and releases its resources.</summary>
     public async ValueTask DisposeAsync()
     {
         await StopAsync(CancellationToken.None);
@@ -212,7 +195,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
 
         try
         {
-            // Only a handler that ignores its cancellation can be late here.
+            // Only a handler that ignores cancellation can exceed this timeout.
             Task[] ending = [.. links.Select(link => link.EndAsync()), .. removed, _reception.Places.CloseAsync()];
             await Task.WhenAll(ending).WaitAsync(Limits.PeerDrainMax, _context.Time, CancellationToken.None);
         }
@@ -222,7 +205,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>With the lock held.</summary>
+    /// <summary>Requires the lock.</summary>
     private PeerLink Add(NodeId node, PeerAddress address)
     {
         PeerLink link = new(node, address, _dialler, Chance, _context);
@@ -236,8 +219,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// A call tells where its caller is. There may be no other source: a node that has moved cannot change the metadata before it is reached, and one that
-    /// joined while this node was away is not in the metadata that this node has. Without a way back to it, this node could not answer when it leads Raft.
+    /// Learns a peer's address from its inbound handshake. Local metadata may not know a moved or newly joined node, and cannot catch up if
+    /// that node is the Raft leader and gets no responses.
     /// </summary>
     private void OnCaller(PeerIdentity caller, bool isNewer)
     {
@@ -250,7 +233,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         {
             if (_stopping is not null || !_context.Roster.IsNewest(caller))
             {
-                return; // Removed, or overtaken by its next incarnation, since the handshake: that one says where the node is.
+                return; // Stopping, or the peer was removed or restarted since the handshake.
             }
 
             if (!_links.TryGetValue(caller.Node, out PeerLink? link))

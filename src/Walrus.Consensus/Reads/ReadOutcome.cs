@@ -1,14 +1,14 @@
 namespace Walrus.Consensus;
 
-/// <summary>What became of a linearizable read at once.</summary>
+/// <summary>The immediate result of a ReadIndex request.</summary>
 public enum ReadOutcome
 {
-    /// <summary>It ends in a later <see cref="Ready"/>.</summary>
+    /// <summary>Accepted. The result appears in a later <see cref="Ready"/>.</summary>
     Asked = 0,
 
-    /// <summary>This node does not lead.</summary>
+    /// <summary>This node is not the leader.</summary>
     NotLeader = 1,
 
-    /// <summary><see cref="Limits.ReadsPendingMax"/> reads wait already.</summary>
+    /// <summary><see cref="Limits.ReadsPendingMax"/> reads are already pending.</summary>
     Busy = 2,
 }

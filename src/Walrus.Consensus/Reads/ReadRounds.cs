@@ -1,24 +1,23 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Linearizable reads without the log (thesis 6.4): a read notes what is committed, and waits until a majority has answered a heartbeat that was
-/// sent after it. All reads asked between two <see cref="Ready"/>s share one round.
+/// Implements ReadIndex (thesis 6.4). A read records the commit index and waits until a majority acknowledges a later heartbeat. All reads
+/// between two <see cref="Ready"/> batches share one heartbeat round.
 /// </summary>
 internal sealed class ReadRounds(SafetyRules rules)
 {
     private readonly Queue<(ReadRequest Request, LogIndex Index, long Round)> _asked = new();
     private readonly List<ReadRequest> _beforeFirstCommit = [];
 
-    /// <summary>The round that heartbeats carry.</summary>
+    /// <summary>The round number sent in heartbeats.</summary>
     public long Round { get; private set; }
 
-    /// <summary>True when a round was asked for that no heartbeat has carried yet.</summary>
+    /// <summary>True if the current round's heartbeats have not been sent yet.</summary>
     public bool IsRoundDue { get; private set; }
 
-    /// <summary>Reads that wait.</summary>
     public int Pending => _asked.Count + _beforeFirstCommit.Count;
 
-    /// <summary>A read, for which everything up to <paramref name="committed"/> must be applied.</summary>
+    /// <summary>Queues a read, with <paramref name="committed"/> as its read index.</summary>
     public void Ask(ReadRequest request, LogIndex committed, bool hasCommittedInTerm)
     {
         if (!rules.MayRead(hasCommittedInTerm))
@@ -36,7 +35,7 @@ internal sealed class ReadRounds(SafetyRules rules)
         _asked.Enqueue((request, committed, Round));
     }
 
-    /// <summary>The first entry of the term is committed: the reads that came before can be asked now.</summary>
+    /// <summary>Starts the reads that were deferred until the term's first commit.</summary>
     public void FirstCommitted(LogIndex committed)
     {
         foreach (ReadRequest request in _beforeFirstCommit)
@@ -47,7 +46,7 @@ internal sealed class ReadRounds(SafetyRules rules)
         _beforeFirstCommit.Clear();
     }
 
-    /// <summary>Heartbeats with <see cref="Round"/> are on their way.</summary>
+    /// <summary>Records that the current round's heartbeats were sent.</summary>
     public void Sent() => IsRoundDue = false;
 
     /// <summary>A majority has confirmed <paramref name="round"/>; adds the reads that waited for it to <paramref name="into"/>.</summary>
@@ -60,7 +59,7 @@ internal sealed class ReadRounds(SafetyRules rules)
         }
     }
 
-    /// <summary>Leadership is lost: none of them can be answered here.</summary>
+    /// <summary>Fails all pending reads after a loss of leadership.</summary>
     public void Refuse(List<ReadResult> into)
     {
         IEnumerable<ReadRequest> all = _beforeFirstCommit.Concat(_asked.Select(static read => read.Request));

@@ -1,15 +1,15 @@
 namespace Walrus.Consensus;
 
-/// <summary>The follower's side of replication (paper, section 5.3). The term has been checked: it is the node's own.</summary>
+/// <summary>The follower's side of log replication (paper, section 5.3). The caller has already checked the term.</summary>
 internal sealed class AppendHandler(NodeContext parts)
 {
-    /// <summary>Takes entries from the leader, and answers.</summary>
+    /// <summary>Appends the leader's entries and queues the response.</summary>
     public StepOutcome OnAppend(AppendRequest request)
     {
         RaftLog log = parts.Log;
         if (request.Previous.Index < log.Committed)
         {
-            // What is committed here equals the leader's log, so this request is late, or its sender has lost track: the answer tells it where to go on.
+            // The request is stale. Committed entries always match the leader's, so point the leader at the commit index.
             parts.Acknowledge(request.From, log.Committed);
             return StepOutcome.Taken;
         }
@@ -35,12 +35,12 @@ internal sealed class AppendHandler(NodeContext parts)
         LogIndex matched = request.Previous.Index + request.Entries.Count;
         log.Commit(LogIndex.Min(request.Committed, matched));
 
-        // What was proved to be equal, not everything that this log holds: behind it may lie what another leader made.
+        // Acknowledge only the verified prefix. Later entries may come from an earlier leader.
         parts.Acknowledge(request.From, matched);
         return StepOutcome.Taken;
     }
 
-    /// <summary>The leader is alive, and says what is committed of what this node acknowledged.</summary>
+    /// <summary>Responds to a heartbeat and advances the commit index.</summary>
     public StepOutcome OnHeartbeat(Heartbeat heartbeat)
     {
         long round = parts.Rules.MayPromise(parts.Options.MayVote) ? heartbeat.Round : 0;
@@ -55,8 +55,8 @@ internal sealed class AppendHandler(NodeContext parts)
     }
 
     /// <summary>
-    /// The first of the request's entries that this log lacks or holds differently; their number when it holds all. Entries that are equal stay, and
-    /// so does what follows them: the request may be older than others that were taken already.
+    /// Returns the position of the request's first missing or conflicting entry, or the entry count if all match. Matching entries must not
+    /// cause truncation, because requests can arrive out of order.
     /// </summary>
     private int FirstNew(AppendRequest request)
     {

@@ -1,13 +1,13 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Fills each follower's window: called once per <see cref="Ready"/>, so that proposals, answers and commits that came in between travel together.
+/// Fills each follower's send window. Runs once per <see cref="Ready"/>, so that proposals and commit updates are batched.
 /// </summary>
 internal sealed class AppendSender(NodeContext parts)
 {
     private readonly List<LogEntry> _piece = [];
 
-    /// <summary>Sends <paramref name="to"/> what it may have now.</summary>
+    /// <summary>Sends a follower as much as its window allows.</summary>
     public void Send(Progress to)
     {
         while (to.State != ProgressState.Snapshot && to.MaySendEntries && to.Next <= parts.Log.Last.Index && SendAppend(to))
@@ -26,7 +26,7 @@ internal sealed class AppendSender(NodeContext parts)
         }
     }
 
-    /// <summary>False when what it needs is compacted, and it gets a snapshot.</summary>
+    /// <summary>Returns false, and switches to a snapshot transfer, if the needed entries are compacted.</summary>
     private bool SendAppend(Progress to)
     {
         LogIndex previous = to.Next.Previous;

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus;
 
-/// <summary>The append messages on their way to one follower: a window of messages and bytes, oldest first. Bounded by both.</summary>
+/// <summary>The window of unacknowledged append messages to one follower, limited by count and bytes.</summary>
 internal sealed class InFlight(int messagesMax, int bytesMax)
 {
     private readonly Queue<(LogIndex Last, int Bytes)> _sent = new();
@@ -9,7 +9,6 @@ internal sealed class InFlight(int messagesMax, int bytesMax)
     /// <summary>True when no more entries may be sent until some are acknowledged.</summary>
     public bool IsFull => _sent.Count >= messagesMax || _bytes >= bytesMax;
 
-    /// <summary>Messages on their way.</summary>
     public int Count => _sent.Count;
 
     /// <summary>A message was sent whose last entry is <paramref name="last"/>.</summary>
@@ -19,7 +18,7 @@ internal sealed class InFlight(int messagesMax, int bytesMax)
         _bytes += bytes;
     }
 
-    /// <summary>Everything up to <paramref name="index"/> has arrived.</summary>
+    /// <summary>Releases the messages acknowledged up to <paramref name="index"/>.</summary>
     public void FreeThrough(LogIndex index)
     {
         while (_sent.TryPeek(out (LogIndex Last, int Bytes) oldest) && oldest.Last <= index)
@@ -29,7 +28,6 @@ internal sealed class InFlight(int messagesMax, int bytesMax)
         }
     }
 
-    /// <summary>Nothing is on its way any more.</summary>
     public void Clear()
     {
         _sent.Clear();

@@ -1,6 +1,6 @@
 namespace Walrus.Consensus;
 
-/// <summary>What a node does while it leads; made anew for every term that it leads.</summary>
+/// <summary>Leader state and logic. A new instance is created for each term that this node leads.</summary>
 internal sealed class Leadership
 {
     private readonly NodeContext _parts;
@@ -10,8 +10,8 @@ internal sealed class Leadership
     private bool _isHeartbeatDue;
 
     /// <summary>
-    /// Begins to lead: appends the empty entry that makes earlier terms' entries committable (paper, sections 8 and 5.4.2). The very first leader of a cluster
-    /// appends the founding membership instead, so that a node with any entry knows the members at it.
+    /// Appends a no-op entry, so that entries of earlier terms can commit (paper, sections 8 and 5.4.2). A cluster's first leader appends
+    /// the initial membership instead, so that every log starts with one.
     /// </summary>
     public Leadership(NodeContext parts)
     {
@@ -25,25 +25,22 @@ internal sealed class Leadership
             : Append(EntryKind.NoOp, ReadOnlyMemory<byte>.Empty);
     }
 
-    /// <summary>Reads that wait for confirmation.</summary>
     public ReadRounds Reads { get; }
 
-    /// <summary>Leadership on its way to another node.</summary>
     public LeadershipTransfer Transfer { get; } = new();
 
-    /// <summary>The progress of the others.</summary>
     public ProgressTable Table { get; }
 
     /// <summary>Bytes proposed and not yet committed.</summary>
     public long UncommittedBytes { get; private set; }
 
-    /// <summary>True once an entry of this term is committed: only then does a leader know all that is.</summary>
+    /// <summary>True once an entry of this term is committed. Until then, the leader's commit index may be stale.</summary>
     public bool HasCommittedInTerm => _parts.Log.Committed >= _firstOfTerm;
 
     /// <summary>True while a change of membership is not committed.</summary>
     public bool IsChangePending => _parts.Log.Memberships.CurrentIndex > _parts.Log.Committed;
 
-    /// <summary>Appends an entry of this term; a membership is in force at once.</summary>
+    /// <summary>Appends an entry in this term. A membership entry takes effect immediately.</summary>
     public LogIndex Append(EntryKind kind, ReadOnlyMemory<byte> data)
     {
         LogEntry entry = new(_parts.Log.Last.Index.Next, _parts.Standing.Term, kind, data);
@@ -57,7 +54,7 @@ internal sealed class Leadership
         return entry.Index;
     }
 
-    /// <summary>A follower answered entries, a heartbeat or a piece of a snapshot. False when the sender is no member.</summary>
+    /// <summary>Processes an append, heartbeat or snapshot response. Returns false if the sender is not a member.</summary>
     public bool OnReply(Message reply)
     {
         if (Table.Find(reply.From) is not { } progress)
@@ -83,7 +80,7 @@ internal sealed class Leadership
         return true;
     }
 
-    /// <summary>Hands leadership over as soon as <paramref name="progress"/>, if it is that of the chosen one, has everything.</summary>
+    /// <summary>Sends TimeoutNow if this follower is the transfer target and has caught up.</summary>
     public void TransferIfReady(Progress progress)
     {
         if (Transfer.IsReady(progress.Id, progress.Matched, _parts.Log.Last.Index))
@@ -92,7 +89,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Commits what a majority holds (paper, sections 5.3 and 5.4.2).</summary>
+    /// <summary>Advances the commit index to the highest entry replicated on a majority (paper, sections 5.3 and 5.4.2).</summary>
     public void AdvanceCommit()
     {
         RaftLog log = _parts.Log;
@@ -114,7 +111,6 @@ internal sealed class Leadership
     /// <summary>Committed entries no longer count against <see cref="RaftOptions.UncommittedBytes"/>.</summary>
     public void HandedOver(long bytes) => UncommittedBytes = Math.Max(0, UncommittedBytes - bytes);
 
-    /// <summary>One tick has passed.</summary>
     public void Tick()
     {
         _heartbeatTicks++;
@@ -132,7 +128,8 @@ internal sealed class Leadership
     }
 
     /// <summary>
-    /// True when a majority answered since the last check (thesis 6.2): a leader that is cut off stops to lead, so that its clients look for another.
+    /// CheckQuorum (thesis 6.2): true if a majority responded since the last check. A partitioned leader steps down, so that clients find
+    /// the new leader.
     /// </summary>
     public bool TakeQuorumCheck()
     {
@@ -145,7 +142,7 @@ internal sealed class Leadership
         return active == 1;
     }
 
-    /// <summary>Confirms reads; sends entries, commits, snapshots and heartbeats as far as each follower may have them.</summary>
+    /// <summary>Completes confirmed reads, and queues the appends, snapshot chunks and heartbeats that are due.</summary>
     public void Dispatch(List<ReadResult> reads)
     {
         Reads.Confirmed(Table.ReachedByMajority(static progress => progress.ConfirmedRound, own: Reads.Round), reads);

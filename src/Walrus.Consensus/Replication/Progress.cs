@@ -1,36 +1,36 @@
 namespace Walrus.Consensus;
 
-/// <summary>What a leader knows of one other member (paper, figure 2: nextIndex and matchIndex). Always Matched &lt; Next.</summary>
+/// <summary>
+/// The leader's replication state for one follower (nextIndex and matchIndex in the paper). Matched is always less than Next.
+/// </summary>
 internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
 {
     private readonly InFlight _inFlight = new(options.AppendsInFlight, options.AppendBytesInFlight);
     private bool _isProbeOut;
 
-    /// <summary>The member.</summary>
     public NodeId Id => id;
 
-    /// <summary>How entries are sent to it.</summary>
     public ProgressState State { get; private set; }
 
-    /// <summary>The last entry known to be on its disk and equal to the leader's.</summary>
+    /// <summary>The match index: the last entry known to be durable on the follower.</summary>
     public LogIndex Matched { get; private set; }
 
     /// <summary>The next entry to send.</summary>
     public LogIndex Next { get; private set; } = next;
 
-    /// <summary>What it was last told of commits.</summary>
+    /// <summary>The last commit index sent to the follower.</summary>
     public LogIndex CommittedSent { get; private set; }
 
-    /// <summary>True when it answered since the last quorum check.</summary>
+    /// <summary>True if the follower responded since the last quorum check.</summary>
     public bool IsActive { get; set; } = true;
 
-    /// <summary>The newest round of reads that it confirmed.</summary>
+    /// <summary>The latest ReadIndex round that the follower acknowledged.</summary>
     public long ConfirmedRound { get; set; }
 
-    /// <summary>True when an append is due even without entries, to find out what got lost.</summary>
+    /// <summary>True if an append must be sent even without new entries, to detect lost messages.</summary>
     public bool IsProbeDue { get; private set; }
 
-    /// <summary>The snapshot on its way; null unless <see cref="State"/> says so.</summary>
+    /// <summary>The snapshot transfer in progress, or null.</summary>
     public SnapshotTransfer? Transfer { get; private set; }
 
     /// <summary>True while entries may be sent.</summary>
@@ -41,10 +41,10 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
         _ => false,
     };
 
-    /// <summary>True while an append without entries may be sent: a full window does not stop it.</summary>
+    /// <summary>True if an empty append may be sent, which is allowed even when the window is full.</summary>
     public bool MaySendEmpty => State == ProgressState.Replicate || (State == ProgressState.Probe && !_isProbeOut);
 
-    /// <summary>An append was sent.</summary>
+    /// <summary>Records a sent append message.</summary>
     public void Sent(LogIndex last, int entries, int bytes, LogIndex committed)
     {
         CommittedSent = LogIndex.Max(CommittedSent, committed);
@@ -60,7 +60,7 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
         }
     }
 
-    /// <summary>It acknowledged everything up to <paramref name="index"/>. <paramref name="logBase"/>: where the leader's log begins.</summary>
+    /// <summary>Records the follower's acknowledgement up to <paramref name="index"/>.</summary>
     public void Acknowledged(LogIndex index, LogIndex logBase)
     {
         bool isNews = index > Matched;
@@ -77,8 +77,8 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
     }
 
     /// <summary>
-    /// It received everything up to <paramref name="index"/> but promises nothing, because it may not vote: sending goes on behind it, and
-    /// <see cref="Matched"/> stays. <paramref name="logBase"/>: where the leader's log begins.
+    /// Records progress of a follower that may not vote. Advances <see cref="Next"/> but not <see cref="Matched"/>, so it never counts
+    /// towards a commit.
     /// </summary>
     public void Received(LogIndex index, LogIndex logBase)
     {
@@ -95,9 +95,8 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
     }
 
     /// <summary>
-    /// It does not hold <paramref name="rejected"/>, and can match at <paramref name="candidate"/> at the latest. Says nothing when the answer is to
-    /// something sent long ago. A member that rejects what it once acknowledged has lost it, and gets no further before it has been removed and added
-    /// again; it is asked once per heartbeat.
+    /// Backs up after a rejected append, and ignores stale rejections. A follower that rejects entries it once acknowledged has lost data:
+    /// it is probed once per heartbeat and makes no progress until it is removed and re-added.
     /// </summary>
     public void Rejected(LogIndex rejected, LogIndex candidate)
     {
@@ -112,14 +111,14 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
         }
     }
 
-    /// <summary>It answered a heartbeat: what was sent before may be lost, if something is still missing.</summary>
+    /// <summary>Records a heartbeat response. Schedules a probe if the follower still lags, because appends may have been lost.</summary>
     public void Answered(LogIndex last)
     {
         _isProbeOut = false;
         IsProbeDue = Matched < last || State == ProgressState.Probe;
     }
 
-    /// <summary>The link says that messages were lost.</summary>
+    /// <summary>Falls back to probing after the transport reported lost messages.</summary>
     public void Unreachable()
     {
         if (State == ProgressState.Replicate)
@@ -130,14 +129,14 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
         Transfer?.Lost();
     }
 
-    /// <summary>It needs what is compacted.</summary>
+    /// <summary>Starts a snapshot transfer.</summary>
     public void SendSnapshot(Snapshot snapshot)
     {
         Become(ProgressState.Snapshot);
         Transfer = new SnapshotTransfer(snapshot);
     }
 
-    /// <summary>Forgets what is on its way; entries go on behind what is known to be there.</summary>
+    /// <summary>Changes state and clears the send window. Replication resumes after the match index.</summary>
     private void Become(ProgressState state)
     {
         State = state;

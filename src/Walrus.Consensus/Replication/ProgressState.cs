@@ -1,14 +1,14 @@
 namespace Walrus.Consensus;
 
-/// <summary>How a leader sends to one follower.</summary>
+/// <summary>The leader's replication mode for one follower.</summary>
 public enum ProgressState
 {
-    /// <summary>Looks for the point where the logs agree: one message at a time.</summary>
+    /// <summary>The leader searches for the match index, one message at a time.</summary>
     Probe = 0,
 
-    /// <summary>The logs agree: sends ahead, within the window.</summary>
+    /// <summary>The leader pipelines appends within the send window.</summary>
     Replicate = 1,
 
-    /// <summary>Sends a snapshot, because what the follower needs is compacted.</summary>
+    /// <summary>The leader sends a snapshot, because the needed entries are compacted.</summary>
     Snapshot = 2,
 }

@@ -2,12 +2,11 @@ using System.Collections.Immutable;
 
 namespace Walrus.Consensus;
 
-/// <summary>The progress of every other member, by id. Follows the membership in force.</summary>
+/// <summary>The replication progress of all other current members.</summary>
 internal sealed class ProgressTable(NodeContext parts)
 {
     private SortedList<NodeId, Progress> _others = [];
 
-    /// <summary>All of them, by id.</summary>
     public IEnumerable<Progress> Others => _others.Values;
 
     /// <summary>The progress of <paramref name="node"/>; null for a non-member.</summary>

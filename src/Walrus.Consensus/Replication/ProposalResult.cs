@@ -1,27 +1,24 @@
 namespace Walrus.Consensus;
 
-/// <summary>What became of a proposal at once.</summary>
+/// <summary>The immediate outcome of a proposal.</summary>
 public enum ProposalOutcome
 {
-    /// <summary>
-    /// It is in the leader's log. Committed when that very position is handed over; lost when another entry is handed over at its index; unknown to a
-    /// node that stops before either.
-    /// </summary>
+    /// <summary>Appended to the leader's log. The proposal succeeds if an entry with the same index and term is later committed.</summary>
     Appended = 0,
 
-    /// <summary>This node does not lead; <see cref="ProposalResult.Leader"/> may. Nothing was done.</summary>
+    /// <summary>Rejected: this node is not the leader. <see cref="ProposalResult.Leader"/> may hold a hint.</summary>
     NotLeader = 1,
 
-    /// <summary>Too much is uncommitted, or leadership is being handed over. Nothing was done; try again later.</summary>
+    /// <summary>Rejected: too many bytes are uncommitted, or leadership is being transferred. Retry later.</summary>
     Busy = 2,
 
-    /// <summary>Longer than <see cref="Limits.ProposalBytesMax"/>. Nothing was done.</summary>
+    /// <summary>Rejected: the command exceeds <see cref="Limits.ProposalBytesMax"/>.</summary>
     TooLarge = 3,
 
     /// <summary>Another membership change is uncommitted, or this leader has not committed in its term yet. Nothing was done; try again later.</summary>
     ChangePending = 4,
 
-    /// <summary>The membership change makes no sense with the membership in force. Nothing was done.</summary>
+    /// <summary>Rejected: the change does not fit the current membership.</summary>
     Invalid = 5,
 
     /// <summary>
@@ -30,8 +27,5 @@ public enum ProposalOutcome
     NotCaughtUp = 6,
 }
 
-/// <summary>The immediate result of a proposal.</summary>
-/// <param name="Outcome">What became of it.</param>
-/// <param name="Position">Where it was appended.</param>
-/// <param name="Leader">The leader, if known.</param>
+/// <summary>The immediate result of a proposal, with its log position if it was appended and the leader if known.</summary>
 public readonly record struct ProposalResult(ProposalOutcome Outcome, LogPosition Position, NodeId Leader);

@@ -1,8 +1,8 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The follower's side of a snapshot (paper, section 7): pieces are taken in order and put beside the log; when all are there the owner checks and
-/// installs the whole, and reports. Until then nothing else changes the log or the machine.
+/// The follower's side of InstallSnapshot (paper, section 7). Chunks are stored in order. After the last chunk, the log and the state
+/// machine are frozen until the host reports the install.
 /// </summary>
 internal sealed class SnapshotReceiver(NodeContext parts)
 {
@@ -11,10 +11,10 @@ internal sealed class SnapshotReceiver(NodeContext parts)
     private long _received;
     private bool _isHandedOver;
 
-    /// <summary>The complete snapshot that the owner is to install, or is installing.</summary>
+    /// <summary>The fully received snapshot that awaits installation, or null.</summary>
     public Snapshot? Installing { get; private set; }
 
-    /// <summary>Takes a piece from the leader, and says which one comes next.</summary>
+    /// <summary>Stores a chunk and responds with the next expected byte offset.</summary>
     public StepOutcome OnChunk(SnapshotChunk chunk)
     {
         if (Installing is not null)
@@ -25,7 +25,7 @@ internal sealed class SnapshotReceiver(NodeContext parts)
         Snapshot snapshot = chunk.Snapshot;
         if (!parts.Rules.IsNews(snapshot, parts.Log.Committed) || parts.Log.Holds(snapshot.Position))
         {
-            // All that it covers is here. That it was made says that it is committed, which may be news.
+            // The log already covers this snapshot, which only proves that its position is committed.
             parts.Log.Commit(snapshot.Position.Index);
             AnswerInstalled(chunk.From);
             return StepOutcome.Taken;
@@ -52,7 +52,6 @@ internal sealed class SnapshotReceiver(NodeContext parts)
         return StepOutcome.Taken;
     }
 
-    /// <summary>Moves the work into <paramref name="ready"/>.</summary>
     public void MoveTo(Ready ready)
     {
         ready.SnapshotWriteList.AddRange(_writes);
@@ -64,7 +63,7 @@ internal sealed class SnapshotReceiver(NodeContext parts)
         }
     }
 
-    /// <summary>The owner has installed the snapshot durably, or found that its bytes are not what they should be: then it is fetched again.</summary>
+    /// <summary>Records the install result. After a checksum failure, requests the snapshot again.</summary>
     public void Report(Snapshot snapshot, bool isInstalled)
     {
         Invariant.Holds(_isHandedOver && Installing == snapshot, "only the snapshot that is being installed is reported");

@@ -1,32 +1,29 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// A snapshot on its way to one follower, a piece at a time. The follower says which piece comes next, so a lost piece, a lost answer and a
-/// restarted follower all end the same way: with the piece that it wants.
+/// Sends a snapshot to one follower, one chunk at a time. The follower reports the next offset it needs, which handles lost messages and
+/// restarts alike.
 /// </summary>
-/// <remarks>
-/// A piece that is late looks like one that is lost, and is sent again. On a slow link such copies must not add up: they would fill it, and each piece would
-/// wait behind all of them.
-/// </remarks>
+/// <remarks>The retransmission timeout backs off exponentially, so that duplicate chunks do not saturate a slow link.</remarks>
 internal sealed class SnapshotTransfer(Snapshot snapshot)
 {
-    /// <summary>How many times the first patience is the longest: enough for links of 32 KB/s, and a lost piece is still sent again within seconds.</summary>
+    /// <summary>
+    /// The largest timeout multiplier. It suits links down to 32 KB/s, and still retransmits a lost chunk within seconds.
+    /// </summary>
     private const int PatienceMax = 16;
 
     private int _patience = 1;
     private int _ticksWaited;
     private int _unanswered;
 
-    /// <summary>What is sent.</summary>
     public Snapshot Snapshot => snapshot;
 
-    /// <summary>Where the next piece begins.</summary>
+    /// <summary>The byte offset of the next chunk.</summary>
     public long Next { get; private set; }
 
-    /// <summary>True while a piece is on its way.</summary>
+    /// <summary>True while a chunk is in flight.</summary>
     public bool IsWaiting { get; private set; }
 
-    /// <summary>A piece was sent.</summary>
     public void Sent()
     {
         IsWaiting = true;
@@ -34,7 +31,7 @@ internal sealed class SnapshotTransfer(Snapshot snapshot)
         _unanswered++;
     }
 
-    /// <summary>The follower wants the piece at <paramref name="position"/>. An answer that names another snapshot says nothing.</summary>
+    /// <summary>Records the offset that the follower needs next. Ignores responses for other snapshots.</summary>
     public void Wanted(LogPosition of, long position)
     {
         if (of != snapshot.Position || position > snapshot.Bytes)
@@ -45,19 +42,17 @@ internal sealed class SnapshotTransfer(Snapshot snapshot)
         _unanswered = Math.Max(0, _unanswered - 1);
         if (IsWaiting && position == Next && _unanswered > 0)
         {
-            return; // That piece is on its way: this answers another copy of the one before.
+            return; // A duplicate response to the previous chunk. The requested chunk is already in flight.
         }
 
         Next = position;
         IsWaiting = false;
     }
 
-    /// <summary>The link lost what was on its way, so it was not merely slow.</summary>
+    /// <summary>Resets the backoff, because the chunk was lost and not just slow.</summary>
     public void Lost() => _patience = 1;
 
-    /// <summary>
-    /// One tick has passed; a piece that stays unanswered for <paramref name="ticks"/>, and longer each time that this happens, is sent again.
-    /// </summary>
+    /// <summary>Schedules a retransmission, and doubles the timeout, when the in-flight chunk times out.</summary>
     public void Tick(int ticks)
     {
         _ticksWaited++;

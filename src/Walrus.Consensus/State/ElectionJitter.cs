@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// Spreads election timeouts so that votes seldom split (paper, section 5.2). Returns 0 to <paramref name="ticks"/> - 1, at random; the core takes
-/// whatever comes into that range.
+/// Randomizes election timeouts to avoid split votes (paper, section 5.2). Returns 0 to <paramref name="ticks"/> - 1; other values are
+/// clamped.
 /// </summary>
 public delegate int ElectionJitter(int ticks);

@@ -1,30 +1,24 @@
 namespace Walrus.Consensus;
 
-/// <summary>What every part of one node shares.</summary>
-/// <param name="Options">How the node behaves.</param>
-/// <param name="Rules">The rules that safety rests on.</param>
-/// <param name="Standing">Term, vote and role.</param>
-/// <param name="Log">The log and what is committed of it.</param>
+/// <summary>The state shared by the components of one <see cref="RaftNode"/>.</summary>
 internal sealed record NodeContext(RaftOptions Options, SafetyRules Rules, Standing Standing, RaftLog Log)
 {
     /// <summary>Messages for the next <see cref="Ready"/>.</summary>
     public List<Message> Outbox { get; } = [];
 
-    /// <summary>This node.</summary>
     public NodeId Id => Options.Id;
 
-    /// <summary>The membership in force.</summary>
     public MemberSet Members => Log.Memberships.Current;
 
     /// <summary>
-    /// True when this node may stand for election: as a voter, and also when the change that took its vote is not committed yet (thesis 4.2.2). The other
-    /// voters may not hold that change; then this node's log is the longest, and no other node can be elected.
+    /// True if this node may campaign: it is a voter, or its demotion is not committed yet (thesis 4.2.2). In the second case it may have
+    /// the longest log, so that no other node can win.
     /// </summary>
     public bool IsElectable => Options.MayVote && (IsVoterIn(Members) || IsVoterIn(Log.Memberships.At(Log.Committed)));
 
     /// <summary>
-    /// Tells a leader that everything up to <paramref name="index"/> is here and equals its log: a promise, or, from a node that may make none, only word
-    /// of where to go on.
+    /// Acknowledges the log up to <paramref name="index"/>. A node that may not vote sends only a progress hint, which does not count
+    /// towards a commit.
     /// </summary>
     public void Acknowledge(NodeId leader, LogIndex index)
     {

@@ -1,48 +1,44 @@
 namespace Walrus.Consensus;
 
-/// <summary>How one node's core behaves. Times are in ticks; the owner decides how long one is. Checked when the node is made.</summary>
+/// <summary>Options of a <see cref="RaftNode"/>, validated on construction. Times are in ticks, whose length the host chooses.</summary>
 public sealed record RaftOptions
 {
-    /// <summary>This node.</summary>
+    /// <summary>This node's member ID.</summary>
     public required NodeId Id { get; init; }
 
     /// <summary>
-    /// False for a node that cannot vouch for the votes it gave or the entries it acknowledged: it receives the log and applies it, but neither votes nor
-    /// stands for election, and nothing that it says counts towards a commit or a read. It stays so until it starts again as a new member, with an empty store.
+    /// False for a node that may have lost votes or acknowledged entries. It replicates and applies the log, but does not vote, campaign or
+    /// count in any quorum until it rejoins as a new member with an empty store.
     /// </summary>
     public bool MayVote { get; init; } = true;
 
-    /// <summary>Ticks without a leader before an election, at least; see <see cref="Limits.ElectionTicksDefault"/>.</summary>
+    /// <summary>The minimum election timeout, in ticks.</summary>
     public int ElectionTicks { get; init; } = Limits.ElectionTicksDefault;
 
     /// <summary>Ticks between heartbeats, below <see cref="ElectionTicks"/>.</summary>
     public int HeartbeatTicks { get; init; } = Limits.HeartbeatTicksDefault;
 
-    /// <summary>Bytes of entries in one append message; a single larger entry travels alone.</summary>
+    /// <summary>The maximum entry bytes per append message. A larger entry is sent alone.</summary>
     public int AppendBytes { get; init; } = Limits.AppendBytesDefault;
 
-    /// <summary>Append messages on their way to one follower.</summary>
+    /// <summary>The maximum number of in-flight append messages per follower.</summary>
     public int AppendsInFlight { get; init; } = Limits.AppendsInFlightDefault;
 
-    /// <summary>Bytes of entries on their way to one follower.</summary>
+    /// <summary>The maximum in-flight entry bytes per follower.</summary>
     public int AppendBytesInFlight { get; init; } = Limits.AppendBytesInFlightDefault;
 
-    /// <summary>Bytes of uncommitted proposals that a leader holds.</summary>
+    /// <summary>The maximum bytes of uncommitted proposals on the leader.</summary>
     public int UncommittedBytes { get; init; } = Limits.UncommittedBytesDefault;
 
-    /// <summary>Bytes of committed entries in one <see cref="Ready"/>.</summary>
+    /// <summary>The maximum bytes of committed entries per <see cref="Ready"/>.</summary>
     public int ApplyBytes { get; init; } = Limits.ApplyBytesDefault;
 
-    /// <summary>Bytes of a snapshot in one message.</summary>
+    /// <summary>The snapshot chunk size in bytes.</summary>
     public int SnapshotChunkBytes { get; init; } = Limits.SnapshotChunkBytesDefault;
 
-    /// <summary>
-    /// Whether a command is one after which older builds must not go on: it becomes an entry that they refuse (<see cref="EntryKind.Barrier"/>).
-    /// </summary>
+    /// <summary>Selects the commands that older builds must not skip. They are appended as <see cref="EntryKind.Barrier"/>.</summary>
     public Func<ReadOnlyMemory<byte>, bool> IsBarrier { get; init; } = static _ => false;
 
-    /// <summary>Nothing when every value is in its range.</summary>
-    /// <exception cref="ArgumentException">One is not; the message names it.</exception>
     internal void Check()
     {
         Check(Id.Value > 0, nameof(Id), "positive");

@@ -1,12 +1,10 @@
 namespace Walrus.Consensus;
 
-/// <summary>The owner's name for a linearizable read. Given back unchanged.</summary>
+/// <summary>A host-assigned ID of a linearizable read.</summary>
 public readonly record struct ReadRequest(long Value);
 
-/// <summary>The end of a linearizable read.</summary>
-/// <param name="Request">Which.</param>
-/// <param name="IsConfirmed">
-/// True: once everything up to <paramref name="Index"/> is applied, the machine's answer is linearizable. False: leadership was lost, ask the next leader.
-/// </param>
-/// <param name="Index">What was committed when the read was asked; meaningless when not confirmed.</param>
+/// <summary>
+/// The result of a ReadIndex request. If confirmed, reading the state machine is linearizable once <paramref name="Index"/> is applied.
+/// Otherwise leadership was lost, and the caller should retry on the new leader.
+/// </summary>
 public readonly record struct ReadResult(ReadRequest Request, bool IsConfirmed, LogIndex Index);

@@ -1,31 +1,29 @@
 namespace Walrus.Consensus;
 
 /// <summary>
-/// What the owner has to do, in this order: <see cref="EarlyMessages"/> at any time; persist <see cref="HardState"/>, <see cref="Entries"/> and
-/// <see cref="SnapshotWrites"/>, and flush when <see cref="MustFlush"/>; send <see cref="Messages"/>; install <see cref="Install"/>; apply
-/// <see cref="Committed"/>; answer <see cref="Reads"/>; then <see cref="RaftNode.Advance"/>. The parts of the persisted state may reach the disk in
-/// any order, as long as the flush covers all of them.
+/// A batch of work for the host, in this order: persist <see cref="HardState"/>, <see cref="Entries"/> and <see cref="SnapshotWrites"/>;
+/// flush if <see cref="MustFlush"/>; send <see cref="Messages"/>; install <see cref="Install"/>; apply <see cref="Committed"/>; complete
+/// <see cref="Reads"/>; call <see cref="RaftNode.Advance"/>. <see cref="EarlyMessages"/> may be sent at any time. The writes may reach the
+/// disk in any order before the flush.
 /// </summary>
-/// <remarks>The object and its lists belong to the node and are used again after <see cref="RaftNode.Advance"/>: copy what is kept longer.</remarks>
+/// <remarks>The node reuses this object and its lists after <see cref="RaftNode.Advance"/>.</remarks>
 public sealed class Ready
 {
-    /// <summary>Messages that may leave before anything of this is durable: a leader replicates while its own disk writes.</summary>
+    /// <summary>Messages that may be sent before the flush, so that a leader replicates in parallel with its own write.</summary>
     public IReadOnlyList<Message> EarlyMessages => EarlyMessageList;
 
     /// <summary>The hard state to persist; null when it has not changed.</summary>
     public HardState? HardState { get; internal set; }
 
-    /// <summary>
-    /// Entries to write. Whatever the log holds from the first one's index on is replaced. They may repeat some that were written before.
-    /// </summary>
+    /// <summary>Entries to write, replacing the log from the first entry's index. May repeat entries that were written before.</summary>
     public IReadOnlyList<LogEntry> Entries => EntryList;
 
-    /// <summary>Pieces of a snapshot to keep beside the log; they need no flush of their own.</summary>
+    /// <summary>Received snapshot chunks to store. They do not require a flush.</summary>
     public IReadOnlyList<SnapshotWrite> SnapshotWrites => SnapshotWriteList;
 
     /// <summary>
-    /// True when term, vote or entries are among what is persisted: <see cref="Messages"/> promise that they survive. False when only
-    /// <see cref="Consensus.HardState.Committed"/> moved.
+    /// True if term, vote or entries changed and must be durable before <see cref="Messages"/> are sent. False if only the commit index
+    /// changed.
     /// </summary>
     public bool MustFlush { get; internal set; }
 
@@ -33,15 +31,15 @@ public sealed class Ready
     public IReadOnlyList<Message> Messages => MessageList;
 
     /// <summary>
-    /// A complete snapshot: check its bytes, make it durable together with a log that begins behind it, put the machine to its state, then
-    /// <see cref="RaftNode.ReportSnapshot"/>, now or later. Nothing else is handed over to be applied until then.
+    /// A fully received snapshot. The host verifies it, durably replaces the log, restores the state machine and calls
+    /// <see cref="RaftNode.ReportSnapshot"/>. No entries are delivered until then.
     /// </summary>
     public Snapshot? Install { get; internal set; }
 
     /// <summary>Committed entries to apply, in order and each once.</summary>
     public IReadOnlyList<LogEntry> Committed => CommittedList;
 
-    /// <summary>Linearizable reads that came to an end.</summary>
+    /// <summary>The results of finished ReadIndex requests.</summary>
     public IReadOnlyList<ReadResult> Reads => ReadList;
 
     /// <summary>Role and leader; null when unchanged since the last <see cref="Ready"/>.</summary>
@@ -59,7 +57,6 @@ public sealed class Ready
 
     internal List<ReadResult> ReadList { get; } = [];
 
-    /// <summary>True when there is nothing to do.</summary>
     internal bool IsEmpty =>
         HardState is null && Install is null && SoftState is null
         && EarlyMessageList.Count + EntryList.Count + SnapshotWriteList.Count + MessageList.Count + CommittedList.Count + ReadList.Count == 0;

@@ -1,17 +1,17 @@
 namespace Walrus.Consensus;
 
-/// <summary>What a node is at the moment. Whether it votes or only learns says its membership.</summary>
+/// <summary>A node's Raft role. The membership, not the role, distinguishes voters from learners.</summary>
 public enum Role
 {
     /// <summary>Waits for a leader's messages.</summary>
     Follower = 0,
 
-    /// <summary>Asks whether it would be elected, before it disturbs the cluster with a new term (thesis 9.6).</summary>
+    /// <summary>Runs a pre-vote before incrementing the term (thesis 9.6).</summary>
     PreCandidate = 1,
 
-    /// <summary>Asks for votes.</summary>
+    /// <summary>Requests votes.</summary>
     Candidate = 2,
 
-    /// <summary>Leads its term.</summary>
+    /// <summary>The leader of the current term.</summary>
     Leader = 3,
 }

@@ -1,37 +1,40 @@
 namespace Walrus.Peers;
 
-/// <summary>This node's identity, and the bounds and times of its links.</summary>
+/// <summary>This node's identity, and the limits and timeouts of its peer connections.</summary>
 public sealed record PeerOptions
 {
-    /// <summary>What this node says of itself.</summary>
+    /// <summary>The identity sent in every handshake.</summary>
     public required PeerIdentity Identity { get; init; }
 
-    /// <summary>Whether nodes without an id may ask those services that are open to guests (<see cref="PeerServices.OnGuestRequest"/>).</summary>
+    /// <summary>
+    /// Whether guests, which are joining nodes without an ID, may call handlers registered with <see cref="PeerServices.OnGuestRequest"/>.
+    /// </summary>
     public bool TakesGuests { get; init; }
 
-    /// <summary>Whether it talks to guests alone, as a node does that is still on its way into a cluster: other nodes are told to come later.</summary>
+    /// <summary>Whether to reject all peers except guests. Set while this node has not joined a cluster yet.</summary>
     public bool TakesOnlyGuests { get; init; }
 
-    /// <summary>Mutual TLS; null for plain connections. All nodes of a cluster need the same.</summary>
+    /// <summary>Mutual TLS settings, or null for plaintext. Must be consistent across the cluster.</summary>
     public PeerTls? Tls { get; init; }
 
-    /// <summary>Bytes that may wait on each lane to each peer, at most <see cref="Limits.PeerSendQueueBytesMax"/>; one message alone may always wait.</summary>
+    /// <summary>
+    /// The send queue size per peer and lane, up to <see cref="Limits.PeerSendQueueBytesMax"/>. An empty queue accepts a message of any
+    /// size.
+    /// </summary>
     public int SendQueueBytes { get; init; } = Limits.PeerSendQueueBytesDefault;
 
     /// <summary>The largest payload, sent or received, at most <see cref="Limits.PeerFrameBytesMax"/>. The same on all nodes.</summary>
     public int FrameBytesMax { get; init; } = Limits.PeerFrameBytesMax;
 
-    /// <summary>After this time without sending, a connection says that it is alive.</summary>
+    /// <summary>The idle time after which a keep-alive ping is sent.</summary>
     public TimeSpan KeepAlive { get; init; } = Limits.PeerKeepAliveDefault;
 
-    /// <summary>After this time without hearing anything, a connection is given up. More than <see cref="KeepAlive"/> of the other nodes.</summary>
+    /// <summary>A connection that receives nothing for this long is closed. Must exceed the other nodes' <see cref="KeepAlive"/>.</summary>
     public TimeSpan IdleTimeout { get; init; } = Limits.PeerIdleDefault;
 
-    /// <summary>How long connecting may take, and how long the handshake after it.</summary>
+    /// <summary>The timeout for connecting and, separately, for the handshake.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = Limits.PeerHandshakeDefault;
 
-    /// <summary>Checks the values against each other and against <see cref="Limits"/>.</summary>
-    /// <exception cref="ArgumentException">One is out of range; the message says which.</exception>
     internal void Validate()
     {
         if (Identity.Node.Value <= 0 || Identity.Incarnation.Value <= 0 || Identity.Cluster == ClusterId.None)
@@ -42,7 +45,7 @@ public sealed record PeerOptions
         CheckBounds();
     }
 
-    /// <summary>As <see cref="Validate"/>, for a node that has no id yet.</summary>
+    /// <summary>Validates all options except the IDs, which a joining node does not have yet.</summary>
     internal void CheckBounds()
     {
         ArgumentOutOfRangeException.ThrowIfZero(Identity.Advertised.Port, nameof(Identity));

@@ -4,13 +4,9 @@ using System.IO.Pipelines;
 namespace Walrus.Peers;
 
 /// <summary>
-/// One connection after its handshake: a loop that reads frames and gives them to the side that derives from this, a loop that writes what is queued, and the
-/// watch over silence. Knows pipes only. Whatever comes, it ends with a reason and never with an exception.
+/// An established peer connection: a read loop that passes frames to the subclass, a write loop and an idle timeout. Failures are reported
+/// as a <see cref="LinkEndReason"/>, never thrown. The owner closes the transport after <see cref="RunAsync"/>.
 /// </summary>
-/// <param name="transport">Its owner closes what is behind it after <see cref="RunAsync"/>.</param>
-/// <param name="peer">The other side; of a guest, the node is none.</param>
-/// <param name="lane">What it is for.</param>
-/// <param name="context">What it shares with the others.</param>
 internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer, PeerLane lane, PeerContext context) : IDisposable
 {
     /// <summary>Guests are not authenticated, so they cannot make this node buffer a full-size frame.</summary>
@@ -22,7 +18,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     private readonly TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _waitingSince = Liveness.NotWaiting;
     private long _sentAt = context.Time.GetTimestamp();
-    private long _excusedAt = long.MinValue; // As _sentAt, later by the pauses since then. Only the sweep uses it.
+    private long _excusedAt = long.MinValue; // _sentAt, shifted by process pauses. Used only by Sweep.
     private int _reason;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isMidFrame;
@@ -34,24 +30,23 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     /// <summary>True if both sides proved the cluster secret in the handshake.</summary>
     public bool IsAuthenticated { get; init; }
 
-    /// <summary>What is to be sent.</summary>
     public SendQueue Queue { get; } = new(Limits.PeerSendQueueFramesMax, context.Options.SendQueueBytes);
 
     /// <summary>Cancelled once the connection ends.</summary>
     public CancellationToken Closed => _closed.Token;
 
-    /// <summary>Why it ended; none while it runs.</summary>
+    /// <summary>The close reason, or None while the connection is open.</summary>
     public LinkEndReason Reason => (LinkEndReason)Volatile.Read(ref _reason);
 
-    /// <summary>After the end: frames that were queued and not wholly handed to the network.</summary>
+    /// <summary>The number of queued frames that were not fully sent when the connection closed.</summary>
     public int FramesLost { get; private set; }
 
-    /// <summary>After an end by <see cref="LinkEndReason.Defect"/>: the exception.</summary>
+    /// <summary>The exception that caused <see cref="LinkEndReason.Defect"/>.</summary>
     public Exception? Defect { get; private set; }
 
     protected PeerContext Context => context;
 
-    /// <summary>Reads and writes until <see cref="Close"/>, the other side's end, or <see cref="SendQueue.Finish"/> and an empty queue.</summary>
+    /// <summary>Runs until either side closes, or until the queue drains after <see cref="SendQueue.Finish"/>.</summary>
     public virtual async Task<LinkEndReason> RunAsync()
     {
         Task writing = WriteAsync();
@@ -60,16 +55,13 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         await _ended.Task; // The thread that closed it may still be finishing.
         await CompleteAsync(() => transport.Input.CompleteAsync());
 
-        // Over TLS completing writes what a cut flush left behind, to a peer that may read no more: that write is cut, too. After an orderly end nothing is
-        // left.
+        // With TLS, completing the pipe flushes leftover bytes, which could block on a peer that has stopped reading.
         transport.Output.CancelPendingFlush();
         await CompleteAsync(() => transport.Output.CompleteAsync());
         return Reason;
     }
 
-    /// <summary>
-    /// Takes no more requests, and lets the connection end when those in flight are answered and everything queued was handed to the network.
-    /// </summary>
+    /// <summary>Closes gracefully: rejects new requests, waits for in-flight requests and flushes the queue.</summary>
     public async Task DrainAsync()
     {
         await EndRequestsAsync();
@@ -77,7 +69,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         await _written.Task;
     }
 
-    /// <summary>Ends the connection; the first reason stands. From any thread, does not block.</summary>
+    /// <summary>Closes the connection without blocking. Thread-safe; the first reason wins.</summary>
     public void Close(LinkEndReason reason)
     {
         if (Interlocked.CompareExchange(ref _reason, (int)reason, (int)LinkEndReason.None) != (int)LinkEndReason.None)
@@ -86,20 +78,20 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         }
 
         FramesLost = Queue.Close();
-        _ = _closed.CancelAsync(); // Handlers hang on this token; their callbacks run elsewhere, and what they throw is theirs.
+        _ = _closed.CancelAsync(); // Asynchronous, so that handlers' callbacks cannot block or throw here.
         transport.Input.CancelPendingRead();
         transport.Output.CancelPendingFlush();
         _ended.TrySetResult();
     }
 
-    /// <summary>After <see cref="RunAsync"/>, when it is no longer in use.</summary>
+    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose()
     {
         context.Live.Remove(this);
         _closed.Dispose();
     }
 
-    /// <summary>Looks at the clock. Returns when the other side is to be given up if nothing comes.</summary>
+    /// <summary>Sends a keep-alive or closes a timed-out connection. Returns the next idle deadline.</summary>
     public virtual long Sweep(long now)
     {
         switch (_liveness.Judge(Volatile.Read(ref _waitingSince), Volatile.Read(ref _sentAt), now, context.Time))
@@ -110,7 +102,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
             case LivenessDuty.Ping when IsStuck(now):
                 Close(LinkEndReason.NotReading);
                 break;
-            case LivenessDuty.Ping when Queue.Frames == 0: // What waits there will say it as well.
+            case LivenessDuty.Ping when Queue.Frames == 0: // Queued frames already act as a keep-alive.
                 Queue.TryAdd(new FrameHeader(FrameKind.Ping), PeerPayload.Empty);
                 break;
         }
@@ -118,38 +110,33 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         return Reason == LinkEndReason.None ? _liveness.Deadline(Volatile.Read(ref _waitingSince), context.Time) : long.MaxValue;
     }
 
-    /// <summary>
-    /// This process stood still for so long: what the other side said meanwhile may not have been read yet, so that time does not count as its silence.
-    /// </summary>
+    /// <summary>Extends the timeouts by the length of a local process pause, during which the peer's data could not be read.</summary>
     public void Excuse(TimeSpan pause)
     {
-        // Nor did this side try to send. Only the pause itself is excused: on a busy node the next one comes before a peer that reads nothing could be given
-        // up.
+        // Extend the write timeout instead of resetting it. Otherwise frequent pauses would hide a peer that never reads.
         long sent = Liveness.After(Math.Max(Volatile.Read(ref _sentAt), _excusedAt), pause, context.Time);
         _excusedAt = Math.Min(sent, context.Time.GetTimestamp());
         long since = Volatile.Read(ref _waitingSince);
         if (since != Liveness.NotWaiting)
         {
-            // When the reader came first, it has heard something, and there is nothing to excuse.
+            // If the reader changed the value first, data has arrived and no extension is needed.
             Interlocked.CompareExchange(ref _waitingSince, Liveness.After(since, pause, context.Time), since);
         }
     }
 
     /// <summary>
-    /// Takes a frame; its payload is valid until the task completes. While the task runs nothing is read. Other than
-    /// <see cref="LinkEndReason.None"/>: the connection ends for that reason.
+    /// Handles a frame. Reading pauses, and the payload stays valid, until the task completes. Any result but
+    /// <see cref="LinkEndReason.None"/> closes the connection.
     /// </summary>
     protected abstract ValueTask<LinkEndReason> TakeAsync(Frame frame);
 
-    /// <summary>Takes no more requests; completes when none is in flight.</summary>
+    /// <summary>Rejects new requests and waits for in-flight requests.</summary>
     protected abstract Task EndRequestsAsync();
 
-    /// <summary>The other side has closed in good order: finishes what came before that. Cut short by the connection's end.</summary>
+    /// <summary>Finishes handling the received frames after the peer closed gracefully.</summary>
     protected virtual ValueTask FinishTakenAsync() => ValueTask.CompletedTask;
 
-    /// <summary>
-    /// A ping at least was to be sent meanwhile: when nothing was, the other side takes nothing, though it may go on saying that it is alive.
-    /// </summary>
+    /// <summary>True if writes have been blocked for too long. Detects a peer that still sends pings but has stopped reading.</summary>
     private bool IsStuck(long now)
     {
         TimeSpan since = context.Time.GetElapsedTime(Math.Max(Volatile.Read(ref _sentAt), _excusedAt), now);
@@ -164,7 +151,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         }
         catch (Exception broken) when (broken is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
-            // A stream below the pipe was broken already; that is what the reason says.
+            // The underlying stream was already broken, which the close reason reports.
         }
     }
 
@@ -233,18 +220,18 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     private async Task WriteAsync()
     {
         LinkEndReason end = await GuardAsync(WriteQueuedAsync());
-        Close(end == LinkEndReason.Broken ? LinkEndReason.PeerClosed : end); // The reader may know better, but nothing can be said any more.
+        Close(end == LinkEndReason.Broken ? LinkEndReason.PeerClosed : end); // A failed write is reported as a close by the peer.
         _written.TrySetResult();
     }
 
-    /// <summary>Ends when the queue is over; what it was closed for stands in <see cref="Reason"/>.</summary>
+    /// <summary>Writes until the queue is closed or drained.</summary>
     private async Task<LinkEndReason> WriteQueuedAsync()
     {
         while (!Queue.IsOver)
         {
             await Queue.Ready.WaitAsync();
 
-            // Work that is ready to run goes first, so that its frames leave with this one: a send costs more than all else that a small frame does.
+            // Yield so that other senders can add frames to this write. The system call dominates the cost of small frames.
             await Task.Yield();
             while (Queue.Take() is { } chunk)
             {
@@ -254,7 +241,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
                     return LinkEndReason.PeerClosed;
                 }
 
-                context.Meter.Sent(lane, frames, bytes); // Only now: a frame that counts as sent is out of the queue, and holds back no ping.
+                context.Meter.Sent(lane, frames, bytes); // Counted after release, when the frames no longer suppress a ping.
             }
         }
 

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Peers;
 
 /// <summary>
-/// The connections of a node that passed their handshake, and what looks after all of them: a look every <see cref="Limits.PeerSweepIntervalMax"/>, and one in
-/// between when a deadline lies there.
+/// Tracks a node's established connections. Checks their timeouts every <see cref="Limits.PeerSweepIntervalMax"/>, or sooner if a deadline
+/// is due.
 /// </summary>
 internal sealed class LiveConnections : IDisposable
 {
@@ -23,17 +23,17 @@ internal sealed class LiveConnections : IDisposable
         _regular = time.CreateTimer(static state => ((LiveConnections)state!).Sweep(), this, Limits.PeerSweepIntervalMax, Limits.PeerSweepIntervalMax);
     }
 
-    /// <summary>Dialled and accepted ones, the oldest first.</summary>
+    /// <summary>Outbound and inbound connections, oldest first.</summary>
     public ImmutableList<FrameConnection> All => Volatile.Read(ref _all);
 
-    /// <summary>It is here until it is disposed.</summary>
+    /// <summary>The connection removes itself when disposed.</summary>
     public void Add(FrameConnection connection) => ImmutableInterlocked.Update(ref _all, all => all.Add(connection));
 
     public void Remove(FrameConnection connection) => ImmutableInterlocked.Update(ref _all, all => all.Remove(connection));
 
     public bool IsConnected(NodeId node) => All.Exists(connection => connection.Peer.Node == node);
 
-    /// <summary>Ends the connections that match. A link dials its own again.</summary>
+    /// <summary>Closes the matching connections. Outbound links then reconnect.</summary>
     public void Close(LinkEndReason reason, Predicate<FrameConnection> which) => All.FindAll(which).ForEach(connection => connection.Close(reason));
 
     /// <summary>Ends the connections with older incarnations of a node.</summary>
@@ -59,7 +59,7 @@ internal sealed class LiveConnections : IDisposable
         }
     }
 
-    /// <summary>Looks at each. Returns the first deadline to come.</summary>
+    /// <summary>Checks every connection's timeouts and returns the earliest deadline.</summary>
     private long Sweep(long now)
     {
         TimeSpan passed = _time.GetElapsedTime(_sweptAt, now);

@@ -1,6 +1,6 @@
 namespace Walrus.Peers;
 
-/// <summary>Bounds what is under way, by number and bytes as <see cref="QueueAccount"/> does, and waits for the last of it at a stop. Thread-safe.</summary>
+/// <summary>Limits in-flight operations by count and bytes, and lets shutdown wait for them. Thread-safe.</summary>
 public sealed class Occupancy(int countMax, long bytesMax = long.MaxValue)
 {
     private readonly Lock _gate = new();
@@ -8,13 +8,13 @@ public sealed class Occupancy(int countMax, long bytesMax = long.MaxValue)
     private readonly TaskCompletionSource _empty = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isClosed;
 
-    /// <summary>How many places are taken.</summary>
+    /// <summary>The number of operations in flight.</summary>
     public int Count => _account.Items;
 
-    /// <summary>True from <see cref="CloseAsync"/> on.</summary>
+    /// <summary>True once <see cref="CloseAsync"/> has been called.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>Takes a place; false when there is none, or after <see cref="CloseAsync"/>.</summary>
+    /// <summary>Acquires a slot. Returns false at the limit or after <see cref="CloseAsync"/>.</summary>
     public bool TryEnter(int bytes = 0)
     {
         lock (_gate)
@@ -23,7 +23,7 @@ public sealed class Occupancy(int countMax, long bytesMax = long.MaxValue)
         }
     }
 
-    /// <summary>Gives a place back, with the bytes that it was taken for.</summary>
+    /// <summary>Releases a slot. Pass the same byte count as to <see cref="TryEnter"/>.</summary>
     public void Leave(int bytes = 0)
     {
         lock (_gate)
@@ -33,7 +33,7 @@ public sealed class Occupancy(int countMax, long bytesMax = long.MaxValue)
         }
     }
 
-    /// <summary>Gives out no more places; completes when all were given back. May be called again.</summary>
+    /// <summary>Rejects new operations and completes when all slots are released. Idempotent.</summary>
     public Task CloseAsync()
     {
         lock (_gate)

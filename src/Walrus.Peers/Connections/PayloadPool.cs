@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Peers;
 
-/// <summary>Copies of received payloads in pooled memory, and the count of those not yet returned. One per network.</summary>
+/// <summary>Copies received payloads into pooled buffers, and counts outstanding buffers to detect leaks.</summary>
 internal sealed class PayloadPool
 {
     private int _outstanding;
@@ -25,7 +25,6 @@ internal sealed class PayloadPool
         return new PooledPayload(this, buffer, length);
     }
 
-    /// <summary>Takes a buffer back.</summary>
     public void Return(byte[] buffer)
     {
         Interlocked.Decrement(ref _outstanding);
@@ -36,13 +35,11 @@ internal sealed class PayloadPool
 /// <summary>A payload in pooled memory. It has one owner, which calls <see cref="Return"/> once; an empty one holds nothing.</summary>
 internal readonly struct PooledPayload(PayloadPool? pool, byte[]? buffer, int length)
 {
-    /// <summary>The bytes, until the return.</summary>
+    /// <summary>The payload. Valid until the buffer is returned to the pool.</summary>
     public ReadOnlyMemory<byte> Memory => new(buffer, 0, length);
 
-    /// <summary>Their number.</summary>
     public int Length => length;
 
-    /// <summary>Gives the memory back.</summary>
     public void Return()
     {
         if (buffer is not null)

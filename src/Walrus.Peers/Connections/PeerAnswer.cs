@@ -1,7 +1,7 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// The end of a request: expected outcomes, no exceptions. Dispose it when the payload is no longer needed; the payload lies in pooled memory.
+/// The result of a peer request. Transport failures are outcomes, not exceptions. Dispose it to return the payload's pooled buffer.
 /// </summary>
 public sealed class PeerAnswer : IDisposable
 {
@@ -10,26 +10,26 @@ public sealed class PeerAnswer : IDisposable
 
     private PeerAnswer(PeerOutcome outcome) => Outcome = outcome;
 
-    /// <summary>What became of it.</summary>
+    /// <summary>The outcome of the request.</summary>
     public PeerOutcome Outcome { get; }
 
-    /// <summary>True when the handler answered.</summary>
+    /// <summary>True if the handler returned a response.</summary>
     public bool IsAnswered => Outcome == PeerOutcome.Answered;
 
-    /// <summary>True when the request may have been carried out, now or later, without this node knowing.</summary>
+    /// <summary>True if the request may have been executed, or may still be, although no response arrived.</summary>
     public bool IsOutcomeUnknown => Outcome is PeerOutcome.TimedOut or PeerOutcome.LinkLost
         || (Outcome == PeerOutcome.Refused && (Code == RefusalCode.HandlerFailed || Code == RefusalCode.Cancelled));
 
-    /// <summary>Of a refusal.</summary>
+    /// <summary>The error code, if the request was rejected.</summary>
     public RefusalCode Code { get; private init; }
 
-    /// <summary>For a person: the refusal's words, or the outcome's.</summary>
+    /// <summary>A human-readable description of the failure.</summary>
     public string Text { get; private init; } = "";
 
-    /// <summary>The answer; empty for other outcomes. Valid until <see cref="Dispose"/>.</summary>
+    /// <summary>The response, or empty after a failure. Valid until <see cref="Dispose"/>.</summary>
     public ReadOnlyMemory<byte> Payload => _payload.Memory;
 
-    /// <summary>Returns the payload's memory.</summary>
+    /// <summary>Returns the payload buffer to the pool.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
@@ -56,24 +56,24 @@ public sealed class PeerAnswer : IDisposable
     };
 }
 
-/// <summary>What became of a request.</summary>
+/// <summary>The outcome of a peer request.</summary>
 public enum PeerOutcome
 {
-    /// <summary>The handler answered.</summary>
+    /// <summary>The handler returned a response.</summary>
     Answered = 0,
 
-    /// <summary>The handler, or the link in its place, refused; the code says why.</summary>
+    /// <summary>The handler or the remote transport returned an error code.</summary>
     Refused,
 
-    /// <summary>No answer in time. Whether the request was or will be carried out is unknown.</summary>
+    /// <summary>No response arrived in time. The request may have been executed.</summary>
     TimedOut,
 
-    /// <summary>The connection ended before an answer came. Whether the request was or will be carried out is unknown.</summary>
+    /// <summary>The connection closed before the response. The request may have been executed.</summary>
     LinkLost,
 
     /// <summary>There is no connection. Nothing was sent.</summary>
     LinkDown,
 
-    /// <summary>Too many requests, or too many bytes, are on their way. Nothing was sent.</summary>
+    /// <summary>Too many requests or bytes are in flight. Nothing was sent.</summary>
     QueueFull,
 }

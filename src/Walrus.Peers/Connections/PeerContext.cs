@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>What the connections of a network share, in both directions.</summary>
+/// <summary>The dependencies shared by all inbound and outbound peer connections.</summary>
 internal sealed record PeerContext(PeerOptions Options, PeerServices Services, TimeProvider Time, ILogger Log) : IDisposable
 {
     private PeerAuthentication? _authentication;

@@ -2,10 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Peers;
 
-/// <summary>
-/// What the links count, as instruments of a meter named <see cref="Name"/>; its tag <c>walrus.node.id</c> tells the nodes of one process apart.
-/// Recording allocates nothing.
-/// </summary>
+/// <summary>Peer connection metrics, tagged with the node ID. Recording traffic does not allocate.</summary>
 internal sealed class PeerMeter(Meter meter) : IDisposable
 {
     public const string Name = "Walrus.Peers";
@@ -36,7 +33,7 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
         _ended.Add(1, new KeyValuePair<string, object?>("reason", Ends[(int)reason]));
     }
 
-    /// <summary>A handshake failed; <paramref name="isOurs"/>: this node refused, else the other one or the network.</summary>
+    /// <summary>Counts a failed handshake. <paramref name="isOurs"/> is true if this node rejected the peer.</summary>
     public void Refused(HandshakeRefusal reason, bool isOurs) => _refused.Add(
         1, new KeyValuePair<string, object?>("reason", Words(reason.ToString())), new KeyValuePair<string, object?>("by", isOurs ? "us" : "them"));
 
@@ -55,7 +52,7 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
     /// <summary>A message was not queued.</summary>
     public void Dropped(SendOutcome why) => _lost.Add(1, new KeyValuePair<string, object?>("reason", why == SendOutcome.QueueFull ? "queue_full" : "link_down"));
 
-    /// <summary>Queued messages went with their connection.</summary>
+    /// <summary>Counts queued messages that were lost when their connection closed.</summary>
     public void Lost(int messages) => _lost.Add(messages, new KeyValuePair<string, object?>("reason", "link_lost"));
 
     public void Unhandled() => _unhandled.Add(1);
@@ -70,7 +67,7 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
 
     private static KeyValuePair<string, object?> Direction(bool isDialled) => new("direction", isDialled ? "out" : "in");
 
-    /// <summary>HalfFrame as half_frame.</summary>
+    /// <summary>Converts PascalCase to snake_case.</summary>
     private static string Words(string name) =>
         string.Concat(name.Select((letter, index) => char.IsUpper(letter) && index > 0 ? $"_{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));
 }

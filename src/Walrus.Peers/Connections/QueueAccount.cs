@@ -1,18 +1,17 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// How much waits somewhere, against two bounds. One item alone is always admitted, whatever its size, so that nothing waits for ever.
-/// Pure; its owner guards it.
+/// Tracks a queue's item count and bytes against limits. An empty queue admits an item of any size, so that large items cannot starve. Not
+/// thread-safe.
 /// </summary>
 internal sealed class QueueAccount(int itemsMax, long bytesMax)
 {
-    /// <summary>Items that wait. May be read without the guard.</summary>
+    /// <summary>The item count. May be read without the owner's lock.</summary>
     public int Items { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>Their bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Takes room for one item; false when there is none.</summary>
+    /// <summary>Reserves capacity for one item. Returns false if the queue is full.</summary>
     public bool TryTake(int bytes)
     {
         if (Items > 0 && (Items >= itemsMax || Bytes + bytes > bytesMax))
@@ -24,14 +23,13 @@ internal sealed class QueueAccount(int itemsMax, long bytesMax)
         return true;
     }
 
-    /// <summary>Takes room whether or not there is any: for small frames whose number is bounded elsewhere.</summary>
+    /// <summary>Reserves capacity beyond the limits, for frames whose number is limited elsewhere.</summary>
     public void Force(int bytes)
     {
         Items++;
         Bytes += bytes;
     }
 
-    /// <summary>Gives room back.</summary>
     public void Release(int items, long bytes)
     {
         Items -= items;

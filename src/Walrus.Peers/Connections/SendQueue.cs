@@ -1,8 +1,8 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// Frames on their way to one connection, bounded in bytes and number. Many put in, in the order of their calls; one takes out, as many at once as there are.
-/// A frame is encoded when it is put in, so its payload belongs to the sender again. In steady state nothing is allocated.
+/// A connection's bounded FIFO of outgoing frames, with many producers and one consumer. Frames are encoded on enqueue, so senders can
+/// reuse their payloads. Does not allocate in steady state.
 /// </summary>
 internal sealed class SendQueue(int framesMax, long bytesMax)
 {
@@ -11,14 +11,13 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     private readonly Queue<SendChunk> _chunks = new();
     private readonly Stack<SendChunk> _spare = new();
     private readonly Queue<(FrameHeader Header, PeerPayload Payload, TaskCompletionSource<SendOutcome> Done)> _waiters = new();
-    private SendChunk? _tail; // The last of the chunks, until it is taken.
+    private SendChunk? _tail; // The chunk that new frames are appended to.
     private bool _isFinishing;
     private bool _isClosed;
 
-    /// <summary>Raised when there is something to take, or nothing will ever be again.</summary>
     public WakeSignal Ready { get; } = new();
 
-    /// <summary>Nothing waits and nothing more will come: the taker may stop.</summary>
+    /// <summary>True when the queue is closed or drained, and the writer can stop.</summary>
     public bool IsOver
     {
         get
@@ -34,7 +33,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     public int Frames => _account.Items;
 
     /// <summary>
-    /// Queues a frame if there is room now. <paramref name="isForced"/>: also without room, for frames whose number is bounded by other means.
+    /// Queues a frame if there is capacity. <paramref name="isForced"/> bypasses the limit, for frames whose number is limited elsewhere.
     /// </summary>
     public SendOutcome TryAdd(in FrameHeader header, in PeerPayload payload, bool isForced = false)
     {
@@ -63,8 +62,9 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     }
 
     /// <summary>
-    /// Queues a frame, after waiting for room behind those that wait already. The payload must not change until the task has completed.
-    /// <see cref="SendOutcome.QueueFull"/> only when <see cref="Limits.PeerSendWaitersMax"/> wait. Cancelling takes the frame back.
+    /// Queues a frame, waiting for capacity in FIFO order. The payload must not change until the task completes. Returns
+    /// <see cref="SendOutcome.QueueFull"/> only if <see cref="Limits.PeerSendWaitersMax"/> senders are waiting. A cancelled frame is not
+    /// sent.
     /// </summary>
     public ValueTask<SendOutcome> AddAsync(in FrameHeader header, in PeerPayload payload, CancellationToken cancellationToken)
     {
@@ -77,7 +77,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         return outcome == SendOutcome.QueueFull ? WaitAsync(header, payload, cancellationToken) : new ValueTask<SendOutcome>(outcome);
     }
 
-    /// <summary>Takes the oldest frames off; their room is held until <see cref="Release"/>.</summary>
+    /// <summary>Dequeues the oldest chunk. It counts against the limit until <see cref="Release"/>.</summary>
     public SendChunk? Take()
     {
         lock (_gate)
@@ -87,7 +87,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         }
     }
 
-    /// <summary>A taken chunk was handed to the network: its room goes to waiting senders. The taker then looks for more.</summary>
+    /// <summary>Frees a written chunk's capacity and admits waiting senders.</summary>
     public void Release(SendChunk chunk)
     {
         lock (_gate)
@@ -98,7 +98,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         }
     }
 
-    /// <summary>Nothing more is put in; what waits is still taken out.</summary>
+    /// <summary>Rejects new frames. Queued frames are still sent.</summary>
     public void Finish()
     {
         lock (_gate)
@@ -109,7 +109,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         Ready.Raise();
     }
 
-    /// <summary>Gives up what waits, and says how many frames that were. The taker's chunk counts too: how much of it arrived is unknown.</summary>
+    /// <summary>Discards the queued frames and returns their count, including a chunk that may be partly written.</summary>
     public int Close()
     {
         lock (_gate)
@@ -150,7 +150,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
             }
 
             _waiters.Enqueue((header, payload, done));
-            AdmitWaiters(); // Room may have come between the two looks.
+            AdmitWaiters(); // Capacity may have been freed since TryAdd.
         }
 
         await using CancellationTokenRegistration cancelled = cancellationToken.UnsafeRegister(_ => Abandon(done, cancellationToken), null);
@@ -166,7 +166,9 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         }
     }
 
-    /// <summary>Queues waiting frames as far as there is room, in order. Senders and the taker go on elsewhere, so holding the lock does no harm.</summary>
+    /// <summary>
+    /// Queues waiting frames in order while there is capacity. Continuations run asynchronously, so this is safe under the lock.
+    /// </summary>
     private void AdmitWaiters()
     {
         while (_waiters.TryPeek(out var waiter))
@@ -214,13 +216,13 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     }
 }
 
-/// <summary>What became of a message that was to be sent.</summary>
+/// <summary>The result of queueing a one-way message.</summary>
 public enum SendOutcome
 {
-    /// <summary>It waits for the network. It may still be lost with its connection; <see cref="IPeerObserver.Disconnected"/> tells.</summary>
+    /// <summary>Queued. The message can still be lost if the connection closes; see <see cref="IPeerObserver.Disconnected"/>.</summary>
     Queued = 0,
 
-    /// <summary>Too much waits already. Nothing was sent.</summary>
+    /// <summary>The send queue is full. Nothing was sent.</summary>
     QueueFull,
 
     /// <summary>There is no connection now. Nothing was sent.</summary>

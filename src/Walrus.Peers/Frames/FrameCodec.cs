@@ -3,11 +3,12 @@ using System.Buffers;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Frames as bytes (docs/formats/peer-frames.md):
+/// Encodes and decodes frames (docs/formats/peer-frames.md):
 /// <code>
-/// u24 magic "WLP" | u8 version | u8 kind | u8 flags 0 | u16 channel | u16 code | u16 reserved 0 | u32 payload bytes | u64 correlation | u32 CRC-32C | payload
+/// u24 magic "WLP" | u8 version | u8 kind | u8 flags 0 | u16 channel | u16 code | u16 reserved 0
+/// | u32 payload bytes | u64 correlation | u32 CRC-32C | payload
 /// </code>
-/// Little-endian; the checksum covers everything but itself. No call throws for any bytes, and none allocates.
+/// Little-endian. The checksum covers all other fields. Decoding never throws or allocates.
 /// </summary>
 internal static class FrameCodec
 {
@@ -22,7 +23,7 @@ internal static class FrameCodec
 
     private static ReadOnlySpan<byte> Magic => "WLP"u8;
 
-    /// <summary>Writes one frame to the front of <paramref name="destination"/>, which has room for header and payload.</summary>
+    /// <summary>Encodes a frame. <paramref name="destination"/> must be large enough for header and payload.</summary>
     public static void Write(Span<byte> destination, in FrameHeader header, in PeerPayload payload)
     {
         SpanWriter head = new(destination);
@@ -42,8 +43,8 @@ internal static class FrameCodec
     }
 
     /// <summary>
-    /// Takes the next frame off the front of <paramref name="buffer"/>, which is moved past it. What stays must be given again with more behind it.
-    /// The length is judged as soon as the header is there, before anything waits for the payload.
+    /// Decodes the next frame and advances <paramref name="buffer"/>. An oversized length is rejected as soon as the header is complete,
+    /// before the payload is buffered.
     /// </summary>
     public static FrameStatus TryRead(ref ReadOnlySequence<byte> buffer, int payloadBytesMax, out Frame frame)
     {

@@ -3,36 +3,33 @@ using System.Globalization;
 namespace Walrus.Peers;
 
 /// <summary>
-/// A conversation between the same service of two nodes. Its messages and requests reach the handlers in the order in which they were
-/// queued; between channels there is no order, and none waits for another unless its lane is full.
+/// An ordered stream of one service's messages and requests between two nodes. Channels are not ordered relative to each other, and block
+/// each other only when their lane is full. Channel numbers are listed in docs/formats/peer-frames.md.
 /// </summary>
-/// <param name="Number">The same on all nodes; a service's own. Recorded in docs/formats/peer-frames.md.</param>
-/// <param name="Lane">The connection that carries it.</param>
 public readonly record struct PeerChannel(ushort Number, PeerLane Lane)
 {
-    /// <summary>For logs.</summary>
+    /// <summary>Formats the number and lane for logs.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Number} ({Lane})");
 }
 
 /// <summary>
-/// Which of the connections to a peer carries a channel. Each lane is a connection of its own, with its own queue: what waits on one never
-/// delays another, up to the network itself.
+/// A traffic class. Each lane has its own TCP connection and queue per peer, which prevents head-of-line blocking between lanes.
 /// </summary>
 public enum PeerLane
 {
     /// <summary>Small and urgent: Raft, leases, seals.</summary>
     Urgent = 0,
 
-    /// <summary>What clients wait for: replication, forwarded commands.</summary>
+    /// <summary>Traffic that clients wait for: replication and forwarded requests.</summary>
     Normal = 1,
 
     /// <summary>Background traffic: catch-up, snapshots, repair.</summary>
     Bulk = 2,
 }
 
-/// <summary>What a message of a channel is about; the service's own numbering. A receiver without a handler for it says so.</summary>
+/// <summary>A message type, numbered per channel. Requests of an unregistered type are rejected.</summary>
 public readonly record struct MessageKind(ushort Value)
 {
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Formats the kind as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

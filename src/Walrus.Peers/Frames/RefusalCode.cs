@@ -2,31 +2,32 @@ using System.Globalization;
 
 namespace Walrus.Peers;
 
-/// <summary>Why a request was refused. Codes below <see cref="ServicesFrom"/> are of the link, the others are the service's own.</summary>
-/// <param name="Value">The number on the wire.</param>
+/// <summary>
+/// The error code of a rejected peer request. Codes below <see cref="ServicesFrom"/> belong to the transport, and the others to services.
+/// </summary>
 public readonly record struct RefusalCode(ushort Value)
 {
     /// <summary>The first code that services may use.</summary>
     public const ushort ServicesFrom = 256;
 
-    /// <summary>No handler is registered for that channel and kind: another version, or a service that this node has not.</summary>
+    /// <summary>No handler is registered for the channel and kind, for example on an older build.</summary>
     public static RefusalCode UnknownKind => new(1);
 
-    /// <summary>Too many requests are open; nothing was done.</summary>
+    /// <summary>Too many requests are in flight. The request was not executed.</summary>
     public static RefusalCode Busy => new(2);
 
-    /// <summary>The handler threw; what it did before is unknown.</summary>
+    /// <summary>The handler threw. The request may have taken effect.</summary>
     public static RefusalCode HandlerFailed => new(3);
 
     /// <summary>The node is stopping; nothing was done.</summary>
     public static RefusalCode Stopping => new(4);
 
-    /// <summary>The handler saw that the caller no longer waits and stopped; what it did before is unknown.</summary>
+    /// <summary>The caller cancelled the request. It may have taken effect.</summary>
     public static RefusalCode Cancelled => new(5);
 
-    /// <summary>The handler's answer was longer than a frame may be; the request was carried out.</summary>
+    /// <summary>The request was executed, but its response exceeds the frame size limit.</summary>
     public static RefusalCode AnswerTooLong => new(6);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Formats the code as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -4,10 +4,10 @@ using System.Text.Unicode;
 
 namespace Walrus.Peers;
 
-/// <summary>The words of refusals, aborts and rejections as bytes: UTF-8, cut at a bound, and read whatever they hold.</summary>
+/// <summary>Encodes error messages as length-limited UTF-8.</summary>
 internal static class RefusalText
 {
-    /// <summary>The bytes, whole characters only.</summary>
+    /// <summary>Encodes the text, truncating at a character boundary.</summary>
     public static byte[] Write(string text)
     {
         Span<byte> bytes = stackalloc byte[Limits.PeerRefusalTextBytesMax];
@@ -15,7 +15,7 @@ internal static class RefusalText
         return bytes[..length].ToArray();
     }
 
-    /// <summary>The text for logs: control characters are replaced, so that a stranger cannot write lines of its own.</summary>
+    /// <summary>Decodes the text, replacing control characters to prevent log injection.</summary>
     public static string Read(in ReadOnlySequence<byte> payload)
     {
         ReadOnlySequence<byte> front = payload.Slice(0, Math.Min(payload.Length, Limits.PeerRefusalTextBytesMax));

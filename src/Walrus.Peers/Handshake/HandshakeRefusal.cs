@@ -1,24 +1,27 @@
 namespace Walrus.Peers;
 
-/// <summary>Why two nodes do not talk. Numbers up to 99 are on the wire (docs/formats/peer-frames.md); a newer node may send others.</summary>
+/// <summary>
+/// The reason for a failed handshake. Values up to 99 are sent on the wire (docs/formats/peer-frames.md); a newer node may send unknown
+/// values.
+/// </summary>
 public enum HandshakeRefusal
 {
-    /// <summary>They do.</summary>
+    /// <summary>The handshake succeeded.</summary>
     None = 0,
 
     /// <summary>No common protocol version.</summary>
     Version = 1,
 
-    /// <summary>They belong to different clusters.</summary>
+    /// <summary>The nodes belong to different clusters.</summary>
     WrongCluster = 2,
 
-    /// <summary>The address leads to another node than the one that was meant.</summary>
+    /// <summary>The address belongs to a different node than expected.</summary>
     WrongNode = 3,
 
-    /// <summary>The other one has this node's own id: two nodes were given one id, or a node was given its own address.</summary>
+    /// <summary>The peer has this node's ID: the ID is duplicated, or the node connected to itself.</summary>
     SameNode = 4,
 
-    /// <summary>Two living processes say that they are the same incarnation of a node.</summary>
+    /// <summary>Two running processes claim the same node ID and incarnation.</summary>
     NodeTwice = 5,
 
     /// <summary>A newer incarnation of that node has been seen.</summary>
@@ -30,7 +33,7 @@ public enum HandshakeRefusal
     /// <summary>Too many connections or nodes.</summary>
     TooMany = 8,
 
-    /// <summary>Its introduction makes no sense.</summary>
+    /// <summary>The hello or welcome frame is malformed.</summary>
     Malformed = 9,
 
     /// <summary>The TLS certificate does not name the node.</summary>
@@ -39,22 +42,22 @@ public enum HandshakeRefusal
     /// <summary>The node is stopping.</summary>
     Stopping = 11,
 
-    /// <summary>A node without an id came to one that takes no guests.</summary>
+    /// <summary>The server does not accept joining nodes without an ID.</summary>
     NoGuests = 12,
 
-    /// <summary>Its build does not know the level that the cluster has been raised to.</summary>
+    /// <summary>The peer's build does not support the cluster's format level.</summary>
     Level = 13,
 
     /// <summary>The peer did not prove that it has the cluster secret.</summary>
     Unauthenticated = 14,
 
-    /// <summary>The handshake took too long. Not sent.</summary>
+    /// <summary>The handshake timed out. Local only.</summary>
     TimedOut = 100,
 
-    /// <summary>The other side closed the connection, or it could not be made. Not sent.</summary>
+    /// <summary>The connection failed or was closed by the peer. Local only.</summary>
     Unreachable = 101,
 
-    /// <summary>What answers there speaks something else. Not sent.</summary>
+    /// <summary>The remote endpoint does not use the peer protocol. Local only.</summary>
     NoPeer = 102,
 
     /// <summary>TLS failed: one side has it and the other has not, or a certificate is not trusted. Not sent.</summary>

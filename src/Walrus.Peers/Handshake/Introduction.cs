@@ -1,10 +1,10 @@
 namespace Walrus.Peers;
 
-/// <summary>What both sides say first. In a welcome both versions are the chosen one.</summary>
-/// <param name="Versions">What the sender speaks.</param>
-/// <param name="Lane">What the connection is for; the dialler says, the other side repeats.</param>
-/// <param name="Identity">The sender; of a guest, a node that has no id yet, node and cluster are none.</param>
-/// <param name="Expected">The node that the sender means to reach; none when it does not know.</param>
+/// <summary>The payload of a hello or welcome frame.</summary>
+/// <param name="Versions">The supported protocol versions. In a welcome, only the negotiated version.</param>
+/// <param name="Lane">Chosen by the client and echoed by the server.</param>
+/// <param name="Identity">The sender. A joining node has no node or cluster ID.</param>
+/// <param name="Expected">The node that the sender expects to reach, or none.</param>
 internal sealed record Introduction(VersionRange Versions, PeerLane Lane, PeerIdentity Identity, NodeId Expected)
 {
     /// <summary>A node without an id, which wants to become a member.</summary>
@@ -14,21 +14,17 @@ internal sealed record Introduction(VersionRange Versions, PeerLane Lane, PeerId
     public Guid? Nonce { get; init; }
 }
 
-/// <summary>The protocol versions that a node speaks, both ends included. Two nodes talk in the highest that both speak.</summary>
-/// <param name="Min">The oldest.</param>
-/// <param name="Max">The newest.</param>
+/// <summary>An inclusive range of supported protocol versions.</summary>
 internal readonly record struct VersionRange(ushort Min, ushort Max)
 {
-    /// <summary>What this code speaks.</summary>
     public static VersionRange Ours => new(1, 1);
 
-    /// <summary>The version to talk in; null when there is none.</summary>
+    /// <summary>Returns the highest common version, or null.</summary>
     public ushort? Common(VersionRange other)
     {
         ushort highest = Math.Min(Max, other.Max);
         return highest >= Math.Max(Min, other.Min) ? highest : null;
     }
 
-    /// <summary><c>1</c> or <c>1-3</c>.</summary>
     public override string ToString() => Min == Max ? $"{Min}" : $"{Min}-{Max}";
 }

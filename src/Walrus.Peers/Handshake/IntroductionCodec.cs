@@ -4,19 +4,17 @@ using System.Text;
 namespace Walrus.Peers;
 
 /// <summary>
-/// An introduction as the payload of a hello or welcome frame; little-endian:
+/// Encodes the payload of a hello or welcome frame, little-endian:
 /// <code>
-/// u16 version min | u16 version max | u8 lane | u8 0 | 16 cluster id | i64 node | i64 incarnation | i64 expected node | u16 port | u8 n | n host (ASCII) | u16 level
-/// | 16 nonce (optional)
+/// u16 version min | u16 version max | u8 lane | u8 0 | 16 cluster id | i64 node | i64 incarnation
+/// | i64 expected node | u16 port | u8 n | n host (ASCII) | u16 level | 16 nonce (optional)
 /// </code>
-/// What follows is ignored: later versions add there, and are still understood well enough to be refused by name. Commit 5ac2a0a ends before the level, which
-/// then is the first.
+/// Trailing bytes are ignored for forward compatibility. Builds of format level 0 omit the level field.
 /// </summary>
 internal static class IntroductionCodec
 {
     private const int HostAt = 49;
 
-    /// <summary>The payload of <paramref name="introduction"/>.</summary>
     public static byte[] Write(Introduction introduction)
     {
         PeerIdentity identity = introduction.Identity;
@@ -43,7 +41,7 @@ internal static class IntroductionCodec
         return bytes;
     }
 
-    /// <summary>Reads a payload; false when it makes no sense. Never throws.</summary>
+    /// <summary>Decodes a payload. Returns false if it is invalid, and never throws.</summary>
     public static bool TryRead(in ReadOnlySequence<byte> payload, out Introduction? introduction)
     {
         introduction = null;

@@ -1,8 +1,8 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// Judges introductions, and remembers what it needs for that: the newest incarnation of each node and which nodes were removed.
-/// Knows no clock and no connection. The public members are thread-safe; the internal ones are the steps of an admission, under its lock.
+/// Validates peer identities during the handshake. Tracks each node's latest incarnation and the removed nodes. Public members are
+/// thread-safe; internal members require the lock.
 /// </summary>
 internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool takesGuests)
 {
@@ -11,10 +11,9 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     private readonly List<NodeId> _removed = []; // The oldest first.
     private FormatLevel _required;
 
-    /// <summary>Nodes whose incarnation is remembered.</summary>
     internal int Known => _newest.Count;
 
-    /// <summary>Judges a hello, and remembers its sender when it is accepted.</summary>
+    /// <summary>Validates a hello and records the sender if accepted.</summary>
     public Verdict Admit(Introduction hello, Func<NodeId, bool> isConnected)
     {
         lock (_gate)
@@ -34,7 +33,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
-    /// <summary>Judges a welcome, as <see cref="Admit"/> does.</summary>
+    /// <summary>Validates a welcome and records the sender if accepted.</summary>
     public Verdict AdmitWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
     {
         lock (_gate)
@@ -43,7 +42,9 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
-    /// <summary>Judges a caller of this node. <paramref name="isConnected"/>: whether the node's newest known incarnation is connected now.</summary>
+    /// <summary>
+    /// Validates an inbound peer. <paramref name="isConnected"/> reports whether a node's latest incarnation is connected.
+    /// </summary>
     internal Verdict JudgeHello(Introduction hello, Func<NodeId, bool> isConnected)
     {
         if (versions.Common(hello.Versions) is not { } version)
@@ -64,7 +65,8 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
                 : Verdict.Refuse(HandshakeRefusal.NoGuests, $"node {own.Node} does not accept nodes without an id");
         }
 
-        bool isFellow = hello.Identity.Cluster == own.Cluster && hello.Identity.Node != own.Node; // Of others there is something worse to say.
+        // Otherwise a more specific error follows.
+        bool isFellow = hello.Identity.Cluster == own.Cluster && hello.Identity.Node != own.Node;
         if (isFellow && !hello.Expected.IsNone && hello.Expected != own.Node)
         {
             return Verdict.Refuse(
@@ -74,7 +76,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         return JudgeIdentity(hello.Identity, version, isConnected);
     }
 
-    /// <summary>Judges the answer to this node's hello.</summary>
+    /// <summary>Validates the server's response to this node's hello.</summary>
     internal Verdict JudgeWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
     {
         if (welcome.Versions.Min != welcome.Versions.Max || versions.Common(welcome.Versions) is not { } version)
@@ -90,7 +92,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 
         if (own.Node.IsNone)
         {
-            return Verdict.Accept(version); // A guest accepts any node; it has nothing to compare with.
+            return Verdict.Accept(version); // A joining node has no identity to compare with.
         }
 
         if (welcome.Identity.Cluster == own.Cluster && welcome.Identity.Node != expected)
@@ -103,7 +105,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         return JudgeIdentity(welcome.Identity, version, isConnected);
     }
 
-    /// <summary>From here on nodes whose build is below <paramref name="level"/> are refused. Returns those that were accepted before.</summary>
+    /// <summary>Sets the minimum format level for peers. Returns the known nodes below it.</summary>
     public NodeId[] Require(FormatLevel level)
     {
         lock (_gate)
@@ -113,7 +115,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
-    /// <summary>Remembers an accepted identity. True when it is newer than what was known: what belongs to older incarnations is to be closed.</summary>
+    /// <summary>Records an identity. Returns true if it supersedes an older incarnation, whose connections must be closed.</summary>
     internal bool Accept(PeerIdentity identity)
     {
         bool isNewer = _newest.TryGetValue(identity.Node, out PeerIdentity? known) && identity.Incarnation > known.Incarnation;
@@ -121,10 +123,10 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         return isNewer;
     }
 
-    /// <summary>Whether an accepted identity is still the last word of its node: no newer one was accepted, and the node was not removed.</summary>
+    /// <summary>True unless the node has since been removed or has presented a newer identity.</summary>
     public bool IsNewest(PeerIdentity identity) => Newest(identity.Node) == identity;
 
-    /// <summary>What a node last said of itself; null when it was not accepted since it was removed, if it was.</summary>
+    /// <summary>Returns the node's last accepted identity, or null if it is unknown or removed.</summary>
     public PeerIdentity? Newest(NodeId node)
     {
         lock (_gate)
@@ -133,7 +135,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
-    /// <summary>The node is refused from here on.</summary>
+    /// <summary>Rejects the node's future handshakes.</summary>
     public void Remove(NodeId node)
     {
         lock (_gate)
@@ -147,7 +149,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
-    /// <summary>The node is a member (again).</summary>
+    /// <summary>Reverts <see cref="Remove"/>.</summary>
     public void Restore(NodeId node)
     {
         lock (_gate)
@@ -201,16 +203,15 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     }
 }
 
-/// <summary>What a handshake has come to at one side.</summary>
-/// <param name="Refusal">None when the connection may be used.</param>
-/// <param name="Text">Why not, for the other side and the log.</param>
-/// <param name="IsOurs">This side refused; else the other one, or the network.</param>
-/// <param name="Version">The version to talk in, when accepted.</param>
-/// <param name="Other">The other side's introduction; null after a refusal.</param>
-/// <param name="IsNewer">An older incarnation of the other side was known: its connections are to be closed.</param>
+/// <summary>One side's handshake result.</summary>
+/// <param name="Refusal">The failure reason, or None.</param>
+/// <param name="Text">The error message for the peer and the log.</param>
+/// <param name="IsOurs">True if this side rejected the handshake.</param>
+/// <param name="Version">The negotiated protocol version.</param>
+/// <param name="Other">The peer's hello or welcome. Null on failure.</param>
+/// <param name="IsNewer">True if connections of the peer's older incarnation must be closed.</param>
 internal readonly record struct Verdict(HandshakeRefusal Refusal, string Text, bool IsOurs = false, ushort Version = 0, Introduction? Other = null, bool IsNewer = false)
 {
-    /// <summary>The connection may be used.</summary>
     public bool IsAccepted => Refusal == HandshakeRefusal.None;
 
     /// <summary>True if both sides proved the cluster secret.</summary>

@@ -4,16 +4,15 @@ using System.Net;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Where a node's peer port is: a host name or an IP address, and a port. Names are looked up at each attempt to connect, so a node may move.
-/// Written <c>host:port</c>, IPv6 addresses in brackets.
+/// A node's peer address as <c>host:port</c>, with IPv6 addresses in brackets. Host names are resolved on every connection attempt.
 /// </summary>
 public readonly record struct PeerAddress
 {
     private readonly string? _host;
 
-    /// <summary>Wraps what the caller claims to be valid.</summary>
+    /// <summary>Creates an address.</summary>
     /// <exception cref="ArgumentException">
-    /// The host is empty, longer than <see cref="Limits.PeerHostCharsMax"/> or has other characters than printable ASCII; the port is not 1 to 65535.
+    /// The host is empty, too long or not printable ASCII, or the port is outside 1 to 65535.
     /// </exception>
     public PeerAddress(string host, int port)
     {
@@ -29,10 +28,10 @@ public readonly record struct PeerAddress
     /// <summary>The host name or IP address, without brackets.</summary>
     public string Host => _host ?? "";
 
-    /// <summary>1 to 65535.</summary>
+    /// <summary>The TCP port, 1 to 65535.</summary>
     public int Port { get; }
 
-    /// <summary>Reads <c>host:port</c>.</summary>
+    /// <summary>Parses <c>host:port</c>.</summary>
     public static bool TryParse(string? text, out PeerAddress address)
     {
         address = default;
@@ -49,13 +48,13 @@ public readonly record struct PeerAddress
         }
         else if (host.Contains(':', StringComparison.Ordinal))
         {
-            return false; // An IPv6 address whose last group would be taken for the port.
+            return false; // An IPv6 address without brackets is ambiguous.
         }
 
         return TryCreate(host, port, out address);
     }
 
-    /// <summary>An address of parts that came from outside.</summary>
+    /// <summary>Creates an address from untrusted input. Returns false if it is invalid.</summary>
     internal static bool TryCreate(string host, int port, out PeerAddress address)
     {
         bool isValid = IsValid(host, port);
@@ -63,10 +62,10 @@ public readonly record struct PeerAddress
         return isValid;
     }
 
-    /// <summary>What a connection factory takes: an IP end point, or a DNS one when the host is a name.</summary>
+    /// <summary>Converts to an IP endpoint, or to a DNS endpoint for a host name.</summary>
     public EndPoint ToEndPoint() => IPAddress.TryParse(Host, out IPAddress? ip) ? new IPEndPoint(ip, Port) : new DnsEndPoint(Host, Port);
 
-    /// <summary><c>host:port</c>.</summary>
+    /// <summary>Formats the address as <c>host:port</c>.</summary>
     public override string ToString() => Host.Contains(':', StringComparison.Ordinal)
         ? string.Create(CultureInfo.InvariantCulture, $"[{Host}]:{Port}")
         : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");

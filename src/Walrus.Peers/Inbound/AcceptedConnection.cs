@@ -1,19 +1,19 @@
 namespace Walrus.Peers;
 
-/// <summary>The side that was called: gives what comes to the registered handlers, within bounds, and sends their answers back.</summary>
+/// <summary>The server side of a peer connection. Dispatches inbound frames to handlers and sends their responses.</summary>
 internal sealed class AcceptedConnection(SecuredTransport transport, Introduction hello, PeerContext context)
     : FrameConnection(transport.Pipes, hello.Identity, hello.Lane, context)
 {
     private readonly HandlerCalls _handlers = new(hello.Identity, transport.Certificate, context);
-    private readonly Dictionary<ushort, ChannelInbox> _inboxes = []; // Only the reader uses it, and what comes after the reader.
+    private readonly Dictionary<ushort, ChannelInbox> _inboxes = []; // Used only by the read loop and its cleanup.
     private readonly List<Task> _loops = [];
     private readonly CallTable _calls = new();
     private ulong _highest;
 
-    /// <summary>Why the other side left after this one had welcomed it; null when it did not.</summary>
+    /// <summary>The client's reason for rejecting this node's welcome, or null.</summary>
     public string? Rejection { get; private set; }
 
-    /// <summary>Runs until the connection has ended and every handler that it started has.</summary>
+    /// <summary>Runs until the connection has closed and all its handlers have finished.</summary>
     public override async Task<LinkEndReason> RunAsync()
     {
         LinkEndReason reason = await base.RunAsync();
@@ -63,7 +63,7 @@ internal sealed class AcceptedConnection(SecuredTransport transport, Introductio
         FrameHeader header = frame.Header;
         if (header.Correlation <= _highest)
         {
-            return LinkEndReason.WrongState; // Numbers ascend; this one was there before.
+            return LinkEndReason.WrongState; // Correlation IDs must increase.
         }
 
         _highest = header.Correlation;
@@ -111,7 +111,7 @@ internal sealed class AcceptedConnection(SecuredTransport transport, Introductio
         {
             _inboxes[channel] = inbox = new ChannelInbox(HandleAsync, Drop);
 
-            // Closing from elsewhere must free a reader that waits for the inbox.
+            // Closing the connection must unblock a reader that waits on a full inbox.
             Closed.UnsafeRegister(static state => ((ChannelInbox)state!).Close(), inbox);
             _loops.Add(inbox.RunAsync());
         }
@@ -125,7 +125,7 @@ internal sealed class AcceptedConnection(SecuredTransport transport, Introductio
     {
         if (await _handlers.WaitForRoomAsync(item, Closed))
         {
-            _ = RunAsync(call, item.Registration); // Owned by the table of calls, which the end of the connection waits for; it does not throw.
+            _ = RunAsync(call, item.Registration); // Tracked by _calls and awaited on close. Never throws.
         }
         else
         {
@@ -143,12 +143,12 @@ internal sealed class AcceptedConnection(SecuredTransport transport, Introductio
             PeerPayload payload = reply.Refusal is null ? reply.Payload : RefusalText.Write(reply.Text);
             if (await Queue.AddAsync(header, payload, Closed) == SendOutcome.QueueFull)
             {
-                Queue.TryAdd(header, payload, isForced: true); // As many wait as may: this one is the last that the bound on requests allows.
+                Queue.TryAdd(header, payload, isForced: true); // A response must not be dropped. The request limit caps the excess.
             }
         }
         catch (OperationCanceledException)
         {
-            // The connection has gone; the other side knows that the outcome is unknown.
+            // The connection closed. The client reports an unknown outcome.
         }
         finally
         {

@@ -1,16 +1,17 @@
 namespace Walrus.Peers;
 
-/// <summary>The requests of one connection that are not answered: their bounds, their cancellation, and the wait for the last of them.</summary>
+/// <summary>Tracks one connection's in-flight inbound requests, for limits, cancellation and draining.</summary>
 internal sealed class CallTable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, RunningCall> _calls = [];
     private readonly Occupancy _places = new(Limits.PeerRequestsInFlightMax, Limits.PeerRequestBytesHandledMax);
 
-    /// <summary>Takes room for one more call; otherwise says why not. Room that was taken is given back by <see cref="Remove"/>.</summary>
+    /// <summary>
+    /// Reserves capacity for a request and returns null, or returns the error code. <see cref="Remove"/> releases the capacity.
+    /// </summary>
     public RefusalCode? Refuses(int bytes) => _places.TryEnter(bytes) ? null : _places.IsClosed ? RefusalCode.Stopping : RefusalCode.Busy;
 
-    /// <summary>The call runs from here on.</summary>
     public void Add(RunningCall call)
     {
         lock (_gate)
@@ -19,7 +20,7 @@ internal sealed class CallTable
         }
     }
 
-    /// <summary>The call has ended; gives everything back that it held.</summary>
+    /// <summary>Releases a finished request's buffer and capacity.</summary>
     public void Remove(RunningCall call)
     {
         lock (_gate)
@@ -31,7 +32,7 @@ internal sealed class CallTable
         _places.Leave(call.Payload.Length);
     }
 
-    /// <summary>The caller has stopped waiting for that call; one that has ended is left alone.</summary>
+    /// <summary>Cancels a request, unless it has already finished.</summary>
     public void Cancel(ulong correlation)
     {
         lock (_gate)
@@ -40,11 +41,11 @@ internal sealed class CallTable
         }
     }
 
-    /// <summary>No new calls. Completes when no call runs, and none has room that is about to.</summary>
+    /// <summary>Rejects new requests and waits for all admitted requests.</summary>
     public Task CloseAsync() => _places.CloseAsync();
 }
 
-/// <summary>A request that was taken and is not answered. It owns its payload.</summary>
+/// <summary>An in-flight inbound request. Owns its payload buffer.</summary>
 internal sealed class RunningCall(FrameHeader header, PooledPayload payload, CancellationToken connectionClosed) : IDisposable
 {
     private readonly CancellationTokenSource _cancelled = CancellationTokenSource.CreateLinkedTokenSource(connectionClosed);
@@ -53,13 +54,12 @@ internal sealed class RunningCall(FrameHeader header, PooledPayload payload, Can
 
     public PooledPayload Payload => payload;
 
-    /// <summary>Cancelled when the caller stops waiting for the answer.</summary>
+    /// <summary>Cancelled when the client cancels or the connection closes.</summary>
     public CancellationToken Cancelled => _cancelled.Token;
 
-    /// <summary>The caller has stopped waiting. The handler's own callbacks run elsewhere.</summary>
+    /// <summary>Cancels the handler. Its callbacks run asynchronously.</summary>
     public void Cancel() => _ = _cancelled.CancelAsync();
 
-    /// <summary>It has ended: gives everything back.</summary>
     public void Dispose()
     {
         payload.Return();

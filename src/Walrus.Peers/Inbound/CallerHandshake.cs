@@ -4,13 +4,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>The handshake of the side that was called: TLS, the hello, and a welcome or the reason why not, which is sent, logged and counted.</summary>
+/// <summary>The server side of the handshake: TLS, hello, authentication, and then a welcome or a rejection.</summary>
 internal sealed partial class CallerHandshake(ConnectionContext connection, PeerContext context) : IAsyncDisposable
 {
-    /// <summary>What to talk over, from an accepted handshake until this is disposed.</summary>
+    /// <summary>The established transport. Valid from a successful handshake until disposal.</summary>
     public SecuredTransport Transport { get; private set; }
 
-    /// <summary>Tells a caller why there is no place for it.</summary>
+    /// <summary>Rejects a client because of the connection limit or shutdown.</summary>
     public async Task<Verdict> TurnAwayAsync(bool isStopping)
     {
         using CancellationTokenSource timeout = new(context.Options.HandshakeTimeout, context.Time);
@@ -21,13 +21,13 @@ internal sealed partial class CallerHandshake(ConnectionContext connection, Peer
         return await RejectAsync(verdict, timeout.Token);
     }
 
-    /// <summary>Shakes hands within the time for it, once <paramref name="open"/>.</summary>
-    /// <exception cref="OperationCanceledException">The node stops.</exception>
+    /// <summary>Waits for <paramref name="open"/> and performs the handshake, both within the handshake timeout.</summary>
+    /// <exception cref="OperationCanceledException">The node is stopping.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
     public async Task<Verdict> ShakeHandsAsync(Task open, CancellationToken stopping)
     {
         using CancellationTokenSource timeout = new(context.Options.HandshakeTimeout, context.Time);
-        // Not the connection's own token: it fires already when the caller says that it sends no more, and what it sent before that is to be read and answered.
+        // ConnectionClosed is not used: it fires on a half-close, when the data already sent still needs a response.
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
@@ -89,7 +89,7 @@ internal sealed partial class CallerHandshake(ConnectionContext connection, Peer
             : response.Failure ?? Verdict.Unauthenticated(node);
     }
 
-    /// <summary>Refuses. A caller that is silent or speaks another protocol would not understand the reason, so its connection is only closed.</summary>
+    /// <summary>Logs, counts and sends the rejection. A client that timed out or uses another protocol is only disconnected.</summary>
     private async ValueTask<Verdict> RejectAsync(Verdict verdict, CancellationToken cancellationToken)
     {
         context.Meter.Refused(verdict.Refusal, isOurs: true);

@@ -1,8 +1,8 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// What a connection has brought for one channel and its handlers have not taken, and the loop that gives it to them, one at a time. The connection's reader
-/// waits while it is full. So a channel that is slow keeps its own order and does not hold up the others, until it is full.
+/// A bounded queue that delivers one channel's inbound frames to its handlers in order. A slow channel blocks the connection's other
+/// channels only when its queue is full.
 /// </summary>
 internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<InboxItem> drop)
 {
@@ -13,7 +13,7 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
     private readonly WakeSignal _taken = new();
     private volatile bool _isClosed;
 
-    /// <summary>Adds an item, after waiting for room. The reader's own method. After <see cref="Close"/> items are dropped.</summary>
+    /// <summary>Adds an item, waiting for capacity, or drops it after <see cref="Close"/>. Called only by the read loop.</summary>
     public async ValueTask AddAsync(InboxItem item)
     {
         while (!TryAdd(item))
@@ -30,7 +30,7 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
         _added.Raise();
     }
 
-    /// <summary>Completes when everything was handled, or the inbox was closed. The reader's own method, too.</summary>
+    /// <summary>Waits until the queue is empty or closed. Called only by the read loop.</summary>
     public async ValueTask EmptyAsync()
     {
         while (_account.Items > 0 && !_isClosed)
@@ -60,7 +60,7 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
         }
     }
 
-    /// <summary>Drops what waits; the item that is being handled is waited for by <see cref="RunAsync"/>. From any thread.</summary>
+    /// <summary>Drops the queued items. <see cref="RunAsync"/> still finishes the current item. Thread-safe.</summary>
     public void Close()
     {
         InboxItem[] dropped;
@@ -99,9 +99,9 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
     }
 }
 
-/// <summary>What waits for a channel's turn: a one-way message with its payload, or a call that has its own.</summary>
+/// <summary>A queued one-way message, or a request if <paramref name="Call"/> is set.</summary>
 internal readonly record struct InboxItem(FrameHeader Header, Registration Registration, PooledPayload Payload, RunningCall? Call)
 {
-    /// <summary>What it counts for in the inbox; calls are counted elsewhere.</summary>
+    /// <summary>The size charged to the inbox. Zero for requests, which <see cref="CallTable"/> accounts for.</summary>
     public int Bytes => Payload.Length;
 }

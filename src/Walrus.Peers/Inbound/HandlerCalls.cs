@@ -3,10 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>Calls handlers, whose exceptions are counted, logged and turned into answers: no call of this class throws.</summary>
+/// <summary>Invokes handlers and never throws. Their exceptions are counted, logged and converted to error responses.</summary>
 internal sealed partial class HandlerCalls(PeerIdentity peer, X509Certificate2? certificate, PeerContext context)
 {
-    /// <summary>Gives a message to its handler.</summary>
     public async ValueTask TakeAsync(InboxItem item, CancellationToken closed)
     {
         try
@@ -15,7 +14,7 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, X509Certificate2? 
         }
         catch (OperationCanceledException) when (closed.IsCancellationRequested)
         {
-            // The connection has gone, and the handler stopped for that.
+            // The handler was cancelled because the connection closed.
         }
         catch (Exception defect)
         {
@@ -27,7 +26,7 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, X509Certificate2? 
         }
     }
 
-    /// <summary>Waits until a request's handler has room for it. False when the connection has ended meanwhile.</summary>
+    /// <summary>Applies the handler's backpressure. Returns false if the connection closes first.</summary>
     public async ValueTask<bool> WaitForRoomAsync(InboxItem item, CancellationToken closed)
     {
         try
@@ -46,7 +45,6 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, X509Certificate2? 
         return true;
     }
 
-    /// <summary>Lets a call's handler answer.</summary>
     public async ValueTask<PeerReply> AnswerAsync(RunningCall call, Registration registration)
     {
         try
@@ -74,7 +72,7 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, X509Certificate2? 
         }
     }
 
-    /// <summary>Tells a request's handler that it does not get it.</summary>
+    /// <summary>Notifies the handler that a request was rejected before dispatch.</summary>
     public void TurnAway(Frame frame, Registration registration)
     {
         PooledPayload payload = context.Payloads.Copy(frame.Payload);

@@ -3,21 +3,22 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>Accepts callers: the handshake, then the connection until its end. A fault in one connection does not affect another.</summary>
-/// <param name="context">What the connections share.</param>
-/// <param name="onCaller">A node was let in; true when an older incarnation of it was known.</param>
+/// <summary>
+/// Accepts and serves inbound peer connections, isolating their failures. <paramref name="onCaller"/> receives each accepted peer, and
+/// whether it supersedes an older incarnation.
+/// </summary>
 internal sealed partial class PeerReception(PeerContext context, Action<PeerIdentity, bool> onCaller) : IDisposable
 {
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>One for each connection, those before their handshake included.</summary>
+    /// <summary>Limits inbound connections, including those still in the handshake.</summary>
     public Occupancy Places { get; } = new(Limits.PeerConnectionsMax);
 
-    /// <summary>Callers are served from here on; earlier ones waited.</summary>
+    /// <summary>Starts serving. Connections accepted earlier wait for this call.</summary>
     public void Open() => _open.TrySetResult();
 
-    /// <summary>Handshakes under way end, later callers are refused, and what is in flight is answered.</summary>
+    /// <summary>Cancels handshakes, rejects new connections and completes in-flight requests.</summary>
     public Task DrainAsync()
     {
         _ = _closing.CancelAsync();
@@ -25,7 +26,7 @@ internal sealed partial class PeerReception(PeerContext context, Action<PeerIden
         return Task.WhenAll(context.Live.All.OfType<AcceptedConnection>().Select(connection => connection.DrainAsync()));
     }
 
-    /// <summary>After the last connection.</summary>
+    /// <summary>Call only after all connections have closed.</summary>
     public void Dispose() => _closing.Dispose();
 
     /// <summary>Serves one connection. Never throws.</summary>
@@ -71,7 +72,7 @@ internal sealed partial class PeerReception(PeerContext context, Action<PeerIden
         }
 
         using AcceptedConnection connection = new(transport, hello, context) { IsAuthenticated = verdict.IsAuthenticated };
-        context.Register(connection); // Before the checks: a stop or a removal that they miss finds it here.
+        context.Register(connection); // Register before the checks, so that a concurrent stop or removal sees this connection.
         context.Meter.Opened(isDialled: false, hello.Lane);
         LinkEndReason reason = LinkEndReason.Defect;
         try
@@ -95,7 +96,7 @@ internal sealed partial class PeerReception(PeerContext context, Action<PeerIden
         }
     }
 
-    /// <summary>A node has one connection for each lane: the newest.</summary>
+    /// <summary>Closes older inbound connections of the same peer and lane.</summary>
     private void Supersede(AcceptedConnection connection)
     {
         foreach (FrameConnection older in context.Live.All.TakeWhile(other => other != connection))
@@ -108,7 +109,7 @@ internal sealed partial class PeerReception(PeerContext context, Action<PeerIden
 
         if (!context.Roster.IsNewest(connection.Peer))
         {
-            connection.Close(LinkEndReason.Replaced); // Removed, or overtaken by its next incarnation, since the handshake.
+            connection.Close(LinkEndReason.Replaced); // The peer was removed or restarted since the handshake.
         }
     }
 

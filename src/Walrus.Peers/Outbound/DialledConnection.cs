@@ -2,16 +2,17 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Peers;
 
-/// <summary>The side that dialled: sends messages and requests, and matches what comes back with what waits for it.</summary>
+/// <summary>The client side of a peer connection. Sends messages and requests, and correlates the responses.</summary>
 internal sealed class DialledConnection(ConnectionContext socket, SecuredTransport transport, PeerIdentity peer, PeerLane lane, PeerContext context)
     : FrameConnection(transport.Pipes, peer, lane, context)
 {
     private readonly Lock _gate = new();
-    private readonly RequestTable<TaskCompletionSource<PeerAnswer>> _requests = new(Limits.PeerRequestsInFlightMax); // What takes one out completes it, and nothing else.
+    // Only the code that removes a request from this table may complete it.
+    private readonly RequestTable<TaskCompletionSource<PeerAnswer>> _requests = new(Limits.PeerRequestsInFlightMax);
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isClosed;
 
-    /// <summary>Runs until the connection ends; afterwards nothing waits for an answer.</summary>
+    /// <summary>Runs until the connection closes, then fails all pending requests.</summary>
     public override async Task<LinkEndReason> RunAsync()
     {
         LinkEndReason reason = await base.RunAsync();
@@ -46,7 +47,7 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
         ulong correlation;
         lock (_gate)
         {
-            // Numbered and queued in one step: the other side relies on ascending numbers.
+            // Assign the correlation ID and enqueue atomically, because the server requires increasing IDs.
             SendOutcome outcome = _isClosed ? SendOutcome.LinkDown
                 : _requests.HasRoom ? Queue.TryAdd(header with { Correlation = _requests.Next }, payload)
                 : SendOutcome.QueueFull;
@@ -68,7 +69,7 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
         return await answer.Task;
     }
 
-    /// <summary>Also ends the requests that are overdue, and has the deadlines of the others in its result.</summary>
+    /// <summary>Also times out overdue requests, and includes request deadlines in the result.</summary>
     public override long Sweep(long now)
     {
         long silent = base.Sweep(now);
@@ -106,10 +107,11 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
         Take(frame.Header.Correlation, out bool wasIssued)?.SetResult(frame.Header.Kind == FrameKind.Answer
             ? PeerAnswer.Answered(Context.Payloads.Copy(frame.Payload))
             : PeerAnswer.Refused(new RefusalCode(frame.Header.Code), RefusalText.Read(frame.Payload)));
-        return new(wasIssued ? LinkEndReason.None : LinkEndReason.WrongState); // An answer may be too late, but not to nothing.
+        // A late response is harmless, but an ID that was never issued is a protocol violation.
+        return new(wasIssued ? LinkEndReason.None : LinkEndReason.WrongState);
     }
 
-    /// <summary>The caller has stopped waiting for that request.</summary>
+    /// <summary>Cancels a pending request locally and notifies the peer.</summary>
     private void Cancel(ulong correlation, CancellationToken token)
     {
         if (Take(correlation, out _) is { } answer)
@@ -138,6 +140,6 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
         }
     }
 
-    /// <summary>Best effort: if the queue is full, the handler runs to its end and its answer is dropped.</summary>
+    /// <summary>Best effort: if the queue is full, the remote handler finishes and its response is dropped.</summary>
     private void SendCancel(ulong correlation) => Queue.TryAdd(new FrameHeader(FrameKind.Cancel, Correlation: correlation), PeerPayload.Empty);
 }

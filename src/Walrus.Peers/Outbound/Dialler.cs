@@ -5,14 +5,13 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Peers;
 
-/// <summary>Makes connections: TCP, TLS where it is asked for, the handshake. Failures are results.</summary>
+/// <summary>Opens outbound peer connections: TCP, optional TLS and the handshake. Failures are returned, not thrown.</summary>
 internal sealed class Dialler(IConnectionFactory connections, PeerContext context)
 {
     /// <summary>
-    /// One attempt, bounded by <see cref="PeerOptions.HandshakeTimeout"/> for connecting and once more for the handshake. The caller runs and releases the
-    /// connection; without one, the verdict says why.
+    /// Makes one connection attempt. <see cref="PeerOptions.HandshakeTimeout"/> applies separately to connecting and to the handshake. The
+    /// caller runs and releases the connection, which is null on failure.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<(DialledConnection? Connection, Verdict Verdict)> ConnectAsync(PeerAddress address, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
     {
         ConnectionContext socket;

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>Tells observers, the log and the meter what happens to one lane that this node dials. An observer's exception goes to the log.</summary>
+/// <summary>Reports an outbound connection's events to observers, logs and metrics. Observer exceptions are logged.</summary>
 internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext context)
 {
     public void Connected(PeerIdentity identity)
@@ -29,7 +29,7 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
         Tell(observer => observer.Disconnected(peer, lane, ended.Reason, ended.FramesLost));
     }
 
-    /// <summary>An attempt failed; <paramref name="isNews"/>: not for the same reason as the one before.</summary>
+    /// <summary>Counts a failed attempt. Logs it and notifies observers only if the reason changed (<paramref name="isNews"/>).</summary>
     public void Refused(Verdict verdict, bool isNews)
     {
         context.Meter.Refused(verdict.Refusal, verdict.IsOurs);
@@ -40,7 +40,7 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
         }
     }
 
-    /// <summary>A connection, or the loop that dials, died of something unexpected and starts again.</summary>
+    /// <summary>Logs an unexpected exception in the connection or the reconnect loop.</summary>
     public void Failed(Exception defect) => LogDefect(context.Log, peer.Value, lane, defect);
 
     private void Tell(Action<IPeerObserver> tell)

@@ -1,12 +1,12 @@
 namespace Walrus.Peers;
 
-/// <summary>One lane of a link: the loop that keeps one connection to the peer alive, and the door to the connection there is.</summary>
+/// <summary>Maintains one outbound connection to a peer, reconnecting with backoff.</summary>
 internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Dialler dialler, Func<double> chance, PeerContext context) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly LinkEvents _events = new(peer, lane, context);
     private readonly Backoff _backoff = new(Limits.PeerBackoffMin, Limits.PeerBackoffMax, chance);
-    private readonly WakeSignal _due = new(); // Ends the pause between attempts; raised outside a pause, it cuts the next one.
+    private readonly WakeSignal _due = new(); // Ends the current backoff delay, or skips the next one.
     private readonly CancellationTokenSource _stopping = new();
     private PeerAddress _address = first;
     private volatile DialledConnection? _current;
@@ -14,13 +14,13 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
     private CancellationTokenSource? _attempt;
     private (HandshakeRefusal Refusal, bool IsOurs) _lastRefusal;
 
-    /// <summary>The connection there is; null while there is none.</summary>
+    /// <summary>The current connection, or null while disconnected.</summary>
     public DialledConnection? Current => _current;
 
     /// <summary>Completes when there is a connection.</summary>
     public Task Connected => _connected.Task;
 
-    /// <summary>Dials and dials again until stopped. Never throws.</summary>
+    /// <summary>Connects and reconnects until stopped. Never throws.</summary>
     public async Task RunAsync()
     {
         await using CancellationTokenRegistration stopped = _stopping.Token.UnsafeRegister(_ => _due.Raise(), null);
@@ -51,7 +51,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
         }
     }
 
-    /// <summary>The peer is somewhere else from here on.</summary>
+    /// <summary>Changes the peer's address and reconnects.</summary>
     public void Move(PeerAddress address)
     {
         lock (_gate)
@@ -70,7 +70,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
         _due.Raise();
     }
 
-    /// <summary>There is reason to believe that an attempt would succeed now: does not wait for the pause to end.</summary>
+    /// <summary>Reconnects immediately if disconnected, skipping the backoff delay.</summary>
     public void Poke()
     {
         if (_current is null)
@@ -79,7 +79,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
         }
     }
 
-    /// <summary>Dials no more, and lets the connection end when what is in flight is answered and what is queued is sent.</summary>
+    /// <summary>Stops reconnecting, and closes the connection after in-flight requests and queued frames are done.</summary>
     public async Task DrainAsync()
     {
         await _stopping.CancelAsync();
@@ -92,7 +92,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
         await (current?.DrainAsync() ?? Task.CompletedTask);
     }
 
-    /// <summary>Dials no more, and ends the connection now.</summary>
+    /// <summary>Stops reconnecting and closes the connection immediately.</summary>
     public void Close(LinkEndReason reason)
     {
         _ = _stopping.CancelAsync();
@@ -102,10 +102,10 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
         }
     }
 
-    /// <summary>After the loop has ended.</summary>
+    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _stopping.Dispose();
 
-    /// <summary>One attempt, and the connection that comes of it to its end. Returns how long it held.</summary>
+    /// <summary>Connects once and runs the connection until it closes. Returns its lifetime.</summary>
     private async Task<TimeSpan> ConnectAsync()
     {
         using CancellationTokenSource attempt = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
@@ -172,7 +172,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
         _current = null;
         if (reason == LinkEndReason.Replaced)
         {
-            _due.Raise(); // The next incarnation is there already.
+            _due.Raise(); // The peer has already restarted, so reconnect without delay.
         }
         else if (lane == PeerLane.Urgent && reason is (LinkEndReason.Silent or LinkEndReason.HalfFrame))
         {

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Walrus.Peers;
 
 /// <summary>
-/// A node that has no id yet and asks a member, over a connection of its own for each question. It is answered where services are open to guests
-/// (<see cref="PeerServices.OnGuestRequest"/>) and the member takes guests (<see cref="PeerOptions.TakesGuests"/>).
+/// The client that a joining node (a guest) uses before it has an ID. Opens a connection per request, and can only call handlers registered
+/// with <see cref="PeerServices.OnGuestRequest"/>.
 /// </summary>
 public sealed class PeerGuest
 {
@@ -13,11 +13,10 @@ public sealed class PeerGuest
     private readonly IConnectionFactory _connections;
     private readonly TimeProvider _time;
 
-    /// <summary>A guest.</summary>
-    /// <param name="options">Of the identity only the advertised address counts; node, incarnation and cluster must be none.</param>
-    /// <param name="connections">Makes connections. Not disposed.</param>
-    /// <param name="time">The clock.</param>
-    /// <exception cref="ArgumentException">An option is out of range, or the identity is that of a node.</exception>
+    /// <summary>
+    /// Creates the client. The identity must contain only the advertised address. The caller owns <paramref name="connections"/>.
+    /// </summary>
+    /// <exception cref="ArgumentException">An option is out of range, or the identity has a node ID, incarnation or cluster ID.</exception>
     public PeerGuest(PeerOptions options, IConnectionFactory connections, TimeProvider time)
     {
         options.CheckBounds();
@@ -32,10 +31,9 @@ public sealed class PeerGuest
     }
 
     /// <summary>
-    /// Asks one question. The identity is the member's own word, null when no node was reached; then the answer is <see cref="PeerOutcome.LinkDown"/> and
-    /// <paramref name="unreached"/> is told why.
+    /// Sends one request, and returns the response and the identity that the member claims. If the connection fails, calls
+    /// <paramref name="unreached"/> and returns <see cref="PeerOutcome.LinkDown"/> with a null identity.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<(PeerAnswer Answer, PeerIdentity? Member)> AskAsync(
         PeerAddress member, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, Action<HandshakeRefusal, string> unreached, CancellationToken cancellationToken)
     {

@@ -1,13 +1,9 @@
 namespace Walrus.Peers;
 
-/// <summary>
-/// The link to one other node: what this node sends to it, and the answers that come back. Safe for concurrent use; got from
-/// <see cref="PeerNetwork.SetPeer(NodeId, PeerAddress)"/> and valid until the peer is removed, after which it takes nothing.
-/// </summary>
+/// <summary>Sends messages and requests to one peer, until that peer is removed. Thread-safe.</summary>
 /// <remarks>
-/// Order: what one caller sends on one channel reaches the handlers in that order (messages one at a time; requests are started in order and then overlap).
-/// Between channels, and across a lost connection, there is no order. A connection that is lost takes with it what was queued: nothing is sent twice, and
-/// nothing is kept for the next connection.
+/// Delivery is at most once, and ordered per channel within one connection. Messages are handled one at a time; requests start in order and
+/// then run concurrently. Queued frames are lost when a connection closes.
 /// </remarks>
 public sealed class PeerLink
 {
@@ -25,7 +21,7 @@ public sealed class PeerLink
     /// <summary>The node at the other end.</summary>
     public NodeId Node { get; }
 
-    /// <summary>Whether messages are taken on a lane now.</summary>
+    /// <summary>True if the lane is currently connected.</summary>
     public bool IsConnected(PeerLane lane) => _lanes[(int)lane].Current is not null;
 
     /// <summary>Completes when a lane is connected; it may be lost again by then.</summary>
@@ -33,10 +29,9 @@ public sealed class PeerLink
     public Task WaitConnectedAsync(PeerLane lane, CancellationToken cancellationToken) => _lanes[(int)lane].Connected.WaitAsync(cancellationToken);
 
     /// <summary>
-    /// Sends a one-way message if there is a connection and room in its queue, and says so. The payload may change as soon as the call returns.
-    /// Allocates nothing in steady state.
+    /// Queues a one-way message without waiting. The payload is copied before the call returns. Does not allocate in steady state.
     /// </summary>
-    /// <exception cref="ArgumentException">The payload is larger than a frame may be.</exception>
+    /// <exception cref="ArgumentException">The payload exceeds the frame size limit.</exception>
     public SendOutcome TrySend(PeerChannel channel, MessageKind kind, PeerPayload payload)
     {
         CheckSize(payload);
@@ -51,11 +46,11 @@ public sealed class PeerLink
     }
 
     /// <summary>
-    /// Sends a one-way message after waiting for room in the queue. The payload must not change until the task has completed. Calls that wait are served in
-    /// order. Does not wait for a connection: without one the outcome is <see cref="SendOutcome.LinkDown"/>, also when it is lost while waiting.
+    /// Queues a one-way message, waiting for capacity in FIFO order. The payload must not change until the task completes. Returns
+    /// <see cref="SendOutcome.LinkDown"/> instead of waiting for a connection.
     /// </summary>
-    /// <exception cref="ArgumentException">The payload is larger than a frame may be.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled while waiting; nothing was sent.</exception>
+    /// <exception cref="ArgumentException">The payload exceeds the frame size limit.</exception>
+    /// <exception cref="OperationCanceledException">The wait was cancelled. Nothing was sent.</exception>
     public ValueTask<SendOutcome> SendAsync(PeerChannel channel, MessageKind kind, PeerPayload payload, CancellationToken cancellationToken)
     {
         CheckSize(payload);
@@ -64,19 +59,15 @@ public sealed class PeerLink
     }
 
     /// <summary>
-    /// Sends a request and waits for its end. Expected ends are outcomes of the answer, which the caller disposes. The payload may change as soon as the call
-    /// has returned its task. Does not wait for room: too much under way is <see cref="PeerOutcome.QueueFull"/>.
+    /// Sends a request and returns the result, which the caller disposes. The payload is copied before the task is returned. A full queue
+    /// yields <see cref="PeerOutcome.QueueFull"/> without waiting.
     /// </summary>
-    /// <param name="channel">Where; its order holds for requests, too.</param>
-    /// <param name="kind">What.</param>
-    /// <param name="payload">The question.</param>
-    /// <param name="timeout">
-    /// How long to wait, up to <see cref="Limits.PeerWaitMax"/>; met to within <see cref="Limits.PeerSweepInterval"/>; one below
-    /// <see cref="Limits.PeerSweepIntervalMax"/> may take that long.
-    /// </param>
-    /// <param name="cancellationToken">Stops the wait and tells the other side; the request may have been carried out.</param>
-    /// <exception cref="ArgumentException">The payload is larger than a frame may be, or the timeout is out of range.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <remarks>
+    /// The timeout is at most <see cref="Limits.PeerWaitMax"/> and accurate to <see cref="Limits.PeerSweepInterval"/>. A very short timeout
+    /// may take up to <see cref="Limits.PeerSweepIntervalMax"/>.
+    /// </remarks>
+    /// <exception cref="ArgumentException">The payload is too large or the timeout is out of range.</exception>
+    /// <exception cref="OperationCanceledException">Cancelled. The peer is notified, but may have executed the request.</exception>
     public async ValueTask<PeerAnswer> RequestAsync(
         PeerChannel channel, MessageKind kind, PeerPayload payload, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -92,7 +83,7 @@ public sealed class PeerLink
         return answer;
     }
 
-    /// <summary>The caller may hold a lock, so nothing of the link runs inline.</summary>
+    /// <summary>Starts the lanes in the background, because the caller may hold a lock.</summary>
     internal void Start() => _running = Task.WhenAll(_lanes.Select(lane => BackgroundWork.Start(lane.RunAsync)));
 
     internal void Move(PeerAddress address) => Array.ForEach(_lanes, lane => lane.Move(address));
@@ -101,10 +92,9 @@ public sealed class PeerLink
 
     internal void Close(LinkEndReason reason) => Array.ForEach(_lanes, lane => lane.Close(reason));
 
-    /// <summary>Lets every lane finish what is in flight.</summary>
     internal Task DrainAsync() => Task.WhenAll(_lanes.Select(lane => lane.DrainAsync()));
 
-    /// <summary>After <see cref="Close"/> or <see cref="DrainAsync"/>: completes when nothing runs any more.</summary>
+    /// <summary>Waits for all lanes to stop. Call after <see cref="Close"/> or <see cref="DrainAsync"/>.</summary>
     internal async Task EndAsync()
     {
         await _running;

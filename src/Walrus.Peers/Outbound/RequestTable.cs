@@ -1,26 +1,21 @@
 namespace Walrus.Peers;
 
-/// <summary>
-/// Requests without an answer, by correlation and with deadlines. Pure: timestamps come from outside. Its owner guards it.
-/// </summary>
+/// <summary>Pending outbound requests and their deadlines, by correlation ID. Not thread-safe.</summary>
 internal sealed class RequestTable<T>(int inFlightMax)
 {
     private readonly Dictionary<ulong, (T Item, long Deadline)> _open = [];
     private ulong _issued;
 
-    /// <summary>Requests without an answer.</summary>
     public int Count => _open.Count;
 
-    /// <summary>Whether there is room for one more.</summary>
     public bool HasRoom => _open.Count < inFlightMax;
 
-    /// <summary>The correlation that the next request gets.</summary>
     public ulong Next => _issued + 1;
 
-    /// <summary>True for correlations that were given out: an answer to any other is the other side's mistake.</summary>
+    /// <summary>True if this correlation ID was ever assigned.</summary>
     public bool WasIssued(ulong correlation) => correlation > 0 && correlation <= _issued;
 
-    /// <summary>Gives the correlation <see cref="Next"/> to a request. <paramref name="deadline"/> is a timestamp.</summary>
+    /// <summary>Adds a request and returns its correlation ID. <paramref name="deadline"/> is a timestamp.</summary>
     public ulong Add(T item, long deadline)
     {
         ulong correlation = ++_issued;
@@ -28,11 +23,11 @@ internal sealed class RequestTable<T>(int inFlightMax)
         return correlation;
     }
 
-    /// <summary>Takes a request out: it was answered or given up. Null when that has happened before.</summary>
+    /// <summary>Removes a request. Returns null if it has already completed.</summary>
     public T? Take(ulong correlation) => _open.Remove(correlation, out (T Item, long Deadline) entry) ? entry.Item : default;
 
     /// <summary>
-    /// Takes out what is due at <paramref name="now"/>; null, the usual case, when nothing is. <paramref name="next"/>: the first deadline of those that stay.
+    /// Removes the expired requests, or returns null if there are none. <paramref name="next"/> is the earliest remaining deadline.
     /// </summary>
     public List<(ulong Correlation, T Item)>? TakeExpired(long now, out long next)
     {

@@ -1,28 +1,28 @@
 namespace Walrus.Peers;
 
-/// <summary>What a handler makes of a request: an answer, or a refusal with a code of its own.</summary>
+/// <summary>A request handler's result: a response payload or an error.</summary>
 public readonly struct PeerReply
 {
-    /// <summary>The answer's bytes; none of a refusal.</summary>
+    /// <summary>The response payload. Empty for an error.</summary>
     public PeerPayload Payload { get; private init; }
 
-    /// <summary>Null for an answer.</summary>
+    /// <summary>The error code, or null on success.</summary>
     public RefusalCode? Refusal { get; private init; }
 
-    /// <summary>Why, for a person; empty for an answer.</summary>
+    /// <summary>The error message. Empty on success.</summary>
     public string Text { get; private init; }
 
     /// <summary>Disposed when the payload has been copied, or is not needed.</summary>
     internal IDisposable? Owner { get; private init; }
 
     /// <summary>
-    /// An answer. Its bytes are copied some time after the handler has returned, when the queue has room; until then they must not change.
-    /// <paramref name="owner"/> is disposed after that, so they may lie in pooled memory.
+    /// Creates a response. The payload is copied after the handler returns and must not change until then. <paramref name="owner"/> is
+    /// disposed after the copy, so the payload can be pooled memory.
     /// </summary>
     public static PeerReply Answer(PeerPayload payload, IDisposable? owner = null) => new() { Payload = payload, Owner = owner, Text = "" };
 
-    /// <summary>A refusal. The text is cut at <see cref="Limits.PeerRefusalTextBytesMax"/> bytes.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The code belongs to the link (below <see cref="RefusalCode.ServicesFrom"/>).</exception>
+    /// <summary>Creates an error response. The text is truncated to <see cref="Limits.PeerRefusalTextBytesMax"/> bytes.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The code is below <see cref="RefusalCode.ServicesFrom"/>.</exception>
     public static PeerReply Refuse(RefusalCode code, string text)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(code.Value, RefusalCode.ServicesFrom, nameof(code));

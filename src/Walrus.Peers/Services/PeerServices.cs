@@ -3,17 +3,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Walrus.Peers;
 
-/// <summary>
-/// What a node does for its peers: handlers by channel and kind, and observers of its links. The composition root fills it before
-/// <see cref="PeerNetwork.Start"/>; afterwards it does not change.
-/// </summary>
+/// <summary>The registry of peer message handlers and connection observers. Immutable after <see cref="PeerNetwork.Start"/>.</summary>
 public sealed class PeerServices
 {
     private readonly Dictionary<(ushort Channel, ushort Kind), Registration> _open = [];
     private readonly List<IPeerObserver> _observers = [];
     private FrozenDictionary<(ushort Channel, ushort Kind), Registration>? _closed;
 
-    /// <summary>Told what happens to links, in the order of their registration.</summary>
+    /// <summary>The observers, in registration order.</summary>
     internal IReadOnlyList<IPeerObserver> Observers => _observers;
 
     /// <summary>Registers a handler of one-way messages.</summary>
@@ -25,9 +22,9 @@ public sealed class PeerServices
     public PeerServices OnRequest(PeerChannel channel, MessageKind kind, IPeerRequestHandler handler) => Add(channel, kind, new Registration(Request: handler));
 
     /// <summary>
-    /// Registers a handler of requests that nodes without an id may send, too (<see cref="PeerOptions.TakesGuests"/>): how a new node asks to become a member.
+    /// Registers a request handler that joining nodes without an ID may also call (<see cref="PeerOptions.TakesGuests"/>).
     /// </summary>
-    /// <exception cref="InvalidOperationException">There is one for that channel and kind, or the network has started.</exception>
+    /// <exception cref="InvalidOperationException">The channel and kind already have a handler, or the network has started.</exception>
     public PeerServices OnGuestRequest(PeerChannel channel, MessageKind kind, IPeerRequestHandler handler) =>
         Add(channel, kind, new Registration(Request: handler, IsForGuests: true));
 
@@ -40,10 +37,9 @@ public sealed class PeerServices
         return this;
     }
 
-    /// <summary>No more changes.</summary>
     internal void Close() => _closed ??= _open.ToFrozenDictionary();
 
-    /// <summary>What handles that, if the sender may ask for it.</summary>
+    /// <summary>Returns the frame's handler, or null if there is none or the sender may not call it.</summary>
     internal Registration? Find(in FrameHeader header, bool isGuest) =>
         _closed is not null && _closed.TryGetValue((header.Channel, header.Code), out Registration? found) && (found.IsForGuests || !isGuest) ? found : null;
 
@@ -64,55 +60,49 @@ public sealed class PeerServices
     }
 }
 
-/// <summary>What is registered for a channel and kind: one of the two.</summary>
+/// <summary>The message handler or request handler of one channel and kind.</summary>
 internal sealed record Registration(
     IPeerMessageHandler? Message = null, IPeerRequestHandler? Request = null, bool IsForGuests = false);
 
-/// <summary>Takes the one-way messages of one kind.</summary>
+/// <summary>Handles one kind of one-way message.</summary>
 public interface IPeerMessageHandler
 {
     /// <summary>
-    /// Takes a message. The messages and requests of a channel from one connection come one at a time, in the order in which they were sent; the
-    /// next one waits for this task. An exception is counted and logged, and the next message comes all the same.
+    /// Handles a message. Calls are sequential and ordered per channel and connection. An exception is logged, and delivery continues. The
+    /// payload is valid until the task completes, and the token is cancelled when the connection closes.
     /// </summary>
-    /// <param name="message">Its payload is valid until the task completes.</param>
-    /// <param name="cancellationToken">Cancelled when the connection has ended.</param>
     ValueTask HandleAsync(PeerMessage message, CancellationToken cancellationToken);
 }
 
-/// <summary>Answers the requests of one kind.</summary>
+/// <summary>Handles one kind of peer request.</summary>
 public interface IPeerRequestHandler
 {
     /// <summary>
-    /// Answers a request. The method is called for the requests of a channel one after another, in the order in which they were sent, and the next call
-    /// comes when this one has returned its task: what it does before its first wait is done in order, what comes after runs beside the others.
-    /// An exception is counted, logged and answered as <see cref="RefusalCode.HandlerFailed"/>.
+    /// Handles a request. Code before the first await runs in the channel's order; the rest runs concurrently. An exception is returned as
+    /// <see cref="RefusalCode.HandlerFailed"/>. The payload is valid until the task completes, and the token is cancelled when the client
+    /// stops waiting.
     /// </summary>
-    /// <param name="request">Its payload is valid until the task completes.</param>
-    /// <param name="cancellationToken">Cancelled when the caller stops waiting for the answer.</param>
     ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Awaited before each <see cref="HandleAsync"/>; the later requests of the channel wait behind it, in their order. Throws only when it is cancelled.
+    /// A backpressure hook, awaited before each <see cref="HandleAsync"/>. It also delays the channel's later requests. Must throw only on
+    /// cancellation, which means that the connection closed and the request is dropped.
     /// </summary>
-    /// <param name="cancellationToken">Cancelled when the connection has ended. The request is not handled then.</param>
     ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     /// <summary>
-    /// A request was refused without being handled, because too many are open: for handlers that must not let a later one overtake it. Called before any later
-    /// request of the connection is handled, perhaps beside earlier ones; must not wait.
+    /// Reports a request that was rejected before dispatch, so that an order-sensitive handler can reject its successors. Called before any
+    /// later request, possibly concurrently with earlier ones. Must not block or keep the payload.
     /// </summary>
-    /// <param name="request">Its payload is valid until this returns.</param>
     void NotTaken(PeerMessage request)
     {
     }
 }
 
-/// <summary>What came from a peer. The payload is valid until the handler's task has completed: decode or copy what is to stay.</summary>
-/// <param name="From">The sender, as it introduced itself; of a guest, the node is none.</param>
-/// <param name="Channel">The number of the channel.</param>
-/// <param name="Kind">What it is about.</param>
-/// <param name="Payload">Its bytes.</param>
+/// <summary>
+/// An inbound message or request. The payload is valid only until the handler's task completes. <paramref name="From"/> has no node ID for
+/// a joining node.
+/// </summary>
 public readonly record struct PeerMessage(PeerIdentity From, ushort Channel, MessageKind Kind, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>The sender's trusted TLS certificate, or null without TLS. A guest's certificate may have any name.</summary>

@@ -2,10 +2,10 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Peers;
 
-/// <summary>Closes what is behind a connection's pipes, within a bound: a peer that does not read cannot hold it.</summary>
+/// <summary>Closes connections with a timeout, so that a peer that does not read cannot keep them open.</summary>
 internal static class ConnectionEnding
 {
-    /// <summary>Gives the last bytes <see cref="Limits.PeerCloseMax"/> to leave when the end is <paramref name="isOrderly"/>, and aborts otherwise.</summary>
+    /// <summary>Flushes for up to <see cref="Limits.PeerCloseMax"/> if <paramref name="isOrderly"/> is set, and aborts otherwise.</summary>
     public static async Task CloseAsync(ConnectionContext connection, bool isOrderly, TimeProvider time)
     {
         if (!isOrderly)
@@ -25,6 +25,6 @@ internal static class ConnectionEnding
         }
     }
 
-    /// <summary>Ends at which what was queued last is worth sending.</summary>
+    /// <summary>True if pending data should be flushed before closing.</summary>
     public static bool IsOrderly(LinkEndReason reason) => reason == LinkEndReason.Stopping;
 }

@@ -3,22 +3,22 @@ namespace Walrus.Peers;
 /// <summary>Why a connection between two nodes ended.</summary>
 public enum LinkEndReason
 {
-    /// <summary>It has not.</summary>
+    /// <summary>The connection is still open.</summary>
     None = 0,
 
-    /// <summary>The other side closed it, or its process has gone.</summary>
+    /// <summary>The peer closed the connection or exited.</summary>
     PeerClosed,
 
-    /// <summary>The network broke it.</summary>
+    /// <summary>A network error occurred.</summary>
     Broken,
 
-    /// <summary>Nothing came for the idle time.</summary>
+    /// <summary>The idle timeout expired.</summary>
     Silent,
 
-    /// <summary>Nothing more came for the idle time, in the middle of a frame.</summary>
+    /// <summary>The idle timeout expired in the middle of a frame.</summary>
     HalfFrame,
 
-    /// <summary>What came are no peer frames.</summary>
+    /// <summary>The received data is not the peer protocol.</summary>
     BadMagic,
 
     /// <summary>Frames of an unknown version.</summary>
@@ -27,19 +27,19 @@ public enum LinkEndReason
     /// <summary>A frame longer than allowed.</summary>
     TooLong,
 
-    /// <summary>A checksum did not hold.</summary>
+    /// <summary>A frame checksum did not match.</summary>
     BadChecksum,
 
     /// <summary>Unknown kind, flags or reserved bits.</summary>
     BadHeader,
 
-    /// <summary>A frame that has no place here: an answer to nothing, a second hello.</summary>
+    /// <summary>An unexpected frame arrived, such as an unsolicited response or a second hello.</summary>
     WrongState,
 
-    /// <summary>The side that dialled refused what it found; it said why.</summary>
+    /// <summary>The client rejected the server's welcome.</summary>
     Rejected,
 
-    /// <summary>A newer incarnation, or a newer connection of the same lane, took its place.</summary>
+    /// <summary>A newer incarnation of the peer, or a newer connection on the same lane, replaced this connection.</summary>
     Replaced,
 
     /// <summary>The peer was removed.</summary>
@@ -48,26 +48,25 @@ public enum LinkEndReason
     /// <summary>The peer's address changed.</summary>
     AddressChanged,
 
-    /// <summary>This node stops.</summary>
+    /// <summary>This node is stopping.</summary>
     Stopping,
 
-    /// <summary>A defect of this code; the log has it.</summary>
+    /// <summary>An unexpected exception occurred and was logged.</summary>
     Defect,
 
-    /// <summary>The other side took nothing of what was written for <see cref="Limits.PeerStuckMax"/>.</summary>
+    /// <summary>The peer read nothing for <see cref="Limits.PeerStuckMax"/>.</summary>
     NotReading,
 
-    /// <summary>The cluster was raised to a level that the peer's build does not know.</summary>
+    /// <summary>The peer's build does not support the cluster's new format level.</summary>
     BelowLevel,
 
     /// <summary>The cluster secret became required, and the connection was opened without it.</summary>
     Unauthenticated,
 }
 
-/// <summary>Which ends of a connection mean that the other side broke the protocol.</summary>
+/// <summary>Classifies the close reasons that indicate a protocol violation.</summary>
 internal static class ProtocolViolations
 {
-    /// <summary>The reason that a frame status stands for.</summary>
     public static LinkEndReason ReasonOf(FrameStatus status) => status switch
     {
         FrameStatus.BadMagic => LinkEndReason.BadMagic,
@@ -78,7 +77,7 @@ internal static class ProtocolViolations
         _ => LinkEndReason.None,
     };
 
-    /// <summary>True for what an honest and healthy peer does not do.</summary>
+    /// <summary>True if a correct peer would never cause this close reason.</summary>
     public static bool IsViolation(LinkEndReason reason) =>
         reason is LinkEndReason.HalfFrame or (>= LinkEndReason.BadMagic and <= LinkEndReason.WrongState);
 }

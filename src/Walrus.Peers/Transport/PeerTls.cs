@@ -9,12 +9,12 @@ using Microsoft.AspNetCore.Connections;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Mutual TLS between nodes: both sides show a certificate, and each accepts only what its certificate authority has signed. A node's certificate is for
-/// server and client use and names the node as DNS name <c>walrus-node-ID</c> (subject alternative name); so a node cannot pass for another.
+/// Mutual TLS between nodes. A node's certificate must chain to a configured CA, allow server and client authentication, and have the
+/// subject alternative name <c>walrus-node-ID</c>, which prevents impersonation.
 /// </summary>
 public sealed class PeerTls : IDisposable
 {
-    private const byte TlsHandshake = 0x16; // A frame begins with a letter.
+    private const byte TlsHandshake = 0x16; // Plaintext frames start with 'W'.
 
     private readonly ConcurrentDictionary<NodeId, bool> _withoutTls = [];
     private volatile Certificates _now;
@@ -22,7 +22,7 @@ public sealed class PeerTls : IDisposable
     private PeerTls(Certificates read) => _now = read;
 
     /// <summary>
-    /// True while a cluster changes over: nodes without TLS are served, too, and are dialled without it when they do not understand it. False by default.
+    /// Accepts plaintext connections and falls back to plaintext when connecting, for a rolling migration to TLS. False by default.
     /// </summary>
     public bool TakesPlain { get; init; }
 
@@ -32,21 +32,16 @@ public sealed class PeerTls : IDisposable
     /// <summary>The subjects of the trusted certificate authorities.</summary>
     public IEnumerable<string> AuthoritySubjects => _now.Authorities.Select(static authority => authority.Subject);
 
-    /// <summary>
-    /// Reads PEM files: the node's certificate and those that lead from it to an authority, its private key without a password, and the authorities to trust.
-    /// </summary>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">
-    /// A file holds something else, or key and certificate do not belong together.
-    /// </exception>
+    /// <summary>Loads the certificate chain, the unencrypted private key and the trusted CAs from PEM files.</summary>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">A file is invalid, or the key does not match.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public static PeerTls FromPemFiles(string certificatePath, string keyPath, string authoritiesPath, bool takesPlain = false) =>
         new(Read(certificatePath, keyPath, authoritiesPath)) { TakesPlain = takesPlain };
 
     /// <summary>
-    /// Handshakes from now on use these; connections that stand go on. The old ones are not released, because handshakes may have them in use.
+    /// Reloads the certificates for future handshakes. The old certificates are not disposed, because handshakes may be using them. Throws
+    /// like <see cref="FromPemFiles"/>, and then keeps the old certificates.
     /// </summary>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">As <see cref="FromPemFiles"/>: the old ones stay in use.</exception>
-    /// <exception cref="IOException">A file cannot be read: the old ones stay in use.</exception>
     public void Reread(string certificatePath, string keyPath, string authoritiesPath) => _now = Read(certificatePath, keyPath, authoritiesPath);
 
     /// <summary>Releases the certificates; the network that uses them must have stopped.</summary>
@@ -63,9 +58,9 @@ public sealed class PeerTls : IDisposable
     /// <summary>The DNS name that a node's certificate must have.</summary>
     internal static string NameOf(NodeId node) => string.Create(CultureInfo.InvariantCulture, $"walrus-node-{node.Value}");
 
-    /// <summary>TLS over a connection that was dialled. Null settings: the connection as it is.</summary>
-    /// <exception cref="AuthenticationException">The other side's certificate is not trusted or names another node.</exception>
-    /// <exception cref="IOException">The other side does not speak TLS, or went away.</exception>
+    /// <summary>Performs the client TLS handshake, or returns the plain transport if <paramref name="tls"/> is null.</summary>
+    /// <exception cref="AuthenticationException">The certificate is untrusted or names another node.</exception>
+    /// <exception cref="IOException">The peer does not use TLS or disconnected.</exception>
     internal static async ValueTask<SecuredTransport> DialAsync(PeerTls? tls, ConnectionContext connection, NodeId expected, CancellationToken cancellationToken)
     {
         if (tls is null || tls._withoutTls.TryRemove(expected, out _))
@@ -91,26 +86,28 @@ public sealed class PeerTls : IDisposable
         }
         catch (Exception misunderstood) when (tls.TakesPlain && misunderstood is IOException or AuthenticationException)
         {
-            tls._withoutTls[expected] = true; // The next attempt is made without.
+            tls._withoutTls[expected] = true; // The next attempt uses plaintext.
             throw;
         }
     }
 
-    /// <summary>TLS over a connection that was accepted; the node's name is checked when it has introduced itself (<see cref="Names"/>).</summary>
-    /// <exception cref="AuthenticationException">The other side's certificate is missing or not trusted.</exception>
-    /// <exception cref="IOException">The other side does not speak TLS, or went away.</exception>
+    /// <summary>Performs the server TLS handshake. <see cref="Names"/> checks the node name after the hello.</summary>
+    /// <exception cref="AuthenticationException">The certificate is missing or untrusted.</exception>
+    /// <exception cref="IOException">The peer does not use TLS or disconnected.</exception>
     internal static async ValueTask<SecuredTransport> AcceptAsync(PeerTls? tls, ConnectionContext connection, CancellationToken cancellationToken) =>
         tls is null || (tls.TakesPlain && await IsPlainAsync(connection.Transport.Input, cancellationToken))
             ? new SecuredTransport(connection.Transport, null, null)
             : await tls.ServeAsync(connection.Transport, accepts: null, cancellationToken);
 
-    /// <summary>TLS over a connection of a client, which may show a certificate of the same authorities, and need not.</summary>
-    /// <exception cref="AuthenticationException">The client's certificate is not trusted, or the client does not trust this node's.</exception>
-    /// <exception cref="IOException">The client went away.</exception>
+    /// <summary>Performs the server TLS handshake on a client port, where a client certificate is optional.</summary>
+    /// <exception cref="AuthenticationException">Either side does not trust the other's certificate.</exception>
+    /// <exception cref="IOException">The client disconnected.</exception>
     public ValueTask<SecuredTransport> AcceptClientAsync(IDuplexPipe pipes, CancellationToken cancellationToken) =>
         ServeAsync(pipes, static (_, certificate, _, errors) => certificate is null || errors == SslPolicyErrors.None, cancellationToken);
 
-    /// <summary>The called side of TLS. It asks for a certificate, and needs a trusted one unless <paramref name="accepts"/> says otherwise.</summary>
+    /// <summary>
+    /// Authenticates as the server. Requires a trusted client certificate unless <paramref name="accepts"/> overrides validation.
+    /// </summary>
     private async ValueTask<SecuredTransport> ServeAsync(IDuplexPipe pipes, RemoteCertificateValidationCallback? accepts, CancellationToken cancellationToken)
     {
         SslServerAuthenticationOptions options = new()
@@ -132,7 +129,10 @@ public sealed class PeerTls : IDisposable
         return isPlain;
     }
 
-    /// <summary>Whether a connection may speak for a node. Without TLS any may; a guest has no name.</summary>
+    /// <summary>
+    /// True if the certificate allows its holder to act as <paramref name="node"/>. Always true without TLS, and for a joining node without
+    /// an ID.
+    /// </summary>
     internal static bool Names(PeerTls? tls, X509Certificate2? certificate, NodeId node) =>
         tls is null || node.IsNone || (certificate is null && tls.TakesPlain)
         || (certificate is not null && certificate.MatchesHostname(NameOf(node), allowWildcards: false, allowCommonName: false));
@@ -169,10 +169,7 @@ public sealed class PeerTls : IDisposable
         return new Certificates(own, [.. chain.Skip(1)], authorities);
     }
 
-    /// <summary>What a handshake uses.</summary>
-    /// <param name="Own">The node's own, with its private key.</param>
-    /// <param name="Between">Those that lead from it to an authority.</param>
-    /// <param name="Authorities">The trusted authorities.</param>
+    /// <summary>The node's certificate with its private key, the intermediate certificates and the trusted CAs.</summary>
     private sealed record Certificates(X509Certificate2 Own, X509Certificate2Collection Between, X509Certificate2Collection Authorities)
     {
         public SslStreamCertificateContext OwnContext() => SslStreamCertificateContext.Create(Own, [.. Between, .. Authorities], offline: true);

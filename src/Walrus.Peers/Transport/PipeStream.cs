@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 
 namespace Walrus.Peers;
 
-/// <summary>A connection's two pipes as one stream, which is what <see cref="System.Net.Security.SslStream"/> works on.</summary>
+/// <summary>Adapts a duplex pipe to a stream for <see cref="System.Net.Security.SslStream"/>.</summary>
 internal sealed class PipeStream(IDuplexPipe pipes) : Stream
 {
     private readonly Stream _input = pipes.Input.AsStream(leaveOpen: true);
@@ -47,7 +47,7 @@ internal sealed class PipeStream(IDuplexPipe pipes) : Stream
     public override void SetLength(long value) => throw new NotSupportedException();
 }
 
-/// <summary>A TLS stream as pipes again.</summary>
+/// <summary>Adapts a TLS stream to a duplex pipe.</summary>
 internal sealed class StreamPipes(Stream stream) : IDuplexPipe
 {
     public PipeReader Input { get; } = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: Limits.PeerSendChunkBytes, leaveOpen: true));

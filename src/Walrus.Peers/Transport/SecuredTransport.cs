@@ -3,13 +3,13 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Walrus.Peers;
 
-/// <summary>The pipes to talk over, and what TLS knows of the other side.</summary>
-/// <param name="Pipes">Plain bytes.</param>
-/// <param name="Certificate">The other side's certificate; null without TLS.</param>
-/// <param name="Stream">What to dispose before the connection; null without TLS.</param>
+/// <summary>
+/// A connection's plaintext pipes, with the remote certificate and the TLS stream (both null without TLS). Dispose it before the
+/// connection.
+/// </summary>
 public readonly record struct SecuredTransport(IDuplexPipe Pipes, X509Certificate2? Certificate, Stream? Stream) : IAsyncDisposable
 {
-    /// <summary>Ends TLS; a connection that broke before is no problem.</summary>
+    /// <summary>Disposes the TLS stream, ignoring errors of a broken connection.</summary>
     public async ValueTask DisposeAsync()
     {
         try

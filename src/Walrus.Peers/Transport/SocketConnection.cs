@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Walrus.Peers;
 
 /// <summary>
-/// A TCP connection of a client or of another node. Its pipes are made when <see cref="Transport"/> is first asked for; until then the owner may use
-/// <see cref="Stream"/>.
+/// A TCP connection to a client or peer. The pipes are created on first access to <see cref="Transport"/>; until then, <see cref="Stream"/>
+/// may be used directly.
 /// </summary>
 public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeature
 {
@@ -18,7 +18,7 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     private SocketPipes? _pipes;
     private IDuplexPipe? _transport;
 
-    /// <summary>Takes over <paramref name="socket"/>, which is connected. <paramref name="number"/> names the connection in logs.</summary>
+    /// <summary>Takes ownership of a connected socket. <paramref name="number"/> is the connection ID for logs.</summary>
     public SocketConnection(Socket socket, int readAheadBytes, long number = 0)
     {
         Stream = new NetworkStream(socket, ownsSocket: true);
@@ -33,7 +33,7 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     /// <inheritdoc/>
     public Socket Socket => Stream.Socket;
 
-    /// <summary>The socket without pipes.</summary>
+    /// <summary>Direct access to the socket, bypassing the pipes.</summary>
     public NetworkStream Stream { get; }
 
     /// <inheritdoc/>
@@ -46,7 +46,7 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     public override IDictionary<object, object?> Items { get; set; } = new ConnectionItems();
 
     /// <summary>
-    /// The pipes read the socket from the first call on, and cancel <see cref="BaseConnectionContext.ConnectionClosed"/> when the other side sends no more.
+    /// The first access starts reading the socket. End of input cancels <see cref="BaseConnectionContext.ConnectionClosed"/>.
     /// </summary>
     public override IDuplexPipe Transport
     {
@@ -54,16 +54,14 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
         set => _transport = value;
     }
 
-    /// <summary>Resets the connection; reads and flushes that wait fail. From any thread, also after the end.</summary>
+    /// <summary>Resets the connection and fails pending reads and flushes. Thread-safe, and allowed after disposal.</summary>
     public override void Abort(ConnectionAbortedException abortReason)
     {
         TellClosed();
         Socket.Close(timeout: 0);
     }
 
-    /// <summary>
-    /// Sends what is not flushed yet, and closes. Waits for a side that does not read, until <see cref="Abort(ConnectionAbortedException)"/>.
-    /// </summary>
+    /// <summary>Flushes and closes. If the remote side does not read, this waits until the connection is aborted.</summary>
     public override async ValueTask DisposeAsync()
     {
         await (_pipes?.CompleteAsync() ?? default);
@@ -83,7 +81,7 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
         }
         catch (ObjectDisposedException)
         {
-            // A stopping Kestrel aborts the connections on its list, also one that has just ended.
+            // At shutdown, Kestrel may abort a connection that was just disposed.
         }
     }
 }

@@ -7,8 +7,8 @@ namespace Walrus.Peers;
 /// <summary>Connects over TCP. Takes IP and DNS end points.</summary>
 public sealed class SocketConnectionFactory : IConnectionFactory
 {
-    /// <summary>Connects; the caller disposes the connection.</summary>
-    /// <exception cref="SocketException">The name does not resolve, or nothing listens there, or the network does not lead there.</exception>
+    /// <summary>Opens a connection, which the caller disposes.</summary>
+    /// <exception cref="SocketException">Name resolution or the connection failed.</exception>
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

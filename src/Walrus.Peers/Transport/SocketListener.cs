@@ -13,7 +13,7 @@ public sealed class SocketListener : IConnectionListener
     private readonly int _readAheadBytes;
     private long _accepted;
 
-    /// <summary>Takes over a socket that is bound, and listens at it.</summary>
+    /// <summary>Takes ownership of a bound socket and starts listening.</summary>
     public SocketListener(Socket bound, int readAheadBytes)
     {
         _socket = bound;
@@ -43,7 +43,7 @@ public sealed class SocketListener : IConnectionListener
             }
             catch (SocketException)
             {
-                socket?.Dispose(); // The caller was gone before its turn came.
+                socket?.Dispose(); // The client disconnected while in the accept backlog.
             }
         }
     }

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Walrus.Peers;
 
 /// <summary>
-/// A socket as two pipes. Kestrel's own move everything in pieces of 4 KiB, which is a system call for each of them on the way in. These receive in large
-/// pieces while much is coming, and a flush sends on the caller's thread. An idle connection holds no buffer.
+/// Pipes over a socket. Kestrel's pipes make a system call per 4 KiB received; these use large buffers under load and send on the caller's
+/// thread. An idle connection holds no buffer.
 /// </summary>
 internal sealed class SocketPipes : IDuplexPipe
 {
@@ -13,8 +13,8 @@ internal sealed class SocketPipes : IDuplexPipe
     private const int LargePieceBytes = 64 * 1024;
 
     /// <summary>
-    /// Begins to receive, at most <paramref name="readAheadBytes"/> and one piece beyond what the reader has examined. Calls <paramref name="onEnd"/> when
-    /// nothing more comes.
+    /// Starts receiving, up to <paramref name="readAheadBytes"/> plus one buffer ahead of the reader. Calls <paramref name="onEnd"/> at the
+    /// end of input.
     /// </summary>
     public SocketPipes(NetworkStream stream, int readAheadBytes, Action onEnd)
     {
@@ -31,7 +31,7 @@ internal sealed class SocketPipes : IDuplexPipe
     /// <summary>Completes when the socket is no longer read, at the latest after it was closed. Never fails.</summary>
     public Task Receiving { get; }
 
-    /// <summary>Sends what is not flushed yet, if the other side is still there, and gives the buffers back.</summary>
+    /// <summary>Flushes pending output if still connected, and releases the buffers.</summary>
     public async ValueTask CompleteAsync()
     {
         await Input.CompleteAsync();
