@@ -1,14 +1,14 @@
 namespace Walrus.Cluster;
 
-/// <summary>Tells the appends that did nothing, and may be tried again, from all others.</summary>
+/// <summary>Identifies append outcomes that had no effect and can be retried.</summary>
 internal static class AppendRefusals
 {
-    /// <summary>True when nothing was appended, and this leader or the next may take it later.</summary>
+    /// <summary>True if nothing was appended and a retry may succeed.</summary>
     public static bool IsRefusal(this AppendFate fate) => fate is AppendFate.NotLeader or AppendFate.RollingOver or AppendFate.Busy or AppendFate.Unprepared;
 
     /// <summary>
-    /// False when the append has ended already, refused as <paramref name="fate"/>. Otherwise <paramref name="taken"/> is to be awaited in its place. Allocates
-    /// nothing.
+    /// Returns false if the append was rejected synchronously. Otherwise the caller must await <paramref name="taken"/> instead of the
+    /// original task. Does not allocate.
     /// </summary>
     public static bool IsTaken(this ValueTask<AppendOutcome> append, out ValueTask<AppendOutcome> taken, out AppendFate fate)
     {
@@ -16,10 +16,10 @@ internal static class AppendRefusals
         fate = default;
         if (append.IsCompletedSuccessfully)
         {
-#pragma warning disable CA1849, MA0042 // It has completed: this only takes the result out, without a task.
+#pragma warning disable CA1849, MA0042 // The task has completed, so this does not block.
             AppendOutcome outcome = append.GetAwaiter().GetResult();
 #pragma warning restore CA1849, MA0042
-            taken = new ValueTask<AppendOutcome>(outcome); // A pooled task gives its result only once.
+            taken = new ValueTask<AppendOutcome>(outcome); // A pooled ValueTask can be consumed only once.
             fate = outcome.Fate;
         }
 

@@ -1,11 +1,11 @@
 namespace Walrus.Cluster;
 
-/// <summary>Lets asynchronous work on one thing run one after another, in the order of the calls. Costs nothing until it is used.</summary>
+/// <summary>An asynchronous FIFO lock.</summary>
 internal sealed class AsyncTurn
 {
     private Task _last = Task.CompletedTask;
 
-    /// <summary>Runs <paramref name="work"/> when all that was called before has ended, however.</summary>
+    /// <summary>Runs <paramref name="work"/> after all earlier work has completed or failed.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> work)
     {
         TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);

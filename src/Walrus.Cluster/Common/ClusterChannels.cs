@@ -2,36 +2,36 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>The channels between nodes, one table so that no number is taken twice. Raft's own are 1 and 2.</summary>
+/// <summary>All peer channels, in one place to keep their numbers unique. Raft uses channels 1 and 2.</summary>
 public static class ClusterChannels
 {
-    /// <summary>Metadata proposals and read barriers on their way to the leader.</summary>
+    /// <summary>Metadata proposals and read barriers forwarded to the Raft leader.</summary>
     public static PeerChannel Proposals { get; } = new(3, PeerLane.Urgent);
 
-    /// <summary>A leader's entries on their way to its followers, and what they answer.</summary>
+    /// <summary>Replication from segment leaders to followers, and the acknowledgements.</summary>
     public static PeerChannel Replication { get; } = new(4, PeerLane.Normal);
 
-    /// <summary>Sealing: promises, and what completes a copy.</summary>
+    /// <summary>Requests to fence and complete replicas during sealing.</summary>
     public static PeerChannel Sealing { get; } = new(5, PeerLane.Urgent);
 
-    /// <summary>Reading another node's copies.</summary>
+    /// <summary>Reads from remote replicas.</summary>
     public static PeerChannel Reading { get; } = new(6, PeerLane.Bulk);
 
-    /// <summary>Appends of clients on their way to the segment's leader.</summary>
+    /// <summary>Client appends forwarded to the segment leader.</summary>
     public static PeerChannel Appends { get; } = new(7, PeerLane.Normal);
 
-    /// <summary>Calls to the owner of a shared cursor.</summary>
+    /// <summary>Requests to a shared cursor's coordinator.</summary>
     public static PeerChannel Cursors { get; } = new(8, PeerLane.Normal);
 
-    /// <summary>Calls to the owner of a consumer group.</summary>
+    /// <summary>Requests to a consumer group's coordinator.</summary>
     public static PeerChannel Groups { get; } = new(10, PeerLane.Normal);
 
-    /// <summary>What nodes tell each other about themselves unasked.</summary>
+    /// <summary>One-way node status notifications.</summary>
     public static PeerChannel Notices { get; } = new(11, PeerLane.Urgent);
 
-    /// <summary>Figures that a node reports for the console and for operators.</summary>
+    /// <summary>Node statistics for the console and admin commands.</summary>
     public static PeerChannel Figures { get; } = new(12, PeerLane.Bulk);
 
-    /// <summary>Joining, and what is asked of a member before one is a node.</summary>
+    /// <summary>Requests from nodes that are joining the cluster.</summary>
     public static PeerChannel Joining { get; } = new(9, PeerLane.Normal);
 }

@@ -3,33 +3,31 @@ using System.Text.Unicode;
 
 namespace Walrus.Cluster;
 
-/// <summary>Fields of fixed length in requests between nodes. A value out of its range makes the reader fail, and reads as zero.</summary>
+/// <summary>Fixed-length fields of peer requests. An out-of-range value marks the reader as failed and reads as zero.</summary>
 internal static class ClusterFields
 {
-    /// <summary>Topic, partition, segment.</summary>
+    /// <summary>The encoded size of a segment ID.</summary>
     public const int SegmentBytes = sizeof(long) + sizeof(int) + sizeof(int);
 
-    /// <summary>0 to <paramref name="max"/>.</summary>
     public static byte Byte(this ref SpanReader reader, byte max)
     {
         byte value = reader.Byte();
         return reader.Checked(value, value <= max);
     }
 
-    /// <summary>A byte that has to be <paramref name="value"/>.</summary>
+    /// <summary>Fails the reader unless the next byte equals <paramref name="value"/>.</summary>
     public static void Require(this ref SpanReader reader, byte value) => _ = reader.Checked(value, reader.Byte() == value);
 
-    /// <summary>0 to <paramref name="max"/>.</summary>
     public static int Int32(this ref SpanReader reader, int max)
     {
         int value = reader.Int32();
         return reader.Checked(value, value >= 0 && value <= max);
     }
 
-    /// <summary>0 to <see cref="Limits.MetadataNumberMax"/>, like every number of the metadata.</summary>
+    /// <summary>Reads a 64-bit value from 0 to <see cref="Limits.MetadataNumberMax"/>.</summary>
     public static long Number(this ref SpanReader reader) => reader.Natural(Limits.MetadataNumberMax);
 
-    /// <summary>Eight bytes, 0 to <paramref name="max"/>.</summary>
+    /// <summary>Reads a 64-bit value from 0 to <paramref name="max"/>.</summary>
     public static long Natural(this ref SpanReader reader, long max = long.MaxValue)
     {
         long value = reader.Int64();
@@ -49,7 +47,9 @@ internal static class ClusterFields
         writer.Int32(segment.Number.Value);
     }
 
-    /// <summary>The UTF-8 of a reason; what does not fit into <see cref="Limits.PeerRefusalTextBytesMax"/> is cut between two characters.</summary>
+    /// <summary>
+    /// Encodes an error message as UTF-8, truncated at a character boundary to <see cref="Limits.PeerRefusalTextBytesMax"/>.
+    /// </summary>
     public static byte[] ReasonBytes(string? reason)
     {
         Span<byte> bytes = stackalloc byte[Limits.PeerRefusalTextBytesMax];
@@ -57,6 +57,6 @@ internal static class ClusterFields
         return bytes[..length].ToArray();
     }
 
-    /// <summary>Null when <see cref="ReasonBytes"/> cannot have given these.</summary>
+    /// <summary>Decodes an error message. Returns null if it is too long or invalid UTF-8.</summary>
     public static string? ReasonOf(ReadOnlySpan<byte> bytes) => bytes.Length <= Limits.PeerRefusalTextBytesMax && Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
 }

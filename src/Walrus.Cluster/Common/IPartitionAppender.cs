@@ -7,32 +7,31 @@ namespace Walrus.Cluster;
 public interface IPartitionAppender
 {
     /// <summary>
-    /// Appends one entry to the partition's open segment, if this node holds its lease, and waits until it is acknowledged as the topic's
-    /// <see cref="AckPolicy"/> says. The place in the order is decided before this returns, and <paramref name="value"/> is not touched afterwards.
-    /// Allocates nothing in steady state.
+    /// Appends one record if this node leads the partition, and waits as the topic's <see cref="AckPolicy"/> requires. The record is
+    /// ordered and <paramref name="value"/> is copied before the task is returned. Does not allocate in steady state.
     /// </summary>
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value);
 
     /// <summary>
-    /// Appends a producer's batch, all of it or nothing, unless it is in the log already: then the answer is that of the first time, once that is acknowledged.
-    /// The place in the order is decided before this returns, and the memory of <paramref name="entries"/>, which must be sound, is not touched afterwards.
+    /// Appends an idempotent producer's batch atomically. A duplicate gets the original's result, once that is acknowledged. The batch must
+    /// be valid; it is ordered and copied before the task is returned.
     /// </summary>
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in SequencedEntries entries);
 
     /// <summary>
-    /// Appends a batch as it is. One of a producer is appended unless it is in the log already, as above. Its bytes are not touched after this returns.
+    /// Appends an encoded batch unchanged, deduplicating it if it has a producer ID. The bytes are copied before the task is returned.
     /// </summary>
     ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append);
 }
 
-/// <summary>A batch on its way into a partition.</summary>
-/// <param name="Batch">What is appended.</param>
-/// <param name="Acks">When its sender wants to be answered; at the latest when the topic's own <see cref="AckPolicy"/> says so.</param>
+/// <summary>
+/// An encoded batch to append. <paramref name="Acks"/> can weaken the topic's <see cref="AckPolicy"/>, but not strengthen it.
+/// </summary>
 public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
 {
     /// <summary>
-    /// True for senders that bear no refusal of a producer which the partition does not know: Kafka's clients. It may begin with any number, because the broker
-    /// may have forgotten it, and a retry of what was stored before that is then stored again.
+    /// Accepts any first sequence number from an unknown producer, as Kafka clients require. If the producer's state has expired, a retry
+    /// can then be stored twice.
     /// </summary>
     public bool TakesUnknownProducers { get; init; }
 
@@ -40,54 +39,57 @@ public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
     internal bool IsFromKafka { get; init; }
 }
 
-/// <summary>What became of an append.</summary>
+/// <summary>The status of an append.</summary>
 public enum AppendFate
 {
-    /// <summary>It is acknowledged at <see cref="AppendOutcome.Offset"/>.</summary>
+    /// <summary>The append is acknowledged at <see cref="AppendOutcome.Offset"/>.</summary>
     Acknowledged = 0,
 
-    /// <summary>Nothing was appended: this node holds no lease for the partition. Ask the one that does.</summary>
+    /// <summary>Rejected: this node does not lead the partition.</summary>
     NotLeader = 1,
 
-    /// <summary>Nothing was appended: the segment is being rolled over. Wait for the next one, which another node may lead.</summary>
+    /// <summary>Rejected: the segment is rolling over. Retry on the next segment's leader.</summary>
     RollingOver = 2,
 
     /// <summary>
-    /// It may be in the log, now or later, or never: the segment was sealed by a coordinator while it waited, too few followers answered, or the leader's store
-    /// failed under it, which <see cref="AppendOutcome.Failure"/> tells. Retry only if a duplicate is acceptable.
+    /// The records may or may not be committed: the segment was sealed, too few followers responded, or the leader's storage failed
+    /// (<see cref="AppendOutcome.Failure"/>). A retry can create duplicates.
     /// </summary>
     Unknown = 3,
 
-    /// <summary>Nothing was appended: too much waits for the followers, or too few of them answer or have room. Try again later.</summary>
+    /// <summary>Rejected: the replication backlog is full, or too few followers are reachable and have disk space. Retry later.</summary>
     Busy = 4,
 
-    /// <summary>Nothing was appended: the store did not take it; <see cref="AppendOutcome.Failure"/> says why.</summary>
+    /// <summary>Rejected by the storage engine; see <see cref="AppendOutcome.Failure"/>.</summary>
     Failed = 5,
 
-    /// <summary>Nothing was appended: the leader does not know yet what the producers of earlier segments have done. Try again soon.</summary>
+    /// <summary>Rejected: the leader is still loading producer state from earlier segments. Retry shortly.</summary>
     Unprepared = 6,
 
-    /// <summary>Nothing was appended: the producer's numbers do not go on here; <see cref="AppendOutcome.Number"/> comes next.</summary>
+    /// <summary>
+    /// Rejected: the sequence number is out of order. <see cref="AppendOutcome.Number"/> is the expected sequence number.
+    /// </summary>
     OutOfOrder = 7,
 
-    /// <summary>Nothing was appended: the producer's id is used in a newer epoch, <see cref="AppendOutcome.Number"/>.</summary>
+    /// <summary>Rejected: the producer is fenced. <see cref="AppendOutcome.Number"/> is the newer epoch.</summary>
     Fenced = 8,
 
-    /// <summary>Nothing was appended: the partition remembers as many producers as it can. Only leaders of the build of level 0 answer so.</summary>
+    /// <summary>Rejected: the partition's producer table is full. Only builds of format level 0 return this.</summary>
     TooManyProducers = 9,
 
     /// <summary>
-    /// Nothing was appended now: the partition does not know the producer, whose first batch this is not. It may have been appended before, and forgotten.
+    /// Rejected: the producer is unknown and this is not its first batch. The batch may have been stored before the producer's state
+    /// expired.
     /// </summary>
     UnknownProducer = 10,
 }
 
-/// <summary>The end of an append.</summary>
-/// <param name="Fate">How it ended.</param>
-/// <param name="Offset">The entry's offset, when acknowledged; under <see cref="AckPolicy.None"/> the append does not wait for it, and it is 0.</param>
-/// <param name="Failure">What the store failed with, when that is the cause.</param>
+/// <summary>
+/// The result of an append. <paramref name="Offset"/> is set on success, except under <see cref="AckPolicy.None"/>.
+/// <paramref name="Failure"/> is the storage error, if any.
+/// </summary>
 public readonly record struct AppendOutcome(AppendFate Fate, Offset Offset = default, StorageException? Failure = null)
 {
-    /// <summary>The sequence number or the epoch that belongs to the fate; 0 for all others.</summary>
+    /// <summary>The expected sequence number for OutOfOrder, or the current epoch for Fenced; otherwise 0.</summary>
     public int Number { get; init; }
 }

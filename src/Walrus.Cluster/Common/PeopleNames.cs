@@ -1,21 +1,23 @@
 namespace Walrus.Cluster;
 
-/// <summary>How people call what the metadata has numbers for, in logs and errors.</summary>
+/// <summary>Formats metadata IDs as readable names for logs and errors.</summary>
 public static class PeopleNames
 {
-    /// <summary>A partition as <c>orders/1</c>; by its numbers when its topic is not known.</summary>
+    /// <summary>Formats a partition as <c>orders/1</c>, or numerically if the topic is unknown.</summary>
     public static string NameOf(this ClusterMetadata state, PartitionId partition) =>
         state.FindTopic(partition.Topic) is { } topic ? $"{topic.Name}/{partition.Number}" : partition.ToString();
 
-    /// <summary>A segment as <c>3 of orders/1 (7/1/3)</c>: a store and <c>walrus-cli inspect</c> know the numbers only.</summary>
+    /// <summary>
+    /// Formats a segment as <c>3 of orders/1 (7/1/3)</c>. The numeric ID matches the output of <c>walrus-cli inspect</c>.
+    /// </summary>
     public static string NameOf(this ClusterMetadata state, SegmentId segment) =>
         state.FindTopic(segment.Partition.Topic) is null ? segment.ToString() : $"{segment.Number} of {state.NameOf(segment.Partition)} ({segment})";
 
-    /// <summary>A node as <c>2 (orders-b)</c>; by its number when it has no name.</summary>
+    /// <summary>Formats a node as <c>2 (orders-b)</c>, or as its ID if it has no name.</summary>
     public static string NameOf(this ClusterMetadata state, NodeId node) =>
         state.FindNode(node) is { } known && known.Name != $"node-{node}" ? $"{node} ({known.Name})" : node.ToString();
 
-    /// <summary>Any of what the metadata has a name for; null for everything else.</summary>
+    /// <summary>Formats any supported ID type. Returns null for other values.</summary>
     public static string? FindName(this ClusterMetadata state, object? value) => value switch
     {
         SegmentId segment => state.NameOf(segment),
@@ -26,7 +28,7 @@ public static class PeopleNames
         _ => null,
     };
 
-    /// <summary>Nodes as <c>node 2</c> or <c>nodes 1, 2 and 3</c>.</summary>
+    /// <summary>Formats nodes as <c>node 2</c> or <c>nodes 1, 2 and 3</c>.</summary>
     public static string ListOf(IEnumerable<NodeId> nodes)
     {
         NodeId[] all = [.. nodes.Distinct().Order()];
@@ -39,9 +41,8 @@ public static class PeopleNames
     }
 }
 
-/// <summary>Something that logs know by numbers, and that can say itself how people call it.</summary>
+/// <summary>An ID that can resolve its display name from the metadata.</summary>
 internal interface IPeopleNamed
 {
-    /// <summary>Its name, by the names that the metadata has for what it is made of.</summary>
     string NameIn(ClusterMetadata state);
 }

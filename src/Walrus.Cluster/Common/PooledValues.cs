@@ -1,17 +1,14 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reference-counted memory that holds the values of a read; it is reused after the last reference is released. A missed release costs a garbage collection,
-/// never a use after free. Thread-safe.
+/// A reference-counted buffer that holds the values of a read. The creator holds the first reference, and the last release disposes
+/// <paramref name="lender"/>. A missed release only leaves the buffer to the garbage collector. Thread-safe.
 /// </summary>
-/// <remarks>Its maker holds the first reference.</remarks>
-/// <param name="lender">Disposed when the last reference is released.</param>
-/// <param name="bytes">See <see cref="Bytes"/>.</param>
 public sealed class PooledValues(IDisposable lender, long bytes)
 {
     private int _holders = 1;
 
-    /// <summary>How much memory it is, with what lies between the values and after them.</summary>
+    /// <summary>The size of the whole buffer, including unused bytes.</summary>
     public long Bytes => bytes;
 
     /// <summary>Adds a reference. The caller must already hold one.</summary>

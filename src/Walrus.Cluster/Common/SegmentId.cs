@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>A segment of a cluster. Never means another one later.</summary>
+/// <summary>Identifies a segment in the cluster. Never reused.</summary>
 public readonly record struct SegmentId(PartitionId Partition, SegmentNumber Number)
 {
-    /// <summary>Topic, partition and segment with slashes between them.</summary>
+    /// <summary>Formats the ID as <c>topic/partition/segment</c>.</summary>
     public override string ToString() => $"{Partition}/{Number}";
 }

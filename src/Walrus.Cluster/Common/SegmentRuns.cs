@@ -3,12 +3,9 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Work on many segments at once, at most one piece for each, bounded; one that did not succeed is not begun again for a while. Everything but
-/// <see cref="Ended"/> belongs to one loop.
+/// Runs up to <paramref name="runsMax"/> background jobs, at most one per segment. After a failure, the segment backs off for
+/// <paramref name="rest"/>. Must be driven by a single loop.
 /// </summary>
-/// <param name="runsMax">How much at once.</param>
-/// <param name="rest">How long a segment rests after work on it did not succeed.</param>
-/// <param name="time">The clock.</param>
 internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time) : IDisposable
 {
     private readonly Dictionary<SegmentId, Task> _running = [];
@@ -17,24 +14,24 @@ internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time)
     private readonly long _start = time.GetTimestamp();
     private CancellationTokenSource _stop = new();
 
-    /// <summary>Called when work has ended, on any thread.</summary>
+    /// <summary>Called on any thread when a job finishes.</summary>
     public Action Ended { get; init; } = static () => { };
 
-    /// <summary>Called with what ended work unexpectedly, on any thread; the segment rests then like after any other failure.</summary>
+    /// <summary>Called on any thread when a job throws. The segment then backs off.</summary>
     public Action<SegmentId, Exception> Failed { get; init; } = static (_, _) => { };
 
-    /// <summary>True when more may begin.</summary>
     public bool HasRoom => _running.Count < runsMax;
 
-    /// <summary>Work that has begun and was not swept up.</summary>
+    /// <summary>The number of jobs started and not yet collected by <see cref="SweepAsync"/>.</summary>
     public int Count => _running.Count;
 
-    /// <summary>Segments that rest.</summary>
+    /// <summary>The number of segments in backoff.</summary>
     public int Resting => _resting.Count;
 
-    /// <summary>Runs <paramref name="loop"/> until the token is cancelled, and ends only when all work that its looks began has ended.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    /// <exception cref="Exception">A defect of <paramref name="look"/>; <paramref name="died"/> has heard of it.</exception>
+    /// <summary>
+    /// Runs <paramref name="loop"/> until cancelled, then stops and awaits all jobs. An exception in the loop is passed to
+    /// <paramref name="died"/> and rethrown.
+    /// </summary>
     public async Task RunAsync(TriggeredLoop loop, Func<CancellationToken, ValueTask> look, Action<Exception> died, CancellationToken cancellationToken)
     {
         try
@@ -47,7 +44,7 @@ internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time)
         }
     }
 
-    /// <summary>Takes note of what has ended. True when something had.</summary>
+    /// <summary>Collects finished jobs and expires backoffs. Returns true if anything changed.</summary>
     public async ValueTask<bool> SweepAsync()
     {
         bool any = false;
@@ -76,8 +73,8 @@ internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time)
     }
 
     /// <summary>
-    /// Begins, unless there is no room, or the segment has work already or rests. The work says whether it succeeded, and ends soon when its token is
-    /// cancelled.
+    /// Starts a job unless the limit is reached or the segment is busy or in backoff. The job returns whether it succeeded, and must honour
+    /// cancellation.
     /// </summary>
     public bool TryBegin(SegmentId segment, Func<CancellationToken, Task<bool>> work)
     {
@@ -91,7 +88,7 @@ internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time)
         return true;
     }
 
-    /// <summary>Stops everything and waits for it. More may begin afterwards.</summary>
+    /// <summary>Cancels and awaits all jobs. New jobs may start afterwards.</summary>
     public async Task StopAsync()
     {
         if (_running.Count > 0)
@@ -118,11 +115,11 @@ internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time)
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // Stopped.
+            // Cancelled by StopAsync.
         }
         catch (Exception defect)
         {
-            // One segment must not take the others with it.
+            // One segment's failure must not stop the other jobs.
             Failed(segment, defect);
         }
         finally

@@ -1,17 +1,15 @@
 namespace Walrus.Cluster;
 
-/// <summary>A batch of a producer whose retries are recognised: its entries' values one after another.</summary>
-/// <param name="Stamp">The producer, and the first entry's sequence number; the others follow.</param>
-/// <param name="Lengths">
-/// Bytes of each value; 1 to <see cref="Limits.ProducerBatchEntriesMax"/> of them, none negative, together as long as <paramref name="Values"/>.
-/// </param>
-/// <param name="Values">The values. Belong to the caller again when the call has returned its task.</param>
+/// <summary>A batch of values from an idempotent producer.</summary>
+/// <param name="Stamp">The producer ID, epoch and first sequence number.</param>
+/// <param name="Lengths">The length of each value, for 1 to <see cref="Limits.ProducerBatchEntriesMax"/> values.</param>
+/// <param name="Values">The concatenated values. Reusable once the append has returned its task.</param>
 public readonly record struct SequencedEntries(ProducerStamp Stamp, ReadOnlyMemory<int> Lengths, ReadOnlyMemory<byte> Values)
 {
-    /// <summary>Entries in it.</summary>
+    /// <summary>The number of records.</summary>
     public int Count => Lengths.Length;
 
-    /// <summary>True when the numbers are what they should be.</summary>
+    /// <summary>True if the count, lengths, producer ID and epoch are valid.</summary>
     public bool IsSound
     {
         get

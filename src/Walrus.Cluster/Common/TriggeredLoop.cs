@@ -2,21 +2,18 @@ using System.Threading.Channels;
 
 namespace Walrus.Cluster;
 
-/// <summary>Wakes a loop at an interval, and at once when something has changed. Triggers while it is awake count as one.</summary>
+/// <summary>A loop that runs periodically and on demand. Triggers during an iteration coalesce into one.</summary>
 internal sealed class TriggeredLoop(TimeSpan interval, TimeProvider time)
 {
     private readonly Channel<bool> _triggers = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
-    /// <summary>How long it sleeps at most. A look may change it, for the sleeps after itself.</summary>
+    /// <summary>The maximum time between iterations. An iteration may change it.</summary>
     public TimeSpan Interval { get; set; } = interval;
 
-    /// <summary>Something has changed: any thread, never waits.</summary>
+    /// <summary>Requests an iteration. Thread-safe and non-blocking.</summary>
     public void Trigger() => _triggers.Writer.TryWrite(true);
 
-    /// <summary>
-    /// Calls <paramref name="look"/> again and again, one at a time, with at least <paramref name="pause"/> between, until the token is cancelled.
-    /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Calls <paramref name="look"/> repeatedly, at least <paramref name="pause"/> apart, until cancelled.</summary>
     public async Task RunAsync(Func<CancellationToken, ValueTask> look, TimeSpan pause, CancellationToken cancellationToken)
     {
         TimeSpan armed = Interval;

@@ -2,11 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Cluster;
 
-/// <summary>Waiting for a condition, and waiting for a time at most.</summary>
 internal static class Waits
 {
-    /// <summary>Completes when <paramref name="isSo"/>, which is asked now and whenever <paramref name="signal"/> is raised.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Waits until the condition holds, rechecking it whenever <paramref name="signal"/> is raised.</summary>
     public static async Task UntilAsync(this ChangeSignal signal, Func<bool> isSo, CancellationToken cancellationToken)
     {
         for (Task changed = signal.Next(); !isSo(); changed = signal.Next())
@@ -15,8 +13,7 @@ internal static class Waits
         }
     }
 
-    /// <summary>Runs <paramref name="wait"/>, and cancels it after <paramref name="patience"/>; false then.</summary>
-    /// <exception cref="OperationCanceledException">The caller's token was cancelled.</exception>
+    /// <summary>Runs <paramref name="wait"/> with a timeout and returns false if it expires. Cancellation by the caller throws.</summary>
     public static async Task<bool> WithinAsync(this TimeProvider time, TimeSpan patience, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
     {
         using CancellationTokenSource over = new(patience, time);
@@ -32,7 +29,9 @@ internal static class Waits
         }
     }
 
-    /// <summary>Awaits a loop that only cancellation may end; tells <paramref name="died"/> of any other exception, and throws it on.</summary>
+    /// <summary>
+    /// Awaits a background loop. Any exception other than the requested cancellation is passed to <paramref name="died"/> and rethrown.
+    /// </summary>
     public static async Task ReportingDefectsAsync(this Task loop, Action<Exception> died, CancellationToken cancellationToken)
     {
         try
@@ -46,6 +45,6 @@ internal static class Waits
         }
     }
 
-    /// <summary>Awaits the end of <paramref name="task"/>, whatever it is, on the caller's scheduler.</summary>
+    /// <summary>Awaits a task on the caller's scheduler, ignoring its exceptions.</summary>
     public static ConfiguredTaskAwaitable Quietly(this Task task) => task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 }

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster;
 
-/// <summary>What owners of internal partitions log.</summary>
 internal sealed partial class CoordinationLog(ILogger logger, NodeId node)
 {
     private long _failedLoads;
@@ -12,7 +11,7 @@ internal sealed partial class CoordinationLog(ILogger logger, NodeId node)
 
     public void Released(PartitionId partition, SegmentNumber segment) => LogReleased(logger, node, partition, segment);
 
-    /// <summary>Logged less and less often: it is tried again until it works.</summary>
+    /// <summary>Loads are retried indefinitely, so only failures 1, 2, 4, 8 and so on are logged.</summary>
     public void LoadFailed(PartitionId partition, SegmentNumber segment, string problem)
     {
         long count = Interlocked.Increment(ref _failedLoads);

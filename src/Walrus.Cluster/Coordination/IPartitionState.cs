@@ -1,49 +1,45 @@
 namespace Walrus.Cluster;
 
-/// <summary>What the records of one partition of an internal topic come to. Pure, for one caller at a time.</summary>
+/// <summary>Coordinator state, rebuilt by replaying one partition of an internal topic. No I/O; not thread-safe.</summary>
 public interface IPartitionState
 {
-    /// <summary>True when it began with the partition's first record, or has taken a whole snapshot since. Before, something may be missing.</summary>
+    /// <summary>True if the state is complete: replay started at the partition's first record or included a full snapshot.</summary>
     bool IsWhole { get; }
 
     /// <summary>Whether it detects a snapshot with a missing record. If not, the last record is written after the rest is stored.</summary>
     bool DetectsSnapshotGaps => false;
 
-    /// <summary>
-    /// Takes the next record, which lies in <paramref name="segment"/>. False when this build does not understand it: then nothing may be served by this state.
-    /// </summary>
+    /// <summary>Applies the next record. Returns false if this build cannot decode it; the state must then not be used.</summary>
     bool TryApply(SegmentNumber segment, ReadOnlyMemory<byte> record);
 
-    /// <summary>Forgets what belongs to topics that are gone.</summary>
+    /// <summary>Removes the state of deleted topics.</summary>
     void ForgetGone(ClusterMetadata metadata);
 
-    /// <summary>Records that stand for everything before them once all of them are stored, to be the first of <paramref name="segment"/>.</summary>
-    /// <param name="segment">The segment that the owner writes.</param>
-    /// <param name="number">Another one for each snapshot of this life of the node.</param>
+    /// <summary>
+    /// Serializes the state as the first records of <paramref name="segment"/>. Once all are stored, they supersede earlier records.
+    /// <paramref name="number"/> is unique within this node's incarnation.
+    /// </summary>
     IEnumerable<byte[]> Snapshot(SegmentNumber segment, long number);
 
-    /// <summary>No owner will serve this handed-on state. Ends the requests that wait in it.</summary>
+    /// <summary>Fails the requests waiting in a transferred state that no coordinator will serve.</summary>
     void Abandon()
     {
     }
 }
 
-/// <summary>Serves by a state while this node may write the partition's open segment.</summary>
-/// <typeparam name="TState">The state.</typeparam>
+/// <summary>A coordinator, which serves requests from its state while this node leads the partition's open segment.</summary>
 public interface IPartitionOwner<out TState> : IDisposable
     where TState : class, IPartitionState
 {
-    /// <summary>
-    /// True when what it remembers may not be so, because it is unknown what became of a record: the log has to be read again, even for the same segment.
-    /// </summary>
+    /// <summary>True if a write had an unknown outcome, so that the state must be reloaded from the log.</summary>
     bool IsBroken { get; }
 
     /// <summary>
-    /// What it remembers, for the owner of the next segment, if that is this node and every record up to <paramref name="end"/> is its own and acknowledged. It
-    /// serves nothing from then on. Null when the log has to be read.
+    /// Stops serving and returns the state for reuse by this node's coordinator of the next segment. Returns null, which forces a reload,
+    /// unless this coordinator has acknowledged every record up to <paramref name="end"/>.
     /// </summary>
     TState? TryHandOn(Offset end);
 
-    /// <summary>Forgets what has not been used for a while. Now and then.</summary>
+    /// <summary>Evicts idle state. Called periodically.</summary>
     void Sweep();
 }

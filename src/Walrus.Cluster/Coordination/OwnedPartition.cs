@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What a node does with one partition of an internal topic. Guarded by the lock of its <see cref="PartitionOwners{TState, TOwner}"/>, save for reads of
-/// <see cref="Owner"/>.
+/// This node's coordinator lifecycle for one internal partition. Guarded by the lock of <see cref="PartitionOwners{TState, TOwner}"/>,
+/// except for reads of <see cref="Owner"/>.
 /// </summary>
 internal sealed class OwnedPartition<TOwner>(PartitionId partition)
     where TOwner : class
@@ -11,27 +11,24 @@ internal sealed class OwnedPartition<TOwner>(PartitionId partition)
 
     public PartitionId Partition => partition;
 
-    /// <summary>What is done.</summary>
     public OwnershipState State { get; private set; }
 
-    /// <summary>What it is done for; null when nothing.</summary>
+    /// <summary>The segment being loaded or served, or null.</summary>
     public OwnedSegment? Segment { get; private set; }
 
-    /// <summary>What serves; null while nothing does. Readable without the lock.</summary>
+    /// <summary>The active coordinator, or null. Readable without the lock.</summary>
     public TOwner? Owner => _owner;
 
-    /// <summary>Ends the load that runs.</summary>
+    /// <summary>Cancels the load in progress.</summary>
     public CancellationTokenSource? Loading { get; private set; }
 
-    /// <summary>When a failed load or trim may be tried again, as the clock's timestamp.</summary>
+    /// <summary>The timestamp after which a failed load or trim may be retried.</summary>
     public long RetryAt { get; set; }
 
-    /// <summary>True while a proposal to trim is on its way.</summary>
+    /// <summary>True while a trim proposal is in flight.</summary>
     public bool IsTrimming { get; set; }
 
-    /// <summary>
-    /// From here on it is in <paramref name="state"/>, with the load or the owner that belongs to that; without a segment when it does nothing.
-    /// </summary>
+    /// <summary>Changes state, replacing the segment, load and coordinator.</summary>
     public void Become(OwnershipState state, OwnedSegment? segment, CancellationTokenSource? loading = null, TOwner? owner = null)
     {
         State = state;

@@ -3,36 +3,38 @@ using System.Buffers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The segment of an internal topic that an owner writes, for as long as this node leads it. No other node writes it, so what was acknowledged in it is what
-/// its owners know. Kept over a load that is repeated, because that must find all of it again.
+/// The internal topic segment that a coordinator writes, as its only writer. Tracks the acknowledged end across reloads, so that a reload
+/// can verify that it has read everything.
 /// </summary>
 public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment, IClusterView view, IPartitionAppender appender)
 {
     private readonly Lock _gate = new();
     private long _acknowledgedEnd = segment.Base.Value;
 
-    /// <summary>The partition.</summary>
+    /// <summary>The internal topic's partition.</summary>
     public PartitionId Partition => partition;
 
     /// <summary>The segment's number.</summary>
     public SegmentNumber Number => segment.Number;
 
-    /// <summary>The epoch in which this node leads it.</summary>
+    /// <summary>The leader epoch of the segment.</summary>
     public SegmentEpoch Epoch => segment.Epoch;
 
-    /// <summary>Whether it is still the partition's last segment in this node's metadata.</summary>
+    /// <summary>True if this is still the partition's last segment in the local metadata.</summary>
     public bool IsLast => view.State.FindPartition(partition)?.Last.Number == Number;
 
-    /// <summary>Its first offset.</summary>
+    /// <summary>The segment's base offset.</summary>
     public Offset Base => segment.Base;
 
-    /// <summary>True once something was to be appended, whatever became of it.</summary>
+    /// <summary>True once an append has been attempted, regardless of its outcome.</summary>
     public bool WasWritten { get; private set; }
 
-    /// <summary>After the last entry that is known to be acknowledged.</summary>
+    /// <summary>The end offset (exclusive) of the acknowledged records.</summary>
     public Offset AcknowledgedEnd => new(Volatile.Read(ref _acknowledgedEnd));
 
-    /// <summary>Appends to the partition's open segment, whichever that is by then; <see cref="TryAcknowledge"/> says whether it was this one.</summary>
+    /// <summary>
+    /// Appends to the partition's open segment, which may have changed. Check the result with <see cref="TryAcknowledge"/>.
+    /// </summary>
     public ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> record)
     {
         WasWritten = true;
@@ -40,8 +42,8 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     }
 
     /// <summary>
-    /// Notes the end of an append; false when it is not acknowledged in this segment. The view is at least as new as the lease by which the entry went to
-    /// another one, so an owner that was not told yet learns here that it is one no longer.
+    /// Records an append's result. Returns false unless it was acknowledged in this segment. The metadata view is at least as new as the
+    /// lease used for the append, so a stale coordinator detects a rollover here.
     /// </summary>
     public bool TryAcknowledge(in AppendOutcome outcome)
     {

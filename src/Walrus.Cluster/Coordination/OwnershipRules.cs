@@ -1,38 +1,36 @@
 namespace Walrus.Cluster;
 
-/// <summary>What a node does with a partition of an internal topic at the moment.</summary>
+/// <summary>The lifecycle state of a partition's coordinator on this node.</summary>
 internal enum OwnershipState
 {
-    /// <summary>Nothing.</summary>
     None = 0,
 
-    /// <summary>It reads what there is and writes its snapshot.</summary>
+    /// <summary>Replaying the log and writing a snapshot.</summary>
     Loading = 1,
 
-    /// <summary>It serves.</summary>
     Serving = 2,
 
-    /// <summary>What became of a record is unknown: to be loaded again.</summary>
+    /// <summary>A load failed or a write had an unknown outcome. A reload is needed.</summary>
     Broken = 3,
 }
 
-/// <summary>What is to be done.</summary>
 internal enum OwnershipStep
 {
-    /// <summary>Nothing.</summary>
     Stay = 0,
 
-    /// <summary>Stop, the segment is not this node's to write (any more).</summary>
+    /// <summary>Stop the coordinator, because this node no longer leads the segment.</summary>
     Release = 1,
 
-    /// <summary>Stop whatever is for another segment, and load for the one that is held.</summary>
+    /// <summary>Stop any previous coordinator and load the state for the current segment.</summary>
     Load = 2,
 }
 
-/// <summary>The owner of a partition's state is the leader of its open segment, as long as that is open. Pure.</summary>
+/// <summary>
+/// Decides when this node becomes or stops being a coordinator. The coordinator is the leader of the partition's open segment.
+/// </summary>
 internal static class OwnershipRules
 {
-    /// <summary>The segment of <paramref name="partition"/> that <paramref name="own"/> may write; null when it may write none.</summary>
+    /// <summary>Returns the open segment if this incarnation leads it, or null.</summary>
     public static SegmentMetadata? Held(ClusterMetadata state, PartitionMetadata partition, NodeLife own)
     {
         SegmentMetadata last = partition.Last;
@@ -42,11 +40,11 @@ internal static class OwnershipRules
             : null;
     }
 
-    /// <summary>What to do.</summary>
-    /// <param name="held">The segment that this node may write; null when none.</param>
-    /// <param name="state">What it does now.</param>
-    /// <param name="segment">The segment that it does that for; of no meaning when it does nothing.</param>
-    /// <param name="mayLoad">False during the pause after a failure.</param>
+    /// <summary>Chooses the next lifecycle step.</summary>
+    /// <param name="held">The open segment that this node leads, or null.</param>
+    /// <param name="state">The current lifecycle state.</param>
+    /// <param name="segment">The segment that the state refers to.</param>
+    /// <param name="mayLoad">False during the backoff after a failure.</param>
     public static OwnershipStep Decide(SegmentNumber? held, OwnershipState state, SegmentNumber segment, bool mayLoad)
     {
         if (held is not { } number)
@@ -54,7 +52,7 @@ internal static class OwnershipRules
             return state == OwnershipState.None ? OwnershipStep.Stay : OwnershipStep.Release;
         }
 
-        // A pause is for one segment: the next one is loaded at once.
+        // The backoff applies to one segment. A new segment is loaded immediately.
         bool isOther = number != segment;
         return state switch
         {

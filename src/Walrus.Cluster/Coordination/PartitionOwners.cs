@@ -4,16 +4,13 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The partitions of one internal topic whose open segment this life of the node leads: for each it loads what the log says, writes that as a snapshot at the
-/// head of its segment, serves, and gives up the segments before. No other node may write the segment, so what was acknowledged in it is what its owner knows.
-/// Thread-safe.
+/// The coordinator runtime of one internal topic. For each partition that this node leads, it replays the log, writes a snapshot at the
+/// start of the open segment, starts a coordinator and trims earlier segments. Thread-safe.
 /// </summary>
-/// <typeparam name="TState">What the records of a partition come to.</typeparam>
-/// <typeparam name="TOwner">What serves by it.</typeparam>
 /// <param name="topic">The internal topic.</param>
-/// <param name="parts">What they work with.</param>
-/// <param name="newState">A state without records; true when the partition's first one comes next.</param>
-/// <param name="newOwner">Serves by a state whose snapshot is acknowledged in the segment.</param>
+/// <param name="parts">The dependencies.</param>
+/// <param name="newState">Creates an empty state. The argument is true if replay starts at the partition's first record.</param>
+/// <param name="newOwner">Creates the coordinator once the snapshot is acknowledged.</param>
 public sealed class PartitionOwners<TState, TOwner>(TopicName topic, CoordinationParts parts, Func<bool, TState> newState, Func<OwnedSegment, TState, TOwner> newOwner) : IAsyncDisposable
     where TState : class, IPartitionState
     where TOwner : class, IPartitionOwner<TState>
@@ -28,22 +25,20 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
     private long _sweptAt = parts.Time.GetTimestamp();
     private bool _isStopped;
 
-    /// <summary>How many partitions the topic has; 0 while this node does not know it.</summary>
+    /// <summary>The topic's partition count, or 0 until the topic is known.</summary>
     public int Count => _partitions.Length;
 
-    /// <summary>What serves, in the order of the partitions.</summary>
+    /// <summary>The active coordinators, in partition order.</summary>
     public IEnumerable<TOwner> Serving => _partitions.Select(partition => partition.Owner).OfType<TOwner>();
 
-    /// <summary>What serves a partition; null when another node does, or nothing does yet.</summary>
+    /// <summary>Returns the partition's coordinator, or null if it is remote or still loading.</summary>
     public TOwner? Find(PartitionNumber partition)
     {
         ImmutableArray<OwnedPartition<TOwner>> partitions = _partitions;
         return partition.Value < partitions.Length ? partitions[partition.Value].Owner : null;
     }
 
-    /// <summary>
-    /// Takes over and gives up partitions as <paramref name="state"/> says. After each change of metadata and every 100 ms; cheap when nothing changed.
-    /// </summary>
+    /// <summary>Starts and stops coordinators to match the metadata. Called after each metadata change and every 100 ms.</summary>
     public void Reconcile(ClusterMetadata state)
     {
         List<Action> effects = [];
@@ -74,7 +69,7 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
         effects.ForEach(effect => effect());
     }
 
-    /// <summary>Ends everything; records that are on their way may still be acknowledged.</summary>
+    /// <summary>Stops all coordinators. In-flight writes may still commit.</summary>
     public async ValueTask DisposeAsync()
     {
         Task[] tasks;
@@ -132,7 +127,9 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
         }
     }
 
-    /// <summary>Leaves the partition; what served or loaded is ended by <paramref name="effects"/>, outside the lock.</summary>
+    /// <summary>
+    /// Releases a partition. Disposal and cancellation are deferred to <paramref name="effects"/>, which run outside the lock.
+    /// </summary>
     private static void Retire(OwnedPartition<TOwner> owned, List<Action> effects)
     {
         TOwner? owner = owned.Owner;
@@ -160,7 +157,7 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            // Another load is under way, or nothing is to be loaded any more.
+            // The load was superseded, or the partition was released.
         }
         catch (Exception e)
         {
@@ -173,7 +170,7 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
                 handedOn?.Abandon();
             }
 
-            // A load that did not lead to serving is tried again after a pause, unless another took its place.
+            // Schedule a retry, unless this load succeeded or was superseded.
             lock (_gate)
             {
                 if (owned.Loading == cancellation)
@@ -198,7 +195,7 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
         }
     }
 
-    /// <summary>Gives up the segments before the one that begins with a whole snapshot.</summary>
+    /// <summary>Trims the segments that the latest snapshot supersedes.</summary>
     private async Task TrimAsync(OwnedPartition<TOwner> owned, SegmentNumber through)
     {
         string? problem;
@@ -244,12 +241,6 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
     }
 }
 
-/// <summary>What owners of internal partitions work with.</summary>
-/// <param name="View">Which segments this node leads.</param>
-/// <param name="Appender">Appends to them.</param>
-/// <param name="Reader">Reads what was before.</param>
-/// <param name="Proposer">Gives up what a snapshot stands for.</param>
-/// <param name="Time">The clock.</param>
-/// <param name="Log">Where it says what it owns.</param>
+/// <summary>The dependencies of the coordinator runtime.</summary>
 public sealed record CoordinationParts(
     IClusterView View, IPartitionAppender Appender, IPartitionReader Reader, IMetadataProposer Proposer, TimeProvider Time, ILogger Log);

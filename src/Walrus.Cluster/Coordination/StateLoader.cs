@@ -3,21 +3,17 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds out the state of a partition of an internal topic from what was acknowledged before, and writes that as the beginning of a new segment. What cannot be
-/// read is a reason to wait: an owner never begins with less than all.
+/// Rebuilds coordinator state from an internal partition, and writes it as a snapshot at the start of a new segment. Fails if anything is
+/// unreadable, so that a coordinator never starts with partial state.
 /// </summary>
-/// <param name="reader">Reads the partition.</param>
-/// <param name="view">Which topics there are.</param>
-/// <param name="newState">A state that is whole when it begins with the partition's first record.</param>
 internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView view, Func<bool, TState> newState)
     where TState : class, IPartitionState
 {
     /// <summary>
-    /// Reads the newest whole snapshot before <paramref name="segment"/>, and everything after it. Where nothing is before it there is nothing to know: it is
-    /// the first, or an owner has its snapshot in this very segment, or an operator has given up what was lost (TRIM).
+    /// Replays the latest complete snapshot before <paramref name="segment"/> and all later records. Starts empty if there are no earlier
+    /// segments, including after a TRIM by an operator.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    /// <exception cref="IOException">Something cannot be read, at least not now.</exception>
+    /// <exception cref="IOException">Part of the log is currently unreadable.</exception>
     public async Task<TState> ReadAsync(PartitionMetadata chain, OwnedSegment segment, CancellationToken cancellationToken)
     {
         List<SegmentMetadata> before = [.. chain.Segments.Where(item => item.Number.Value < segment.Number.Value)];
@@ -35,7 +31,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
             await ReplayAsync(state, segment.Partition, before[i], cancellationToken);
         }
 
-        // An earlier owner of this very life may have got some way in this segment.
+        // An earlier coordinator on this node may already have written to this segment.
         if (segment.WasWritten)
         {
             Offset acknowledged = segment.AcknowledgedEnd;
@@ -49,8 +45,8 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         return state.IsWhole ? state : throw new IOException("no complete snapshot is left");
     }
 
-    /// <summary>Writes all that belongs to topics that are still there as a snapshot, and waits until it is acknowledged.</summary>
-    /// <exception cref="IOException">The snapshot is not whole: nothing may be served.</exception>
+    /// <summary>Writes a snapshot, without deleted topics, and waits for its acknowledgement.</summary>
+    /// <exception cref="IOException">The snapshot is incomplete, so the coordinator must not start.</exception>
     public async Task WriteAsync(TState state, OwnedSegment segment, long snapshot, CancellationToken cancellationToken)
     {
         state.ForgetGone(view.State);
@@ -100,7 +96,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
         }
     }
 
-    /// <summary>Returns how far it came.</summary>
+    /// <summary>Replays a range and returns the offset reached.</summary>
     private async Task<Offset> ReplayAsync(TState state, SegmentId segment, Offset from, Offset end, CancellationToken cancellationToken)
     {
         while (from < end && await ReadAsync(segment, from, cancellationToken) is { Fate: not ReadFate.AtEnd } read)

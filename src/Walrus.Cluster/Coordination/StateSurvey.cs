@@ -3,20 +3,16 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds out what the records of an internal partition come to, for those that only want to know: from any node, beside the partition's owner. What was
-/// acknowledged before it is asked is in the answer.
+/// Rebuilds a read-only copy of coordinator state on any node. The result includes every write acknowledged before the call.
 /// </summary>
-/// <param name="reader">Reads the partition.</param>
-/// <param name="view">Which segments there are.</param>
 public sealed class StateSurvey(IPartitionReader reader, IClusterView view)
 {
     private const int AttemptsMax = 5;
 
-    /// <summary>The state up to the present end; null with a reason when it cannot be had at the moment.</summary>
-    /// <param name="partition">Of an internal topic.</param>
-    /// <param name="newState">A state without records; true when the partition's first one comes next.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>
+    /// Replays the partition to its end. Returns a null state and the reason if it is unreadable. <paramref name="newState"/> receives true
+    /// if replay starts at the partition's first record.
+    /// </summary>
     public async Task<(TState? State, string? Problem)> ReadAsync<TState>(PartitionId partition, Func<bool, TState> newState, CancellationToken cancellationToken)
         where TState : class, IPartitionState
     {
@@ -36,7 +32,7 @@ public sealed class StateSurvey(IPartitionReader reader, IClusterView view)
             }
         }
 
-        return (null, problem); // Its owner gave up what was read, each time, or it cannot be read.
+        return (null, problem); // Every attempt failed to read or raced with a trim.
     }
 
     private async Task<string?> ReplayAsync(IPartitionState state, PartitionId partition, Offset from, CancellationToken cancellationToken)

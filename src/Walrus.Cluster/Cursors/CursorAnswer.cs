@@ -2,45 +2,45 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>How a call to a shared cursor ended.</summary>
+/// <summary>The status of a cursor or group request.</summary>
 public enum CursorFate
 {
-    /// <summary>It is done, and the move is acknowledged.</summary>
+    /// <summary>The request succeeded, and any change is committed.</summary>
     Done = 0,
 
-    /// <summary>There is no committed entry at the cursor; it did not move.</summary>
+    /// <summary>No committed record is available. The position is unchanged.</summary>
     Empty = 1,
 
     /// <summary>
-    /// Nothing was moved: no owner accepted the call within <see cref="Limits.RouteWaitMax"/>, or the entries could not be read. Safe to retry.
+    /// No coordinator accepted the request within <see cref="Limits.RouteWaitMax"/>, or the read failed. Nothing changed; safe to retry.
     /// </summary>
     Unavailable = 2,
 
-    /// <summary>The cursor may have moved past an entry that no caller received: the answer or the acknowledgement of the move was lost.</summary>
+    /// <summary>
+    /// The response or the write's acknowledgement was lost. The cursor may have skipped a record that no client received.
+    /// </summary>
     Unknown = 3,
 
-    /// <summary>Nothing was moved, and trying again changes nothing; the reason says why.</summary>
+    /// <summary>The request was rejected and is not retriable. Nothing changed.</summary>
     Refused = 4,
 
     /// <summary>The topic was deleted.</summary>
     TopicGone = 5,
 }
 
-/// <summary>
-/// The end of a call to a cursor. From an owner, <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried.
-/// </summary>
-/// <param name="Fate">How it ended.</param>
-/// <param name="Position">The next offset that the cursor hands out, when that was set or asked for; null when there is no such cursor.</param>
-/// <param name="Entry">The entry that the cursor moved past, when one was asked for. No other caller gets it.</param>
-/// <param name="Reason">Which node failed and why, as text; null when done or empty.</param>
+/// <summary>The response to a cursor request.</summary>
+/// <param name="Fate">The status.</param>
+/// <param name="Position">The cursor's next offset, for a seek or position query. Null if the cursor does not exist.</param>
+/// <param name="Entry">The consumed record, which no other caller receives.</param>
+/// <param name="Reason">The error message, or null.</param>
 public readonly record struct CursorAnswer(CursorFate Fate, Offset? Position = null, Entry? Entry = null, string? Reason = null) : IOwnerAnswer<CursorAnswer>
 {
     /// <summary>The topic was deleted.</summary>
     public static CursorAnswer Gone { get; } = new(CursorFate.TopicGone, Reason: "the topic was deleted");
 
-    /// <summary>Nothing was done.</summary>
+    /// <summary>Creates a retriable failure that had no effect.</summary>
     public static CursorAnswer Unmoved(string reason) => new(CursorFate.Unavailable, Reason: reason);
 
-    /// <summary>The outcome is unknown.</summary>
+    /// <summary>Creates a failure that may have taken effect.</summary>
     public static CursorAnswer Unknown(string reason) => new(CursorFate.Unknown, Reason: reason);
 }

@@ -3,9 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The cursors that this node owns: those in partitions of the cursor topic whose open segment this incarnation leads (docs/cluster.md, "Cursors and groups").
-/// A cursor moves, and its entry is answered, once the move is acknowledged in that segment. Only its leader may write the segment, so no two nodes hand out
-/// one entry.
+/// Hosts this node's coordinators for cursors and native groups. A cursor delivers a record only after its new position commits to the
+/// cursor topic. Only the segment leader can write there, so two nodes never deliver the same record.
 /// </summary>
 internal sealed class CursorHost : IAsyncDisposable
 {
@@ -13,8 +12,8 @@ internal sealed class CursorHost : IAsyncDisposable
     private readonly PartitionOwners<CursorTable, CursorOwnership> _owners;
 
     /// <summary>
-    /// A host that owns nothing before it is told to reconcile. With <paramref name="ends"/> an owner that was replaced and does not know it hands out nothing
-    /// from memory.
+    /// Coordinators start with the first <see cref="Reconcile"/>. <paramref name="ends"/> enables the quorum check that stops a deposed
+    /// coordinator from serving stale state.
     /// </summary>
     public CursorHost(
         IClusterView view, IPartitionAppender appender, IPartitionReader reader, IMetadataProposer proposer, TimeProvider time, ILoggerFactory loggers, CommittedEnds? ends = null)
@@ -32,27 +31,27 @@ internal sealed class CursorHost : IAsyncDisposable
     /// <inheritdoc cref="PartitionOwners{TState, TOwner}.Reconcile(ClusterMetadata)"/>
     public void Reconcile(ClusterMetadata state) => _owners.Reconcile(state);
 
-    /// <summary>The consumer groups that this node owns, in no order.</summary>
+    /// <summary>The native groups that this node coordinates, unordered.</summary>
     public IEnumerable<GroupStanding> Groups => _owners.Serving.SelectMany(static owner => owner.DescribeGroups());
 
-    /// <summary>Ends everything; moves that are on their way may still be acknowledged.</summary>
+    /// <summary>Stops all coordinators. In-flight writes may still commit.</summary>
     public ValueTask DisposeAsync() => _owners.DisposeAsync();
 
-    /// <summary>Takes a call in, in order of arrival for each cursor; it is completed when it has ended, at once when this node is not the owner.</summary>
+    /// <summary>Queues a cursor request, or fails it immediately if this node is not the coordinator.</summary>
     public CursorTurn Take(CursorTurn turn)
     {
         FindOwner(turn)?.Take(turn);
         return turn;
     }
 
-    /// <summary>Takes a call to a group in; it is completed when it has ended, at once when this node is not the owner.</summary>
+    /// <summary>Queues a group request, or fails it immediately if this node is not the coordinator.</summary>
     public GroupTurn Take(GroupTurn turn)
     {
         FindOwner(turn)?.Groups.Take(turn);
         return turn;
     }
 
-    /// <summary>Clients of <paramref name="node"/> wait no longer for entries of groups that are owned here: they get what there is.</summary>
+    /// <summary>Ends the long polls of clients connected to <paramref name="node"/>.</summary>
     public void EndWaits(NodeId node)
     {
         foreach (CursorOwnership ownership in _owners.Serving)
@@ -61,7 +60,7 @@ internal sealed class CursorHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Null when this node cannot serve the call, which has then been told so.</summary>
+    /// <summary>Returns the local coordinator. If there is none, fails the request and returns null.</summary>
     private CursorOwnership? FindOwner<TQuestion, TAnswer>(OwnerTurn<TQuestion, TAnswer> turn)
         where TQuestion : IOwnerQuestion
         where TAnswer : IOwnerAnswer<TAnswer>
@@ -69,7 +68,7 @@ internal sealed class CursorHost : IAsyncDisposable
         ClusterMetadata state = _parts.View.State;
         if (!turn.Question.IsKnownIn(state))
         {
-            // What is not there yet was made on another node a moment ago.
+            // A topic ID at or above NextTopic was just created and has not reached the local metadata.
             turn.Complete(turn.Question.Topic < state.NextTopic ? TAnswer.Gone : TAnswer.Unmoved($"the {TQuestion.Noun}'s owner does not know the topic yet"));
             return null;
         }

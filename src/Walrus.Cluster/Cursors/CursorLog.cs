@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster;
 
-/// <summary>What cursors log. Never the bytes of an entry.</summary>
+/// <summary>Log messages of cursors and native groups. Record contents are never logged.</summary>
 internal sealed partial class CursorLog(ILogger logger, NodeId node)
 {
     private long _malformed;
@@ -12,7 +12,7 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
 
     public void CursorDied(CursorKey cursor, Exception cause) => LogCursorDied(logger, node, cursor, cause);
 
-    /// <summary>Bytes that no node of this version sends. Logged less and less often.</summary>
+    /// <summary>Logs an undecodable message. Only occurrences 1, 2, 4, 8 and so on are logged.</summary>
     public void Malformed(NodeId from, string what)
     {
         long count = Interlocked.Increment(ref _malformed);

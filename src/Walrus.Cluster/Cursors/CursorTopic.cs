@@ -3,15 +3,14 @@ using System.Text;
 
 namespace Walrus.Cluster;
 
-/// <summary>The internal topic that cursor moves are appended to (docs/cluster.md, "Cursors and groups"), and which of its partitions a cursor is in.</summary>
+/// <summary>The internal topic that stores the positions of cursors and native groups.</summary>
 public static class CursorTopic
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The topic name.</summary>
     public static TopicName Name { get; } = new("__walrus_cursors");
 
     /// <summary>
-    /// What it must be created with: moves are acknowledged by a quorum whatever the cluster's default is, and
-    /// segments are short enough to be loaded quickly, however long those of other topics are. Nothing is dropped by age or size.
+    /// The required configuration, regardless of cluster defaults: quorum acks, small segments that load quickly, and unlimited retention.
     /// </summary>
     public static TopicConfiguration Configuration { get; } = new()
     {
@@ -22,8 +21,8 @@ public static class CursorTopic
     };
 
     /// <summary>
-    /// The partition of the cursor topic that a cursor is in: CRC-32C of topic id (8 bytes, little-endian), partition number (4 bytes, little-endian) and name
-    /// (UTF-8), modulo <paramref name="partitions"/>. Fixed for ever, because moves lie where it says.
+    /// Maps a cursor to its partition: the CRC-32C of topic ID (8 bytes), partition number (4 bytes, both little-endian) and UTF-8 name,
+    /// modulo <paramref name="partitions"/>. Stored data depends on this mapping, so it must never change.
     /// </summary>
     public static PartitionNumber PartitionOf(PartitionId partition, CursorName name, int partitions)
     {

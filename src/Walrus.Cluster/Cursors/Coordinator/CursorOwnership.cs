@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The cursors of one partition of the cursor topic, while this node may write its open segment. Thrown away when the lease goes, and when a move's outcome is
-/// unknown: then a new instance reloads the log.
+/// The coordinator for the cursors and native groups of one cursor topic partition. Discarded on loss of leadership or after a write with
+/// an unknown outcome; a new instance then reloads the log.
 /// </summary>
 internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
 {
@@ -17,7 +17,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     private bool _isDisposed;
     private volatile bool _isOver;
 
-    /// <summary>An owner of what <paramref name="table"/> says, whose snapshot is acknowledged in <paramref name="segment"/>.</summary>
+    /// <summary>The snapshot of <paramref name="table"/> must already be acknowledged in <paramref name="segment"/>.</summary>
     public CursorOwnership(OwnedSegment segment, CursorTable table, OwnerContext parts)
     {
         _segment = segment;
@@ -32,25 +32,22 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     /// <summary>The groups of the same partition.</summary>
     public GroupOwnership Groups { get; }
 
-    /// <summary>What its cursors work with.</summary>
     public OwnerContext Parts { get; }
 
-    /// <summary>Counts what they read ahead.</summary>
     public ReadAheadShare ReadAhead { get; }
 
-    /// <summary>The segment that it writes.</summary>
     public SegmentNumber Segment => _segment.Number;
 
-    /// <summary>Cancelled when it is over.</summary>
+    /// <summary>Cancelled when the coordinator stops.</summary>
     public CancellationToken Over { get; }
 
-    /// <summary>True when no more turns begin.</summary>
+    /// <summary>True once the coordinator starts no more requests.</summary>
     public bool IsOver => _isOver;
 
-    /// <summary>True when what it remembers may not be so: to be loaded again, even for the same segment.</summary>
+    /// <summary>True if the in-memory state may differ from the log and must be reloaded.</summary>
     public bool IsBroken => _isBroken;
 
-    /// <summary>Takes a call in, in order of arrival for each cursor.</summary>
+    /// <summary>Queues a request. Each cursor serves its requests in arrival order.</summary>
     public void Take(CursorTurn turn)
     {
         CursorKey key = turn.Question.Key;
@@ -66,7 +63,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
                 }
             }
         }
-        while (cursor?.TryTake(turn) == false); // It retired meanwhile.
+        while (cursor?.TryTake(turn) == false); // Retry if the cursor was evicted concurrently.
 
         if (cursor is null)
         {
@@ -74,7 +71,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         }
     }
 
-    /// <summary>Where a cursor is by what is acknowledged; null when there is none.</summary>
+    /// <summary>Returns a cursor's committed position, or null if the cursor does not exist.</summary>
     public Offset? Find(in CursorKey key)
     {
         lock (_gate)
@@ -83,7 +80,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         }
     }
 
-    /// <summary>False when the cursor would be one too many.</summary>
+    /// <summary>False if creating this cursor would exceed the limit.</summary>
     public bool HasRoomFor(in CursorKey key)
     {
         lock (_gate)
@@ -92,7 +89,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         }
     }
 
-    /// <summary>A group's acknowledged state, which the caller may keep; null when there is none.</summary>
+    /// <summary>Returns a copy of a group's committed state, or null if the group does not exist.</summary>
     public GroupState? FindGroup(in GroupKey key)
     {
         lock (_gate)
@@ -101,7 +98,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         }
     }
 
-    /// <summary>Why the group, which is not there, would be one too many; null when it would not.</summary>
+    /// <summary>Returns an error message if creating the group would exceed a limit; otherwise null.</summary>
     public string? NoRoomFor(in GroupKey key)
     {
         lock (_gate)
@@ -112,7 +109,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         }
     }
 
-    /// <summary>The topic's groups here, in no order.</summary>
+    /// <summary>Lists the topic's groups on this coordinator, unordered.</summary>
     public CursorName[] GroupsOf(TopicId topic)
     {
         lock (_gate)
@@ -121,7 +118,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         }
     }
 
-    /// <summary>All groups here with what is acknowledged of each and what consumers have, in no order.</summary>
+    /// <summary>Lists all groups with their committed positions and in-flight counts, unordered.</summary>
     public GroupStanding[] DescribeGroups()
     {
         Dictionary<GroupKey, Dictionary<PartitionNumber, int>> inFlight = Groups.InFlight();
@@ -137,12 +134,12 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         return new GroupPlace(partition, acked?.Position ?? Offset.Zero, acked?.CountAbove ?? 0, inFlight.GetValueOrDefault(partition));
     })]);
 
-    /// <summary>Whether no other node can have acknowledged a move until now, so that the state here is complete.</summary>
+    /// <summary>Confirms with a quorum that this node is still the coordinator, so that its state is current.</summary>
     public async ValueTask<bool> IsStillOwnerAsync()
     {
         try
         {
-            // The quorum confirms the leader of the last segment, which may already be this owner's successor.
+            // The quorum confirms the leader of the last segment, which may already be this coordinator's successor.
             return await Parts.IsLed(_segment.Partition, Over) && _segment.IsLast;
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
@@ -151,10 +148,12 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         }
     }
 
-    /// <summary>Appends a record to the log; <see cref="Finish"/> follows, unless it was refused at once.</summary>
+    /// <summary>
+    /// Appends a record. Unless it is rejected synchronously, the caller must call <see cref="Started"/> and <see cref="Finish"/>.
+    /// </summary>
     public ValueTask<AppendOutcome> AppendAsync(ReadOnlyMemory<byte> record) => _segment.AppendAsync(record);
 
-    /// <summary>An append is on its way.</summary>
+    /// <summary>Counts an append as in flight.</summary>
     public void Started()
     {
         lock (_gate)
@@ -164,7 +163,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     }
 
     /// <summary>
-    /// An append has ended: true when the move holds, for ever, and may be told. Otherwise this is over. In the order of the appends for each cursor.
+    /// Applies a finished append and returns true if it committed. Otherwise the coordinator stops. Call in append order per cursor.
     /// </summary>
     public bool Finish(CursorRecord record, in AppendOutcome outcome)
     {
@@ -188,7 +187,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         return holds;
     }
 
-    /// <summary>What is remembered may not be so.</summary>
+    /// <summary>Stops the coordinator because its state may differ from the log.</summary>
     public void Break(string reason)
     {
         lock (_gate)
@@ -205,7 +204,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
         Dispose();
     }
 
-    /// <summary>No more turns begin. Moves that are on their way may still be acknowledged in the segment, and then hold.</summary>
+    /// <summary>Stops serving. In-flight appends may still commit.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -225,9 +224,9 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
     }
 
     /// <summary>
-    /// What this remembers, for the owner of the next segment, if that is this node and everything in this segment is in it: every entry up to
-    /// <paramref name="end"/> is ours and acknowledged. From then on nothing holds here any more, and no turn begins; waiting calls are ended by
-    /// <see cref="Dispose"/>, which is left to the caller because it may hold a lock, and which adds what consumers have. Null when the log has to be read.
+    /// Stops serving and returns the table for reuse in the next segment. Returns null unless every record up to <paramref name="end"/> is
+    /// acknowledged. The caller, which may hold a lock, must later call <see cref="Dispose"/> to fail waiting requests and transfer
+    /// in-flight deliveries.
     /// </summary>
     public CursorTable? TryHandOn(Offset end)
     {

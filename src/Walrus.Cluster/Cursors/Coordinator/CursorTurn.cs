@@ -1,22 +1,19 @@
 namespace Walrus.Cluster;
 
-/// <summary>What a call wants of a cursor. Numbers are on the wire.</summary>
+/// <summary>A cursor operation. The values are part of the wire format.</summary>
 internal enum CursorVerb
 {
-    /// <summary>The next entry.</summary>
+    /// <summary>Returns the next record and advances the cursor.</summary>
     Next = 1,
 
-    /// <summary>Put it there.</summary>
+    /// <summary>Seeks to an offset.</summary>
     Place = 2,
 
-    /// <summary>Where it is.</summary>
+    /// <summary>Returns the cursor's position.</summary>
     Position = 3,
 }
 
-/// <summary>What is asked of an owner.</summary>
-/// <param name="Verb">What to do.</param>
-/// <param name="Key">The cursor.</param>
-/// <param name="Position">Where to put it.</param>
+/// <summary>A request to a cursor's coordinator. <paramref name="Position"/> is used only by a seek.</summary>
 internal readonly record struct CursorQuestion(CursorVerb Verb, CursorKey Key, Offset Position = default) : IOwnerQuestion
 {
     public static string Noun => "cursor";
@@ -30,5 +27,5 @@ internal readonly record struct CursorQuestion(CursorVerb Verb, CursorKey Key, O
     public PartitionNumber ShareOf(int partitions) => CursorTopic.PartitionOf(Key.Partition, Key.Name, partitions);
 }
 
-/// <summary>A call at a cursor's owner.</summary>
+/// <summary>A cursor request queued at its coordinator.</summary>
 internal sealed class CursorTurn(CursorQuestion question, CancellationToken cancellation) : OwnerTurn<CursorQuestion, CursorAnswer>(question, cancellation);

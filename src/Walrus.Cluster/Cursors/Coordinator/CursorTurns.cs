@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>The calls that wait for their turn at one cursor, in order of arrival, and whether a loop is serving them.</summary>
+/// <summary>The FIFO request queue of one cursor. Also tracks whether a serving loop is running.</summary>
 internal sealed class CursorTurns(TimeProvider time)
 {
     private readonly Lock _gate = new();
@@ -9,11 +9,11 @@ internal sealed class CursorTurns(TimeProvider time)
     private bool _isServed;
     private bool _isClosed;
 
-    /// <summary>Completes when every move so far has ended and its calls are answered. Set by the serving loop alone.</summary>
+    /// <summary>Completes when all requests with an in-flight write have their response. Set only by the serving loop.</summary>
     public Task Answered { get; set; } = Task.CompletedTask;
 
     /// <summary>
-    /// Takes a call in; false when this is closed. <paramref name="begins"/> is true when the caller has to serve from now on, because no loop is running.
+    /// Queues a request, or returns false if closed. If <paramref name="begins"/> is true, the caller must start the serving loop.
     /// </summary>
     public bool TryAdd(CursorTurn turn, out bool begins)
     {
@@ -39,7 +39,7 @@ internal sealed class CursorTurns(TimeProvider time)
         return true;
     }
 
-    /// <summary>The first call, without removing it. Null when none waits: the serving loop has then ended.</summary>
+    /// <summary>Returns the first request. If there is none, returns null and marks the serving loop as stopped.</summary>
     public CursorTurn? Peek()
     {
         lock (_gate)
@@ -49,7 +49,7 @@ internal sealed class CursorTurns(TimeProvider time)
         }
     }
 
-    /// <summary>How many calls for entries are first in the queue.</summary>
+    /// <summary>Counts the consecutive read requests at the head of the queue.</summary>
     public int CountNext()
     {
         lock (_gate)
@@ -58,13 +58,13 @@ internal sealed class CursorTurns(TimeProvider time)
         }
     }
 
-    /// <summary>Takes up to <paramref name="max"/> calls for entries out that are first in the queue; abandoned ones are dropped.</summary>
+    /// <summary>Dequeues up to <paramref name="max"/> consecutive read requests, dropping cancelled requests.</summary>
     public List<CursorTurn> TakeNext(int max) => Take(max, isNext: true);
 
-    /// <summary>Takes the first out if it is another call; null when it was abandoned.</summary>
+    /// <summary>Dequeues a seek or position request. Returns null if it was cancelled.</summary>
     public CursorTurn? TakeOther() => Take(1, isNext: false) is [CursorTurn turn] ? turn : null;
 
-    /// <summary>Takes nothing any more, if nothing is under way and there was no call for <see cref="Limits.CursorIdleMax"/>.</summary>
+    /// <summary>Closes the queue if it has been idle for <see cref="Limits.CursorIdleMax"/>.</summary>
     public bool TryCloseIdle()
     {
         lock (_gate)
@@ -74,7 +74,7 @@ internal sealed class CursorTurns(TimeProvider time)
         }
     }
 
-    /// <summary>Takes nothing any more; waiting calls are told that nothing was moved.</summary>
+    /// <summary>Closes the queue and fails waiting requests with a retriable error.</summary>
     public void Close(string reason)
     {
         lock (_gate)

@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A cursor that is in use at its owner: calls in order of arrival, entries read ahead. A turn's place is decided, and its move appended, without waiting for
-/// the moves before it; answers come once the move is acknowledged, in order.
+/// An active cursor on its coordinator, with a request queue and a read-ahead buffer. Position updates are pipelined, and responses are
+/// sent in order once each update commits.
 /// </summary>
 internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
 {
@@ -15,9 +15,9 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
     private readonly ReadAhead _ahead = new(owner.ReadAhead);
     private readonly TopicReads _reads = new(owner, start.Key.Partition.Topic, areLent: false);
     private Offset _next = start.Position;
-    private SegmentNumber _newest = start.Newest; // The last segment when it came to that place.
+    private SegmentNumber _newest = start.Newest; // The partition's last segment when _next was reached.
 
-    /// <summary>Takes a call in; false when this object has been retired and another is to be made.</summary>
+    /// <summary>Queues a request. Returns false if this instance was evicted and the caller must create another.</summary>
     public bool TryTake(CursorTurn turn)
     {
         bool isTaken = _turns.TryAdd(turn, out bool begins);
@@ -25,7 +25,7 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         return isTaken;
     }
 
-    /// <summary>True when it has been idle for a while and nothing is under way: then it forgets what it read ahead, and takes nothing any more.</summary>
+    /// <summary>Closes an idle cursor and frees its read-ahead. Returns false if it is still in use.</summary>
     public bool TryRetire()
     {
         if (!_turns.TryCloseIdle())
@@ -72,7 +72,7 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         }
     }
 
-    /// <summary>Serves the calls for entries that are first in the queue, as far as entries are there.</summary>
+    /// <summary>Delivers one record to each read request at the head of the queue, while records are available.</summary>
     private async Task HandOutAsync()
     {
         if (_ahead.Count == 0 && !await ReadAsync())
@@ -101,13 +101,16 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         }
     }
 
-    /// <summary>Reads ahead; false when there is nothing to hand out, and those that waited when the read began have been told.</summary>
+    /// <summary>
+    /// Fills the read-ahead buffer. Returns false if it stays empty; at the log end or on failure, completes the requests that were
+    /// waiting.
+    /// </summary>
     private async Task<bool> ReadAsync()
     {
         int waiting = _turns.CountNext();
         PartitionRead read = await _reads.ReadAsync(_key.Partition.Number, _next, Limits.CursorReadAheadBytes, owner.Over);
 
-        // Only now: what was read is of no newer segment than the metadata has by now.
+        // Take the metadata after the read, so that it covers every segment that was read.
         PartitionMetadata? partition = owner.Parts.View.State.FindPartition(_key.Partition);
         if (partition?.CutBelow(_next, _newest) is { } end)
         {
@@ -127,7 +130,7 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         _newest = NewestOf(partition);
         if (partition?.CutBelow(read.Entries is [.., var last] ? last.Offset.Next : _next, read.Newest) is not null)
         {
-            return false; // Some of it was lost while it was read: others take its place.
+            return false; // The log was truncated during the read, so read again.
         }
 
         switch (read.Fate)
@@ -144,7 +147,7 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         return false;
     }
 
-    /// <summary>The answer to a call whose read failed.</summary>
+    /// <summary>Builds the response for a failed read.</summary>
     private CursorAnswer Unread(in PartitionRead read, Offset at)
     {
         ClusterMetadata state = owner.Parts.View.State;
@@ -152,7 +155,7 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         return isGone ? CursorAnswer.Gone : CursorAnswer.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at {at}");
     }
 
-    /// <summary>Tells where the cursor is, or puts it somewhere: neither before the partition's start nor beyond its committed end.</summary>
+    /// <summary>Serves a position query or a seek. A seek is raised to the log start, and rejected beyond the committed end.</summary>
     private async Task PlaceOrTellAsync(CursorTurn turn)
     {
         if (turn.Question.Verb == CursorVerb.Position)
@@ -186,7 +189,7 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         _ = TryPlace(new CursorPosition(_key, position, NewestOf(owner.Parts.View.State.FindPartition(_key.Partition))), [turn]);
     }
 
-    /// <summary>Appends that the cursor is put there; false when that was refused at once, and nothing has changed.</summary>
+    /// <summary>Writes a seek record. Returns false, without changes, if the append is rejected synchronously.</summary>
     private bool TryPlace(CursorPosition to, List<CursorTurn> turns)
     {
         if (!Append(new CursorPlaced(owner.Segment, to), turns, null))
@@ -199,10 +202,10 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         return true;
     }
 
-    /// <summary>Never an older one: another node may have known more.</summary>
+    /// <summary>Never decreases, because a previous coordinator may have had newer metadata.</summary>
     private SegmentNumber NewestOf(PartitionMetadata? partition) => partition?.Last.Number is { } last && last.Value > _newest.Value ? last : _newest;
 
-    /// <summary>Appends a move; false when it was refused at once: then nothing has changed, and the calls have been told.</summary>
+    /// <summary>Writes a position update. If the append is rejected synchronously, fails the requests and returns false.</summary>
     private bool Append(CursorRecord record, List<CursorTurn> turns, Entry[]? entries)
     {
         ValueTask<AppendOutcome> append;
@@ -250,7 +253,9 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
 
     private static CursorAnswer Done(CursorRecord record, Entry? entry) => new(CursorFate.Done, (record as CursorPlaced)?.To.Position, entry);
 
-    /// <summary>A move that was refused late counts as unknown, too: one after it may have been taken, and then its entries reach no caller.</summary>
+    /// <summary>
+    /// An asynchronous rejection is also an unknown outcome: a later update may have committed and skipped these records.
+    /// </summary>
     private static CursorAnswer Failed(in AppendOutcome outcome) => CursorAnswer.Unknown(outcome.Failure is { } failure
         ? $"the move of the cursor failed: {failure.Message}"
         : "the move of the cursor was not acknowledged; it may have moved");

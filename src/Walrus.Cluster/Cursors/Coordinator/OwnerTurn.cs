@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>A call to a cursor or a group that waits at its owner for its turn, and then for its end.</summary>
+/// <summary>A cursor or group request queued at its coordinator, with its pending response.</summary>
 internal abstract class OwnerTurn<TQuestion, TAnswer>(TQuestion question, CancellationToken cancellation)
 {
     private readonly TaskCompletionSource<TAnswer> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -13,35 +13,34 @@ internal abstract class OwnerTurn<TQuestion, TAnswer>(TQuestion question, Cancel
     /// <summary>True when the caller has stopped waiting.</summary>
     public bool IsAbandoned => cancellation.IsCancellationRequested || Volatile.Read(ref _isDecided) != 0;
 
-    /// <summary>True when its turn came while the caller still waited. From then on it is carried out.</summary>
+    /// <summary>Claims the request for execution. Returns false if it was cancelled.</summary>
     public bool TryBegin() => !cancellation.IsCancellationRequested && Interlocked.Exchange(ref _isDecided, 1) == 0;
 
-    /// <summary>The caller stops waiting: true when its turn had not come, and never will.</summary>
+    /// <summary>Cancels the request. Returns false if execution has already started.</summary>
     public bool TryAbandon() => Interlocked.Exchange(ref _isDecided, 1) == 0;
 
     public void Complete(TAnswer answer) => _end.TrySetResult(answer);
 }
 
-/// <summary>What it takes to find the owner of a question.</summary>
+/// <summary>The routing information of a cursor or group request.</summary>
 internal interface IOwnerQuestion
 {
-    /// <summary>What is asked about, in reasons: "cursor" or "group".</summary>
+    /// <summary>"cursor" or "group", for error messages.</summary>
     static abstract string Noun { get; }
 
-    /// <summary>Which one, in reasons.</summary>
+    /// <summary>The cursor's or group's name, for error messages.</summary>
     string Subject { get; }
 
-    /// <summary>The topic whose entries it hands out.</summary>
     TopicId Topic { get; }
 
-    /// <summary>False when <paramref name="state"/> does not have what it hands out: not yet, or no longer.</summary>
+    /// <summary>True if the consumed topic or partition exists in <paramref name="state"/>.</summary>
     bool IsKnownIn(ClusterMetadata state);
 
-    /// <summary>The partition of the cursor topic whose owner answers.</summary>
+    /// <summary>Returns the cursor topic partition whose coordinator serves this request.</summary>
     PartitionNumber ShareOf(int partitions);
 }
 
-/// <summary>The answers that a call can get without reaching its cursor or group.</summary>
+/// <summary>Creates the error responses that routing can return for a cursor or group request.</summary>
 internal interface IOwnerAnswer<TSelf>
     where TSelf : IOwnerAnswer<TSelf>
 {

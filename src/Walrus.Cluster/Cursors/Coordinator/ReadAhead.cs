@@ -2,16 +2,15 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Entries that a cursor will hand out next, in order and without holes. Not for concurrent use.</summary>
+/// <summary>A cursor's prefetched records, in log order. Not thread-safe.</summary>
 internal sealed class ReadAhead(ReadAheadShare budget)
 {
-    private const int EntryBytes = 96; // An entry's objects beside its value.
+    private const int EntryBytes = 96; // Estimated heap overhead per record.
 
     private readonly Queue<Entry> _entries = [];
 
     public int Count => _entries.Count;
 
-    /// <summary>Takes in what was read.</summary>
     public void Add(IReadOnlyList<Entry> entries)
     {
         long bytes = 0;
@@ -24,10 +23,8 @@ internal sealed class ReadAhead(ReadAheadShare budget)
         budget.Add(bytes);
     }
 
-    /// <summary>The first <paramref name="count"/> entries; they stay.</summary>
     public Entry[] Peek(int count) => [.. _entries.Take(count)];
 
-    /// <summary>The first <paramref name="count"/> entries go.</summary>
     public void Drop(int count)
     {
         long bytes = 0;

@@ -1,8 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What the cursors and groups of one owner have read ahead, as a part of what the node's have. The owner gives it all back when it is over: its idle cursors
-/// are never visited again.
+/// One coordinator's share of the node's read-ahead budget. Disposal releases the whole share, including that of idle cursors.
 /// </summary>
 internal sealed class ReadAheadShare(ReadAheadBudget node) : IDisposable
 {
@@ -10,7 +9,7 @@ internal sealed class ReadAheadShare(ReadAheadBudget node) : IDisposable
     private long _bytes;
     private bool _isOver;
 
-    /// <summary>More, or with a negative number less, is held. Does not count once this is disposed.</summary>
+    /// <summary>Adjusts the usage by a signed amount. Ignored after disposal.</summary>
     public void Add(long bytes)
     {
         lock (_gate)
@@ -23,7 +22,7 @@ internal sealed class ReadAheadShare(ReadAheadBudget node) : IDisposable
         }
     }
 
-    /// <summary>Gives back all that is counted here, and counts nothing any more. Any number of times.</summary>
+    /// <summary>Releases the share. Idempotent.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -35,17 +34,15 @@ internal sealed class ReadAheadShare(ReadAheadBudget node) : IDisposable
     }
 }
 
-/// <summary>Counts what all cursors of a node have read ahead.</summary>
+/// <summary>Tracks the read-ahead memory of all cursors and groups on a node.</summary>
 internal sealed class ReadAheadBudget
 {
     private long _bytes;
 
-    /// <summary>Bytes that are held now.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>How many bytes to read: the usual, or as little as can be while too much is held.</summary>
+    /// <summary>Returns the usual read size, or the minimum while the budget is exhausted.</summary>
     public int ReadBytes(int usual) => Bytes < Limits.CursorReadAheadBytesMax ? usual : 1;
 
-    /// <summary>More, or with a negative number less, is held.</summary>
     public void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
 }

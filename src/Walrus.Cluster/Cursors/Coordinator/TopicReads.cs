@@ -3,17 +3,15 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads partitions of a topic for a cursor or a group. A slow partition, usually one whose replicas do not answer, does not hold up the others: its read
-/// continues in the background, and the next call finds the result. A partition that does answer, only late, is waited for longer from then on; otherwise its
-/// end would never be seen. Not thread-safe.
+/// Reads a topic's partitions for a cursor or group, so that a slow partition does not block the others. A timed-out read continues in the
+/// background and the next call uses its result. A slow but responsive partition gets a longer timeout. Not thread-safe.
 /// </summary>
 internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areLent)
 {
     private readonly Dictionary<PartitionNumber, (Offset At, Task<PartitionRead> Read)> _late = [];
-    private readonly HashSet<PartitionNumber> _slow = []; // They answer, but late.
+    private readonly HashSet<PartitionNumber> _slow = []; // Partitions that get the longer timeout.
 
-    /// <summary>What a partition has from <paramref name="at"/> on; unavailable, too, when that is not known soon.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Reads from <paramref name="at"/>. Returns Unavailable if the read times out.</summary>
     public async ValueTask<PartitionRead> ReadAsync(PartitionNumber partition, Offset at, int bytesMax, CancellationToken cancellationToken)
     {
         if (_late.TryGetValue(partition, out (Offset At, Task<PartitionRead> Read) late))
@@ -32,7 +30,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
 
             if (late.At == at && brought.Fate != ReadFate.AtEnd)
             {
-                return brought; // There may be more than at the end of then; whether it still counts, PartitionRead.Newest tells.
+                return brought; // An old end-of-log result is not reused. Callers detect truncation with PartitionRead.Newest.
             }
 
             brought.Lent?.LetGo();
@@ -64,8 +62,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
         }
     }
 
-    /// <summary>One read, however long it takes. May be called at any time.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Reads without a timeout. Safe to call concurrently.</summary>
     public async ValueTask<PartitionRead> ReadOnceAsync(PartitionNumber partition, Offset at, int bytesMax, CancellationToken cancellationToken)
     {
         try

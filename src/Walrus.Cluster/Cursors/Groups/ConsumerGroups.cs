@@ -6,12 +6,13 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The consumer groups of the cluster, from any node: calls go to the group's owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/>
-/// while no owner accepts them. A call that hands out entries for good and may have been carried out is never sent again; all others are retried.
+/// The native consumer group API, usable on any node. Requests are routed to the coordinator and retried for up to
+/// <see cref="Limits.RouteWaitMax"/>. After an unknown outcome, only idempotent requests are retried. A cancelled request may have taken
+/// effect.
 /// </summary>
 /// <remarks>
-/// An entry is with one consumer at a time until its time has passed; when the owner changes, what consumers have is handed out again, and
-/// only what was acknowledged is not.
+/// A record is leased to one consumer until its visibility timeout. When the coordinator moves to another node, unacknowledged records are
+/// redelivered.
 /// </remarks>
 internal sealed class ConsumerGroups : IAsyncDisposable
 {
@@ -19,7 +20,6 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     private readonly RouteGates<GroupGate> _gates;
     private readonly GroupWaits _waits;
 
-    /// <summary>Asks <paramref name="host"/> where this node is the owner, and other nodes by <paramref name="calls"/>.</summary>
     public ConsumerGroups(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
         ILogger<ConsumerGroups> logger = loggers.CreateLogger<ConsumerGroups>();
@@ -29,74 +29,55 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         Service = new GroupService(host, _route.Log);
     }
 
-    /// <summary>What answers other nodes.</summary>
     public IPeerRequestHandler Service { get; }
 
-    /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
+    /// <summary>Registers the peer request handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) =>
         services.OnRequest(ClusterChannels.Groups, GroupService.Kind, Service).OnRequest(ClusterChannels.Groups, GroupService.EndWaits, Service);
 
     /// <summary>
-    /// The next entries of a group, handed out for good: their move is acknowledged before this completes. A group that is not there begins at the topic's
-    /// start.
+    /// Consumes records at most once: they are acknowledged before delivery, so cancelling can lose them. Long-polls for up to
+    /// <paramref name="wait"/>. A new group starts at the beginning of the topic.
     /// </summary>
-    /// <param name="topic">Whose entries.</param>
-    /// <param name="group">The group.</param>
-    /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
-    /// <param name="wait">How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OperationCanceledException">The token was cancelled. Entries may have been consumed without reaching any caller.</exception>
     public ValueTask<GroupAnswer> TakeAsync(TopicId topic, CursorName group, int entriesMax, TimeSpan wait, CancellationToken cancellationToken) =>
         CallAsync(new GroupQuestion(GroupVerb.Take, new GroupKey(topic, group)) { EntriesMax = entriesMax, Wait = wait }, cancellationToken);
 
     /// <summary>
-    /// The next entries of a group, for this consumer to acknowledge within <paramref name="visibility"/>; what is not acknowledged then is handed out again,
-    /// before entries that were not handed out yet. A group that is not there begins at the topic's start.
+    /// Consumes records at least once: those not acknowledged within <paramref name="visibility"/> are redelivered before new records.
+    /// Long-polls for up to <paramref name="wait"/>. A new group starts at the beginning of the topic.
     /// </summary>
-    /// <param name="topic">Whose entries.</param>
-    /// <param name="group">The group.</param>
-    /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
-    /// <param name="visibility">At most <see cref="Limits.GroupVisibilityMax"/>.</param>
-    /// <param name="wait">How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="OperationCanceledException">The token was cancelled. Entries may have been handed out, and come back.</exception>
     public ValueTask<GroupAnswer> ReceiveAsync(
         TopicId topic, CursorName group, int entriesMax, TimeSpan visibility, TimeSpan wait, CancellationToken cancellationToken) => CallAsync(
         new GroupQuestion(GroupVerb.Receive, new GroupKey(topic, group)) { EntriesMax = entriesMax, Visibility = visibility, Wait = wait },
         cancellationToken);
 
     /// <summary>
-    /// Entries are done with, for good once this completes. An entry that was handed out again meanwhile is its new consumer's: its receipt is late, and
-    /// nothing was done with it.
+    /// Durably acknowledges records. A receipt for a record that has since been redelivered is reported as late and ignored.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. It may have been done.</exception>
     public ValueTask<GroupSettlement> AcknowledgeAsync(TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
         SettleAsync(new GroupQuestion(GroupVerb.Acknowledge, new GroupKey(topic, group)) { Receipts = receipts }, cancellationToken);
 
-    /// <summary>Gives entries back, to be handed out again at once.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. It may have been done.</exception>
+    /// <summary>Releases records for immediate redelivery.</summary>
     public ValueTask<GroupSettlement> ReleaseAsync(TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, CancellationToken cancellationToken) =>
         SettleAsync(new GroupQuestion(GroupVerb.Release, new GroupKey(topic, group)) { Receipts = receipts }, cancellationToken);
 
-    /// <summary>Keeps entries for <paramref name="visibility"/> from now on.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. It may have been done.</exception>
+    /// <summary>Resets the records' visibility timeout to <paramref name="visibility"/> from now.</summary>
     public ValueTask<GroupSettlement> ExtendAsync(
         TopicId topic, CursorName group, ImmutableArray<DeliveryReceipt> receipts, TimeSpan visibility, CancellationToken cancellationToken) => SettleAsync(
         new GroupQuestion(GroupVerb.Extend, new GroupKey(topic, group)) { Receipts = receipts, Visibility = visibility },
         cancellationToken);
 
     /// <summary>
-    /// Puts a group at <paramref name="position"/> of a partition, forwards or back, and forgets what consumers have of it. The caller has seen that the
-    /// committed end is not below. Makes the group when it is not there.
+    /// Sets the group's position in a partition and invalidates its in-flight deliveries. Creates the group if needed. The caller must
+    /// check that <paramref name="position"/> is not beyond the committed end.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. It may have been done.</exception>
     public ValueTask<GroupAnswer> SeekAsync(PartitionId partition, CursorName group, Offset position, CancellationToken cancellationToken) =>
         CallAsync(new GroupQuestion(GroupVerb.Place, new GroupKey(partition.Topic, group)) { Partition = partition.Number, Position = position }, cancellationToken);
 
     /// <summary>
-    /// Puts a group where it was in another cluster: as <see cref="SeekAsync"/>, and the entries of <paramref name="done"/> are never handed out.
+    /// Restores a group's progress: seeks to <paramref name="position"/> and acknowledges the ranges in <paramref name="done"/>. Not
+    /// atomic.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. It may be done in part.</exception>
     public async ValueTask<GroupAnswer> ResumeAsync(PartitionId partition, CursorName group, Offset position, ImmutableArray<OffsetRange> done, CancellationToken cancellationToken)
     {
         GroupAnswer change = await SeekAsync(partition, group, position, cancellationToken);
@@ -116,18 +97,15 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         return change;
     }
 
-    /// <summary>Where a group is.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Returns the group's position in each partition.</summary>
     public ValueTask<GroupAnswer> DescribeAsync(TopicId topic, CursorName group, CancellationToken cancellationToken) =>
         CallAsync(new GroupQuestion(GroupVerb.Describe, new GroupKey(topic, group)), cancellationToken);
 
-    /// <summary>Forgets a group; also done when there is none.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. The group may be gone.</exception>
+    /// <summary>Deletes a group. Succeeds if the group does not exist.</summary>
     public ValueTask<GroupAnswer> DeleteAsync(TopicId topic, CursorName group, CancellationToken cancellationToken) =>
         CallAsync(new GroupQuestion(GroupVerb.Drop, new GroupKey(topic, group)), cancellationToken);
 
-    /// <summary>The groups of a topic, of all owners, in the order of their characters; of none when one of them cannot be asked.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Lists a topic's groups from all coordinators, sorted by name. Fails if any coordinator is unavailable.</summary>
     public async ValueTask<GroupAnswer> ListAsync(TopicId topic, CancellationToken cancellationToken)
     {
         int shares = _route.View.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
@@ -143,12 +121,11 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     }
 
     /// <summary>
-    /// Before this node stops: consumers that wait here get what there is, or nothing, as if their time were over, and from here on none waits. Goes on until
-    /// <paramref name="cancellationToken"/> is cancelled, which is how it ends; to be cancelled when no consumer is left.
+    /// Ends and disables this node's long polls for shutdown. Runs until cancelled; cancel it once all consumers have disconnected.
     /// </summary>
     public Task EndWaitsAsync(CancellationToken cancellationToken) => _waits.EndAsync(cancellationToken);
 
-    /// <summary>Ends what waits, as not done. Answers that are on their way end as unknown.</summary>
+    /// <summary>Fails queued requests as not executed, and in-flight requests with an unknown outcome.</summary>
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 
     private async ValueTask<GroupSettlement> SettleAsync(GroupQuestion question, CancellationToken cancellationToken)

@@ -2,22 +2,20 @@ using System.Globalization;
 
 namespace Walrus.Cluster;
 
-/// <summary>What a consumer gives back to say what became of an entry: which entry, and which handing out of it.</summary>
-/// <param name="Partition">The entry's partition.</param>
-/// <param name="Offset">Its offset there.</param>
-/// <param name="Stamp">The handing out.</param>
+/// <summary>Identifies one delivery of a record. A consumer passes it back to acknowledge, release or extend the delivery.</summary>
 public readonly record struct DeliveryReceipt(PartitionNumber Partition, Offset Offset, HandOutStamp Stamp)
 {
     private const char Separator = '.';
     private const int Parts = 5;
 
     /// <summary>
-    /// Five decimal numbers with dots between them, opaque to clients. The topic is named, because another one may have its name when the receipt comes back.
+    /// Formats the receipt as five dot-separated numbers, opaque to clients. The topic ID guards against a topic that is recreated under
+    /// the same name.
     /// </summary>
     public string ToText(TopicId topic) =>
         string.Create(CultureInfo.InvariantCulture, $"{topic.Value}.{Partition.Value}.{Offset.Value}.{Stamp.Segment.Value}.{Stamp.Number}");
 
-    /// <summary>False when no broker can have written it.</summary>
+    /// <summary>Parses a receipt. Returns false if it is malformed or out of range.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out TopicId topic, out DeliveryReceipt receipt)
     {
         topic = default;

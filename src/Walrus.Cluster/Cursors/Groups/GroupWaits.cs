@@ -3,18 +3,18 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Bounds the waits of this node's consumers at other nodes, and ends all their waits before it stops. Only a group's owner can end one: a call that its caller
-/// gives up may have been given entries a moment before, for good.
+/// Limits the long polls that this node forwards, and ends them at shutdown. The coordinator must end them, because cancelling a TAKE
+/// locally could lose records that it has just consumed.
 /// </summary>
 internal sealed class GroupWaits(OwnerRoute route)
 {
     private volatile bool _areOver;
     private int _forwarded;
 
-    /// <summary>True when calls may no longer wait.</summary>
+    /// <summary>True once long polling is disabled for shutdown.</summary>
     public bool AreOver => _areOver;
 
-    /// <summary>Sends a question to another node; without its wait when too many wait elsewhere already.</summary>
+    /// <summary>Forwards a request. Drops its long-poll time if too many long polls are already forwarded.</summary>
     public async ValueTask<NodeAnswer> ForwardAsync(NodeId owner, GroupQuestion question, TimeSpan timeout, CancellationToken cancellationToken)
     {
         bool waits = question.Wait > TimeSpan.Zero;
@@ -53,7 +53,7 @@ internal sealed class GroupWaits(OwnerRoute route)
         }
     }
 
-    /// <summary>Ignores the outcome: an owner that missed the request is asked again.</summary>
+    /// <summary>Ignores the outcome, because the request is repeated periodically.</summary>
     private async Task AskAsync(NodeId owner, CancellationToken cancellationToken)
     {
         using NodeAnswer answer = await route.Calls.AskAsync(owner, ClusterChannels.Groups, GroupService.EndWaits, PeerPayload.Empty, Limits.GroupEndWaitsPause, cancellationToken);

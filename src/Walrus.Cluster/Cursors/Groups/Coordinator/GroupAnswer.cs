@@ -3,55 +3,53 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The end of a call to a group. From an owner, <see cref="CursorFate.Unavailable"/> means that nothing was done and that the call may be retried. Dispose one
-/// with entries when their values are no longer used; otherwise they are left to the collector.
+/// The response to a group request. The status is Empty if there are no records or the group does not exist. Dispose a response with
+/// records to release their pooled buffers.
 /// </summary>
-/// <param name="Fate">How it ended; empty when there was nothing to hand out, or no group to describe.</param>
-/// <param name="Reason">Which node failed and why, as text; null when done or empty.</param>
 public readonly record struct GroupAnswer(CursorFate Fate, string? Reason = null) : IOwnerAnswer<GroupAnswer>, IDisposable
 {
-    /// <summary>Entries that were handed out, in the order of each partition. Their values are lent until <see cref="Dispose"/>.</summary>
+    /// <summary>The delivered records, ordered per partition. Their values are valid until <see cref="Dispose"/>.</summary>
     public ImmutableArray<GroupDelivery> Deliveries { get; init; } = [];
 
-    /// <summary>Holds the values of the entries, until the answer's receiver disposes it; null when they are the answer's own.</summary>
+    /// <summary>References to the pooled buffers of the values, or null if the values are not pooled.</summary>
     internal ValueHolds? Holds { get; init; }
 
-    /// <summary>Which receipts, by their place in the question, say nothing any more.</summary>
+    /// <summary>The indexes of the request's stale receipts.</summary>
     public ImmutableArray<int> Late { get; init; } = [];
 
-    /// <summary>Where the group is in each partition of which its owner knows something; it is at the start of the others.</summary>
+    /// <summary>The group's position per partition. Omitted partitions are at their start.</summary>
     public ImmutableArray<GroupPlace> Places { get; init; } = [];
 
     /// <summary>The groups of a topic.</summary>
     public ImmutableArray<CursorName> Names { get; init; } = [];
 
-    /// <summary>Done, and nothing to say.</summary>
+    /// <summary>A success without data.</summary>
     public static GroupAnswer Done { get; } = new(CursorFate.Done);
 
-    /// <summary>There is nothing.</summary>
+    /// <summary>No records are available, or the group does not exist.</summary>
     public static GroupAnswer Empty { get; } = new(CursorFate.Empty);
 
     /// <summary>The topic was deleted.</summary>
     public static GroupAnswer Gone { get; } = new(CursorFate.TopicGone, "the topic was deleted");
 
-    /// <summary>Nothing was done, because this node is the owner no longer.</summary>
+    /// <summary>A retriable failure: this node is no longer the coordinator.</summary>
     public static GroupAnswer Changing { get; } = Unmoved("the group's owner is changing");
 
-    /// <summary>Nothing was done, because a quorum did not confirm that this node is still the owner.</summary>
+    /// <summary>A retriable failure: a quorum did not confirm this node as the coordinator.</summary>
     internal static GroupAnswer Unconfirmed { get; } = Unmoved("the group's owner cannot confirm that it still owns the group");
 
-    /// <summary>Nothing was done, because the call's turn came too late.</summary>
+    /// <summary>The request was cancelled before it started.</summary>
     public static GroupAnswer Abandoned { get; } = Unmoved("the caller stopped waiting");
 
-    /// <summary>Nothing was done.</summary>
+    /// <summary>Creates a retriable failure that had no effect.</summary>
     public static GroupAnswer Unmoved(string reason) => new(CursorFate.Unavailable, reason);
 
-    /// <summary>The outcome is unknown.</summary>
+    /// <summary>Creates a failure that may have taken effect.</summary>
     public static GroupAnswer Unknown(string reason) => new(CursorFate.Unknown, reason);
 
-    /// <summary>Not done, and not to be tried again as it is.</summary>
+    /// <summary>Creates a non-retriable failure.</summary>
     public static GroupAnswer Refused(string reason) => new(CursorFate.Refused, reason);
 
-    /// <summary>Gives the values back, of this and of every copy of it. Any number of times.</summary>
+    /// <summary>Releases the value buffers, for all copies of this struct. Idempotent.</summary>
     public void Dispose() => Holds?.Dispose();
 }

@@ -1,17 +1,15 @@
 namespace Walrus.Cluster;
 
-/// <summary>What all groups of a node share: how many entries they keep in mind, and a count that never repeats in this life of the node.</summary>
+/// <summary>The node-wide limit on tracked deliveries, and the counter for delivery stamps.</summary>
 internal sealed class GroupBudget
 {
     private long _entries;
     private long _stamps;
 
-    /// <summary>How many more entries may be handed out by any of them.</summary>
+    /// <summary>The number of further deliveries that all groups together may track.</summary>
     public int Room => (int)Math.Clamp(Limits.GroupsInFlightMax - Volatile.Read(ref _entries), 0, Limits.GroupsInFlightMax);
 
-    /// <summary>More, or with a negative number fewer, are kept in mind.</summary>
     public void Add(long entries) => Interlocked.Add(ref _entries, entries);
 
-    /// <summary>The next number.</summary>
     public long NextStamp() => Interlocked.Increment(ref _stamps);
 }

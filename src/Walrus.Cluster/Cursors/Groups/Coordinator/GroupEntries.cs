@@ -3,22 +3,23 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>One entry that was looked for, or why it is not there.</summary>
+/// <summary>The result of looking up one record.</summary>
 internal readonly record struct FoundEntry(ReadFate Fate, Entry? Entry, Offset Start, string? Reason);
 
 /// <summary>
-/// Finds the entries that a group hands out: keeps the result of one read of a partition until its last entry was found. Values are borrowed: the caller says
-/// where it holds them. Not thread-safe.
+/// A group's read cache. Keeps one read per partition until its last record is taken. Values stay in pooled buffers, which callers retain
+/// through <see cref="ValueHolds"/>. Not thread-safe.
 /// </summary>
 internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
 {
-    private const int EntryBytes = 96; // An entry's objects beside its value.
+    private const int EntryBytes = 96; // Estimated heap overhead per record.
 
     private readonly Dictionary<PartitionNumber, (Offset From, PartitionRead Read)> _read = [];
     private readonly TopicReads _reads = new(owner, topic, areLent: true);
 
-    /// <summary>The entry at <paramref name="at"/>, whose value <paramref name="holds"/> then holds.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>
+    /// Returns the record at <paramref name="at"/>, reading if necessary, and retains its buffer in <paramref name="holds"/>.
+    /// </summary>
     public async ValueTask<FoundEntry> FindAsync(PartitionNumber partition, Offset at, ValueHolds holds, CancellationToken cancellationToken)
     {
         if (TryTake(partition, at, holds, out Entry? known))
@@ -53,8 +54,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
     }
 
     /// <summary>
-    /// The entry at <paramref name="at"/>, or the next one if that offset has none, when finding it takes no reading; <paramref name="holds"/> then holds its
-    /// value.
+    /// Returns the first cached record at or after <paramref name="at"/>, and retains its buffer in <paramref name="holds"/>.
     /// </summary>
     public bool TryTake(PartitionNumber partition, Offset at, ValueHolds holds, [NotNullWhen(true)] out Entry? entry)
     {
@@ -68,7 +68,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
         Entry found = read.Entries[EntryOrder.Find(read.Entries, at)];
         if (owner.Parts.View.State.FindPartition(new PartitionId(topic, partition))?.CutBelow(found.Offset.Next, read.Newest) is not null)
         {
-            Forget(partition); // It was lost since it was read: another takes its place.
+            Forget(partition); // The record was truncated after it was cached.
             return false;
         }
 
@@ -82,8 +82,7 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
         return true;
     }
 
-    /// <summary>What is at a place of a partition, reading as little as can be.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Probes an offset with a minimal read and returns only the status.</summary>
     public async ValueTask<PartitionRead> LookAsync(PartitionNumber partition, Offset at, CancellationToken cancellationToken)
     {
         PartitionRead read = await _reads.ReadOnceAsync(partition, at, bytesMax: 1, cancellationToken);
@@ -91,7 +90,6 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
         return read with { Entries = [], Lent = null };
     }
 
-    /// <summary>Keeps nothing any more.</summary>
     public void Clear()
     {
         foreach (PartitionNumber partition in _read.Keys.ToArray())
@@ -102,10 +100,9 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
         _reads.Clear();
     }
 
-    /// <summary>Bytes of memory, about.</summary>
+    /// <summary>Estimates a read's memory usage.</summary>
     private static long Size(in PartitionRead read) => (read.Entries.Count * EntryBytes) + (read.Lent?.Bytes ?? read.Entries.Sum(entry => (long)entry.Value.Length));
 
-    /// <summary>Keeps nothing of a partition any more.</summary>
     public void Forget(PartitionNumber partition)
     {
         if (_read.Remove(partition, out (Offset From, PartitionRead Read) kept))

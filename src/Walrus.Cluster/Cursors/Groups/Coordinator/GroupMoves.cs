@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What a group writes to the log, and what is answered once that is acknowledged: in order, so that nothing is told that rests on something that may still
-/// fail. Taken in under the lock of the group and carried out without it, because an append runs what others do next. Thread-safe.
+/// Orders a group's log writes and responses, so that no response depends on an uncommitted write. Items are queued under the group's lock
+/// and processed outside it, because an append can run other code inline. Thread-safe.
 /// </summary>
 internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
 {
@@ -11,9 +11,9 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     private readonly List<Move> _untold = [];
     private Task _finishing = Task.CompletedTask;
     private bool _isServed;
-    private bool _hasUnwritten; // For good: no record is taken once the owner is one no longer.
+    private bool _hasUnwritten; // Never reset: a stopped coordinator writes nothing more.
 
-    /// <summary>True when everything is acknowledged and answered.</summary>
+    /// <summary>True if no write or response is pending.</summary>
     public bool HasSettled
     {
         get
@@ -26,15 +26,14 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     }
 
     /// <summary>
-    /// Writes a record, and answers <paramref name="turn"/> when it holds. As long as the log does not take it, it is tried again; when the owner is one no
-    /// longer, nothing was done.
+    /// Writes a record and completes <paramref name="turn"/> once it commits. Rejected appends are retried until the coordinator stops.
     /// </summary>
     public void Write(CursorRecord record, GroupTurn? turn, GroupAnswer answer) => Add(new Move(record, turn, answer));
 
-    /// <summary>Answers when everything before holds.</summary>
+    /// <summary>Sends a response after all earlier writes have committed.</summary>
     public void Answer(GroupTurn turn, GroupAnswer answer) => Add(new Move(null, turn, answer));
 
-    /// <summary>When the owner is one no longer: the calls that it took and will not confirm, with the answers that they were to get.</summary>
+    /// <summary>After the coordinator stops, returns the accepted requests whose prepared responses will never be sent.</summary>
     public (GroupQuestion Question, GroupAnswer Answer)[] Untold()
     {
         lock (_gate)
@@ -61,7 +60,7 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
 
     private async Task ServeAsync()
     {
-        // The caller that added the first move holds the group's lock.
+        // Yield because the caller holds the group's lock.
         await Task.Yield();
         while (TryNext(out Move move))
         {
@@ -89,7 +88,7 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
         }
     }
 
-    /// <summary>Null when the owner is one no longer, and nothing was appended.</summary>
+    /// <summary>Starts an append. Returns null if the coordinator stops first.</summary>
     private async Task<Task<AppendOutcome>?> AppendAsync(CursorRecord record)
     {
         byte[] bytes = CursorRecordCodec.Encode(record);
@@ -106,7 +105,7 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
             catch (Exception e)
             {
                 owner.Started();
-                return Task.FromException<AppendOutcome>(e); // It ends as one that failed later does.
+                return Task.FromException<AppendOutcome>(e); // Handled like an asynchronous failure.
             }
 
             await Task.Delay(Limits.RoutePauseMin, owner.Parts.Time, CancellationToken.None);
@@ -136,8 +135,8 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     }
 
     /// <summary>
-    /// A move without a record is answered as it is, provided the moves before it hold. A move that was not written does not hold, although the group already
-    /// counts it as done: a repeated acknowledgement must not be confirmed by it.
+    /// Sends a response that needs no write, unless an earlier write was dropped. The in-memory state already includes that write, and
+    /// would wrongly confirm a repeated acknowledgement.
     /// </summary>
     private async Task AnswerAsync(Move move, Task before)
     {
@@ -148,12 +147,12 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     }
 
     /// <summary>
-    /// A response from memory is stale if this owner has been replaced without knowing it. Deliveries were confirmed when they were
-    /// selected. RELEASE is correct either way, because a new owner delivers all unacknowledged entries again.
+    /// A response from memory is stale if this coordinator was deposed without knowing it. Deliveries were confirmed when selected. RELEASE
+    /// is safe either way, because a new coordinator redelivers all unacknowledged records.
     /// </summary>
     private static bool NeedsConfirmation(in Move move) =>
         move is { Turn.Question.Verb: not GroupVerb.Release, Answer: { Deliveries.IsEmpty: true, Fate: not CursorFate.Unavailable } };
 
-    /// <summary>Something to write, to answer, or both.</summary>
+    /// <summary>A record to write, a response to send, or both.</summary>
     private readonly record struct Move(CursorRecord? Record, GroupTurn? Turn, GroupAnswer Answer);
 }

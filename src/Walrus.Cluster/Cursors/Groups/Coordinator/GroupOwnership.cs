@@ -1,12 +1,14 @@
 namespace Walrus.Cluster;
 
-/// <summary>The groups of one partition of the cursor topic, for as long as <paramref name="owner"/> is it.</summary>
+/// <summary>The active native groups of one coordinator.</summary>
 internal sealed class GroupOwnership(CursorOwnership owner)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<GroupKey, LiveGroup> _live = [];
 
-    /// <summary>Goes on with what consumers had at the rollover, and empties <paramref name="inherited"/>. Before the first call.</summary>
+    /// <summary>
+    /// Takes over the in-flight deliveries from before a rollover, and clears <paramref name="inherited"/>. Call before the first request.
+    /// </summary>
     public void Inherit(Dictionary<GroupKey, GroupDeliveries> inherited)
     {
         foreach ((GroupKey key, GroupDeliveries book) in inherited)
@@ -17,7 +19,7 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         inherited.Clear();
     }
 
-    /// <summary>Takes a call in.</summary>
+    /// <summary>Dispatches a request to its group.</summary>
     public void Take(GroupTurn turn)
     {
         GroupKey key = turn.Question.Key;
@@ -38,10 +40,10 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         turn.Complete(GroupAnswer.Changing);
     }
 
-    /// <summary>What consumers have at the moment, of each group that is in use.</summary>
+    /// <summary>Returns the in-flight record count per active group and partition.</summary>
     public Dictionary<GroupKey, Dictionary<PartitionNumber, int>> InFlight() => All().ToDictionary(static group => group.Key, static group => group.Value.InFlight);
 
-    /// <summary>Forgets idle groups.</summary>
+    /// <summary>Evicts idle groups.</summary>
     public void Sweep()
     {
         lock (_gate)
@@ -56,7 +58,9 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         }
     }
 
-    /// <summary>The owner is one no longer. What consumers have goes into <paramref name="inherited"/>, if this node owns the next segment.</summary>
+    /// <summary>
+    /// Stops all groups. Saves their in-flight deliveries in <paramref name="inherited"/> if this node also leads the next segment.
+    /// </summary>
     public void Retire(Dictionary<GroupKey, GroupDeliveries>? inherited)
     {
         foreach ((GroupKey key, LiveGroup group) in All())
@@ -79,8 +83,8 @@ internal sealed class GroupOwnership(CursorOwnership owner)
     }
 
     /// <summary>
-    /// The group in use; null when the owner is one no longer. One that closes is swept out under the lock, or its owner is over: the next look does not find
-    /// it again.
+    /// Gets or activates a group. Returns null once the coordinator has stopped. Closed groups are removed under the lock, so a retry never
+    /// finds the same closed group.
     /// </summary>
     private LiveGroup? Find(GroupKey key)
     {

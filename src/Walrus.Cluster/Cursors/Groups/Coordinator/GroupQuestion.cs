@@ -2,40 +2,38 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>What a call wants of a group. Numbers are on the wire.</summary>
+/// <summary>A group operation. The values are part of the wire format.</summary>
 internal enum GroupVerb
 {
-    /// <summary>Entries, handed out for good.</summary>
+    /// <summary>Consumes records and acknowledges them automatically (at most once).</summary>
     Take = 1,
 
-    /// <summary>Entries, to be acknowledged.</summary>
+    /// <summary>Consumes records that the client must acknowledge (at least once).</summary>
     Receive = 2,
 
-    /// <summary>Entries are done with.</summary>
+    /// <summary>Marks records as processed.</summary>
     Acknowledge = 3,
 
-    /// <summary>Entries are given back.</summary>
+    /// <summary>Returns records for redelivery.</summary>
     Release = 4,
 
-    /// <summary>Entries are needed for longer.</summary>
+    /// <summary>Extends the visibility timeout of records.</summary>
     Extend = 5,
 
-    /// <summary>Put it there.</summary>
+    /// <summary>Seeks to an offset.</summary>
     Place = 6,
 
-    /// <summary>Where it is.</summary>
     Describe = 7,
 
-    /// <summary>Forget it.</summary>
     Drop = 8,
 
-    /// <summary>The topic's groups in one partition of the cursor topic.</summary>
+    /// <summary>Lists the topic's groups in one partition of the cursor topic.</summary>
     List = 9,
 }
 
-/// <summary>What is asked of a group's owner. What a verb does not use is at its default.</summary>
-/// <param name="Verb">What to do.</param>
-/// <param name="Key">The group; without a name for <see cref="GroupVerb.List"/>.</param>
+/// <summary>
+/// A request to a group's coordinator. Fields that the operation does not use have default values. For List, the key has no name.
+/// </summary>
 internal sealed record GroupQuestion(GroupVerb Verb, GroupKey Key) : IOwnerQuestion
 {
     public static string Noun => "group";
@@ -44,42 +42,41 @@ internal sealed record GroupQuestion(GroupVerb Verb, GroupKey Key) : IOwnerQuest
 
     public TopicId Topic => Key.Topic;
 
-    /// <summary>Take, Receive: how many entries at most, from 1.</summary>
+    /// <summary>The maximum record count for Take and Receive.</summary>
     public int EntriesMax { get; init; }
 
-    /// <summary>Take, Receive: how long to wait for the first.</summary>
+    /// <summary>The long-poll time for Take and Receive.</summary>
     public TimeSpan Wait { get; init; }
 
-    /// <summary>Receive, Extend: how long from now on they are their consumer's.</summary>
+    /// <summary>The visibility timeout for Receive and Extend.</summary>
     public TimeSpan Visibility { get; init; }
 
-    /// <summary>Acknowledge, Release, Extend: what for.</summary>
+    /// <summary>The deliveries to acknowledge, release or extend.</summary>
     public ImmutableArray<DeliveryReceipt> Receipts { get; init; } = [];
 
-    /// <summary>Place: where.</summary>
+    /// <summary>The target partition of a seek.</summary>
     public PartitionNumber Partition { get; init; }
 
-    /// <summary>Place: where there.</summary>
+    /// <summary>The target offset of a seek.</summary>
     public Offset Position { get; init; }
 
-    /// <summary>List: which partition of the cursor topic.</summary>
+    /// <summary>The cursor topic partition to list.</summary>
     public PartitionNumber Share { get; init; }
 
-    /// <summary>True when entries are wanted.</summary>
     public bool IsForEntries => Verb is GroupVerb.Take or GroupVerb.Receive;
 
-    /// <summary>True when it changes nothing, even if its outcome is unknown.</summary>
+    /// <summary>True for a read-only request.</summary>
     public bool OnlyAsks => Verb is GroupVerb.Describe or GroupVerb.List;
 
     /// <summary>
-    /// True when doing it twice is as good as once: what a lost answer handed out comes back by itself. But a group that is put somewhere, or forgotten, for a
-    /// second time loses what was acknowledged since.
+    /// True if a retry after an unknown outcome is safe. Records of a lost Receive response are redelivered, but a repeated seek or delete
+    /// would discard newer acknowledgements.
     /// </summary>
     public bool IsRepeatable => Verb is not (GroupVerb.Take or GroupVerb.Place or GroupVerb.Drop);
 
     public bool IsKnownIn(ClusterMetadata state) => state.FindTopic(Topic) is not null;
 
-    /// <summary>A group is where a cursor of that name of the topic's first partition is. Fixed for ever.</summary>
+    /// <summary>A group is stored with the same-named cursor of the topic's first partition. This mapping must never change.</summary>
     public PartitionNumber ShareOf(int partitions) =>
         Verb == GroupVerb.List ? Share : CursorTopic.PartitionOf(new PartitionId(Topic, PartitionNumber.First), Key.Name, partitions);
 }

@@ -2,27 +2,27 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>What one look for entries has found, and holds until it is disposed or passed on.</summary>
+/// <summary>Collects the records for one consume response, and retains their buffers until disposed or transferred.</summary>
 internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom) : IDisposable
 {
     private const int HeldPerByteMax = 4;
 
     private long _bytes;
     private long _lentBytes;
-    private int _own; // So many of the entries, from the first on, have memory of their own.
+    private int _own; // The number of leading records already copied out of pooled buffers.
 
-    /// <summary>The metadata when it began.</summary>
+    /// <summary>The metadata at the start of the search.</summary>
     public ClusterMetadata Began => began;
 
-    /// <summary>How many there may be.</summary>
+    /// <summary>The maximum number of records.</summary>
     public int Room => room;
 
-    /// <summary>From how many on only those are wanted that came back.</summary>
+    /// <summary>The record count beyond which only redeliveries may be added.</summary>
     public int FreshRoom => freshRoom;
 
     public List<(PartitionNumber Partition, Entry Entry)> Found { get; } = [];
 
-    /// <summary>What the others' values lie in.</summary>
+    /// <summary>The pooled buffers of the values that were not copied.</summary>
     public ValueHolds Holds { get; private set; } = new();
 
     /// <summary>The topic was deleted.</summary>
@@ -31,10 +31,10 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
     /// <summary>Why a partition could not be read.</summary>
     public string? Problem { get; set; }
 
-    /// <summary>True when there may be more, up to so many.</summary>
+    /// <summary>True while the result is below both <paramref name="max"/> and the response size limit.</summary>
     public bool Wants(int max) => Found.Count < max && _bytes < Limits.GroupAnswerBytes;
 
-    /// <summary>True when an entry has been lost since it was looked for: another takes its place.</summary>
+    /// <summary>True if the record was truncated since the search started.</summary>
     public bool IsLost(PartitionId partition, Offset at, ClusterMetadata now) =>
         !ReferenceEquals(now, began) && began.FindPartition(partition) is { } then && now.FindPartition(partition)?.CutBelow(at.Next, then.Last.Number) is not null;
 
@@ -45,7 +45,9 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
         _lentBytes += entry.Value.Length;
     }
 
-    /// <summary>Copies values that are little of what they lie in, and lets that go: an answer may wait long for its consumer.</summary>
+    /// <summary>
+    /// Copies the values and releases their buffers if those are mostly unused, because a slow consumer could pin them for a long time.
+    /// </summary>
     public void KeepLittle()
     {
         if (Holds.Bytes <= _lentBytes * HeldPerByteMax)
@@ -63,7 +65,7 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
         PassOn().Dispose();
     }
 
-    /// <summary>The holds are the answer's now.</summary>
+    /// <summary>Transfers the buffer references to the caller.</summary>
     public ValueHolds PassOn()
     {
         ValueHolds holds = Holds;

@@ -1,11 +1,11 @@
 namespace Walrus.Cluster;
 
-/// <summary>A call at a group's owner.</summary>
+/// <summary>A group request queued at its coordinator.</summary>
 internal sealed class GroupTurn(GroupQuestion question, NodeId from, CancellationToken cancellation) : OwnerTurn<GroupQuestion, GroupAnswer>(question, cancellation)
 {
-    /// <summary>The node whose client it is.</summary>
+    /// <summary>The node that the client is connected to.</summary>
     public NodeId From => from;
 
-    /// <summary>Until when it waits for entries, by the group's clock.</summary>
+    /// <summary>The long-poll deadline, on the coordinator's clock.</summary>
     public TimeSpan Deadline { get; set; }
 }

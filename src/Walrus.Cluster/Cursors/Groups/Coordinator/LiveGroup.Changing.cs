@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <content>What consumers say about entries, and what else is asked of a group.</content>
+/// <content>Acknowledge, release, extend, seek, describe and delete.</content>
 internal sealed partial class LiveGroup
 {
     private async Task ChangeAsync(GroupTurn turn)
@@ -74,7 +74,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Writes that entries are done with and takes them for done, under the lock; answers <paramref name="turn"/> when that holds.</summary>
+    /// <summary>Applies acknowledgements in memory, writes them and responds after the commit. Requires the lock.</summary>
     private void Acknowledge(ClusterMetadata state, AckedRuns done, GroupTurn turn, GroupAnswer answer)
     {
         ImmutableArray<AckedPart> parts = done.ToParts(partition => Renew(state, partition, out _));
@@ -93,9 +93,8 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// Adds the receipts for entries that are not there to <paramref name="missing"/>; returns why that cannot be told, or null.
-    /// Most are known to have been handed out; those that a former owner handed out are looked for, the last of
-    /// each partition: a forged receipt must not acknowledge future entries.
+    /// Adds receipts for nonexistent records to <paramref name="missing"/>, so that a forged receipt cannot acknowledge future records.
+    /// Reads only offsets that this coordinator did not deliver. Returns an error message if a read fails.
     /// </summary>
     private async Task<string?> FindMissingAsync(ImmutableArray<DeliveryReceipt> receipts, HashSet<(PartitionNumber, Offset)> missing)
     {
@@ -113,7 +112,7 @@ internal sealed partial class LiveGroup
                 PartitionRead read = await _entries.LookAsync(partition, at, _owner.Over);
                 if (read.Fate is ReadFate.Entries or ReadFate.OutOfRange)
                 {
-                    break; // And with it all before.
+                    break; // All lower offsets exist too.
                 }
 
                 if (read.Fate == ReadFate.Unavailable)
@@ -128,7 +127,7 @@ internal sealed partial class LiveGroup
         return null;
     }
 
-    /// <summary>RELEASE and EXTEND: nothing of it is written, because it is gone when another node becomes the owner.</summary>
+    /// <summary>Serves RELEASE and EXTEND. They write nothing, because in-flight state is kept only in memory.</summary>
     private void Return(GroupTurn turn)
     {
         TimeSpan now = Now;
@@ -156,13 +155,13 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// The caller may know of a newer segment than this node does; what is noted of the place would be an older one, and it would look cut
+    /// True if a seek target is beyond the log end known here. Recording it with stale metadata would later look like a truncation
     /// (<see cref="Renew"/>).
     /// </summary>
     private async Task<bool> IsUnknownAsync(PartitionNumber partition, Offset position) =>
         position > Offset.Zero && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Fate == ReadFate.AtEnd;
 
-    /// <summary>Carries out a call that hands nothing out, under the lock.</summary>
+    /// <summary>Executes a request that delivers no records. Requires the lock.</summary>
     private void Change(GroupTurn turn, HashSet<(PartitionNumber, Offset)> missing)
     {
         GroupQuestion question = turn.Question;
@@ -170,7 +169,7 @@ internal sealed partial class LiveGroup
         {
             case GroupVerb.Acknowledge:
                 Acknowledge(turn, missing);
-                return; // It wakes the serving loop only when it has made room.
+                return; // Acknowledge wakes the serving loop only if it frees capacity.
             case GroupVerb.Release or GroupVerb.Extend:
                 Return(turn);
                 break;
@@ -198,7 +197,7 @@ internal sealed partial class LiveGroup
         Wake();
     }
 
-    /// <summary>Writes that the group is put there and takes it for done, under the lock; answers <paramref name="turn"/> when that holds.</summary>
+    /// <summary>Applies a seek in memory, writes it and responds after the commit. Requires the lock.</summary>
     private void Place(PartitionNumber partition, Offset position, SegmentNumber newest, GroupTurn? turn)
     {
         HandOutStamp stamp = NextStamp();
@@ -207,7 +206,7 @@ internal sealed partial class LiveGroup
         _book.Of(partition).Newest = newest;
     }
 
-    /// <summary>A call that hands nothing out does not read, so it learns from the metadata what retention has removed.</summary>
+    /// <summary>Returns the group's position, advanced past records that retention has deleted.</summary>
     private GroupPlace PlaceOf(PartitionNumber partition)
     {
         Deliveries part = _book.Of(partition);
@@ -215,7 +214,7 @@ internal sealed partial class LiveGroup
         return new GroupPlace(partition, part.Acked.Position, part.Acked.CountAbove, part.InFlight);
     }
 
-    /// <summary>What a receipt is worth: nothing when no such group or partition is there.</summary>
+    /// <summary>Validates a receipt. It is stale if the group or partition does not exist.</summary>
     private ReceiptVerdict Judge(in DeliveryReceipt receipt)
     {
         if (!_book.IsCreated || _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, receipt.Partition)) is null)
@@ -229,7 +228,7 @@ internal sealed partial class LiveGroup
         return verdict == ReceiptVerdict.Good && isOneTooMany ? ReceiptVerdict.Late : verdict;
     }
 
-    /// <summary>True when the turn is to be carried out now; otherwise it has ended.</summary>
+    /// <summary>Claims the request for execution, or fails it and returns false.</summary>
     private bool MayBegin(GroupTurn turn)
     {
         if (!_isClosed && turn.TryBegin())

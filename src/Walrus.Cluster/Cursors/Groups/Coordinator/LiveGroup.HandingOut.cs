@@ -2,12 +2,14 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <content>Finding entries and handing them out.</content>
+/// <content>Selects and delivers records.</content>
 internal sealed partial class LiveGroup
 {
     private int _turn;
 
-    /// <summary>Serves <paramref name="head"/>, or tells the calls that do not wait that there is nothing. False when nothing could be done.</summary>
+    /// <summary>
+    /// Delivers records to <paramref name="head"/>, or completes expired long polls. Returns false if it made no progress.
+    /// </summary>
     private async Task<bool> ServeAsync(GroupTurn head)
     {
         int waiting;
@@ -27,7 +29,7 @@ internal sealed partial class LiveGroup
         await FindAsync(search);
         if (!isForGood && search.Found.Count > 0 && !await _owner.IsStillOwnerAsync())
         {
-            // What its successor has acknowledged is not known here. TAKE writes first, and learns it so.
+            // A successor may have acknowledged these records. TAKE needs no check, because its write would fail.
             search.Found.Clear();
             search.Problem = GroupAnswer.Unconfirmed.Reason;
         }
@@ -58,7 +60,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Looks for entries: first those that came back, then others; each time another partition goes first.</summary>
+    /// <summary>Selects redeliveries first, then new records. The starting partition rotates for fairness.</summary>
     private async Task FindAsync(GroupSearch search)
     {
         if (search.Began.FindTopic(_key.Topic) is not { } topic)
@@ -109,7 +111,7 @@ internal sealed partial class LiveGroup
         {
             Offset at = TakeKnown(search, partition, from);
 
-            // One read a partition is enough, once something was found: the next call goes on.
+            // Stop reading a partition once it has yielded records.
             if (!search.Wants(search.FreshRoom) || search.Found.Count > before || !await LookAsync(search, partition, at))
             {
                 return;
@@ -119,7 +121,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Takes what needs no reading; gives the place of the first that does.</summary>
+    /// <summary>Takes cached records and returns the first offset that needs a read.</summary>
     private Offset TakeKnown(GroupSearch search, PartitionNumber partition, Offset from)
     {
         lock (_gate)
@@ -140,7 +142,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Finds one entry; what was trimmed is done with. False when there is no more to be had of the partition now.</summary>
+    /// <summary>Reads one record, skipping trimmed offsets. Returns false if the partition has nothing more to deliver now.</summary>
     private async Task<bool> LookAsync(GroupSearch search, PartitionNumber partition, Offset at)
     {
         FoundEntry found = await _entries.FindAsync(partition, at, search.Holds, _owner.Over);
@@ -177,7 +179,7 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// After each read: true when the partition was cut below what the group had come to. Then it goes on where that ended, and is looked at again.
+    /// Rewinds the group and returns true if the partition was truncated below the group's progress. Called after each read.
     /// </summary>
     private bool GoesBack(PartitionNumber partition)
     {
@@ -189,7 +191,7 @@ internal sealed partial class LiveGroup
                 return false;
             }
 
-            // Put there anew, and what it has done with below the end is done with again.
+            // Seek back, then restore the acknowledgements below the truncation point.
             _owner.Parts.Log.WasCut(new PartitionId(_key.Topic, partition), book.Reached, end);
             _entries.Forget(partition);
             AckedPart done = book.Acked.Below(partition, end) with { Newest = newest };
@@ -202,8 +204,8 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// What is on its way in a partition, under the lock. What the group comes to is of no newer segment than <paramref name="state"/> has, which is noted,
-    /// unless the partition was cut below what the group had come to: see <see cref="PartitionMetadata.CutBelow"/>.
+    /// Returns a partition's delivery state and records its latest segment. Sets <paramref name="cut"/> instead if the log was truncated
+    /// below the group's progress (<see cref="PartitionMetadata.CutBelow"/>). Requires the lock.
     /// </summary>
     private Deliveries Renew(ClusterMetadata state, PartitionNumber partition, out (Offset End, SegmentNumber Newest)? cut)
     {
@@ -214,7 +216,7 @@ internal sealed partial class LiveGroup
             return book;
         }
 
-        // A trim moves the group to the partition's start, which may lie in a newer segment than the one that is noted: that is no cut.
+        // A trim can move the group into a newer segment than the recorded one, which is not a truncation.
         SegmentNumber last = metadata.Last.Number;
         if (book.Reached > metadata.Start && metadata.CutBelow(book.Reached, book.Newest) is { } end)
         {
@@ -228,7 +230,7 @@ internal sealed partial class LiveGroup
         return book;
     }
 
-    /// <summary>Gives what was found to a consumer, under the lock.</summary>
+    /// <summary>Delivers the selected records to a consumer. Requires the lock.</summary>
     private void HandOut(GroupTurn turn, GroupSearch search)
     {
         if (!_waiting.Remove(turn) || !MayBegin(turn))
@@ -244,7 +246,7 @@ internal sealed partial class LiveGroup
 
         if (!_book.IsCreated)
         {
-            // The group is made with the first entries that it hands out.
+            // The first delivery creates the group.
             HandOutStamp born = NextStamp();
             _moves.Write(new GroupCreated(_owner.Segment, _key, born), null, GroupAnswer.Done);
             _book.Create(born);
@@ -270,14 +272,16 @@ internal sealed partial class LiveGroup
         Account();
     }
 
-    /// <summary>An answer with what was found, which holds its values from now on.</summary>
+    /// <summary>Builds the response, which takes ownership of the value buffers.</summary>
     private static GroupAnswer Answer(GroupSearch search, HandOutStamp stamp, Func<(PartitionNumber Partition, Entry Entry), int> handOut) => new(CursorFate.Done)
     {
         Deliveries = [.. search.Found.Select(item => new GroupDelivery(new DeliveryReceipt(item.Partition, item.Entry.Offset, stamp), handOut(item), item.Entry))],
         Holds = search.PassOn(),
     };
 
-    /// <summary>Tells those among the first <paramref name="waiting"/> that waited long enough that there is nothing. True when there were such.</summary>
+    /// <summary>
+    /// Completes the expired long polls among the first <paramref name="waiting"/> requests. Returns true if there were any.
+    /// </summary>
     private bool TellEarly(int waiting, GroupSearch search, bool isFull)
     {
         TimeSpan now = Now;

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A group that is in use at its owner. Consumers that want entries take turns, in order of arrival, and wait together when there are none; what they say about
-/// entries that they have is done at once. Nothing is told before the records that it rests on are acknowledged.
+/// An active native group on its coordinator. Consume requests are served in arrival order and share one long poll; other requests run
+/// immediately. A response is sent only after the writes it depends on have committed.
 /// </summary>
 internal sealed partial class LiveGroup
 {
@@ -34,7 +34,7 @@ internal sealed partial class LiveGroup
 
     private TimeSpan Now => _owner.Parts.Now;
 
-    /// <summary>Entries that consumers have, by partition.</summary>
+    /// <summary>The in-flight record count per partition.</summary>
     public Dictionary<PartitionNumber, int> InFlight
     {
         get
@@ -46,7 +46,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Takes a call in; false when this object has been retired and another is to be made.</summary>
+    /// <summary>Accepts a request. Returns false if this instance was evicted and the caller must create another.</summary>
     public bool TryTake(GroupTurn turn)
     {
         bool begins = false;
@@ -86,9 +86,7 @@ internal sealed partial class LiveGroup
         return true;
     }
 
-    /// <summary>
-    /// Clients of <paramref name="node"/> wait no longer: the next pass of the serving loop tells them what there is, or that there is nothing.
-    /// </summary>
+    /// <summary>Expires the long polls of clients connected to <paramref name="node"/>.</summary>
     public void EndWaits(NodeId node)
     {
         lock (_gate)
@@ -103,7 +101,8 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// True when it has been idle for a while and nothing is in flight, or its topic was deleted: then it takes nothing any more. What it has read goes sooner.
+    /// Frees an idle group's read cache. Closes the group and returns true if its topic is deleted, or after a longer idle time with
+    /// nothing in flight.
     /// </summary>
     public bool TryRetire()
     {
@@ -128,7 +127,7 @@ internal sealed partial class LiveGroup
         }
     }
 
-    /// <summary>Takes nothing any more; waiting calls are told that nothing was done.</summary>
+    /// <summary>Closes the group and fails its waiting requests.</summary>
     public void Retire(GroupAnswer answer)
     {
         lock (_gate)
@@ -145,9 +144,8 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// After <see cref="Retire"/>: what the log says of the group, and what consumers have, for this node's owner of the next segment. Null when consumers have
-    /// nothing. Calls that were not confirmed are asked again there: what they were to get is free, and what they acknowledge stays with their consumers
-    /// meanwhile.
+    /// After <see cref="Retire"/>, returns the delivery state for this node's next coordinator, or null if nothing is tracked. Unfinished
+    /// requests are retried there, so unsent deliveries are withdrawn and records with unwritten acknowledgements stay leased.
     /// </summary>
     public GroupDeliveries? HandOn()
     {
@@ -178,7 +176,7 @@ internal sealed partial class LiveGroup
         return heir.Tracked > 0 ? heir : null;
     }
 
-    /// <summary>Serves calls for entries until none is left.</summary>
+    /// <summary>Serves consume requests until the queue is empty.</summary>
     private async Task RunAsync()
     {
         bool wasAnnounced = false;
@@ -203,7 +201,7 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>
-    /// The first waiting call; null when there is none, and then the serving loop ends. <paramref name="woken"/> completes at the next event from now on.
+    /// Returns the next request, or null to stop the serving loop. <paramref name="woken"/> completes on the next wake-up.
     /// </summary>
     private GroupTurn? Begin(out Task woken)
     {
@@ -241,7 +239,9 @@ internal sealed partial class LiveGroup
         return false;
     }
 
-    /// <summary>Waits until there may be something to hand out, or a call's wait has expired. True when entries were announced.</summary>
+    /// <summary>
+    /// Waits for new records, a visibility timeout or a long-poll deadline. Returns true if a partition signalled new records.
+    /// </summary>
     private async Task<bool> WaitAsync(Task woken, bool wasAnnounced)
     {
         TimeSpan due;
@@ -261,7 +261,7 @@ internal sealed partial class LiveGroup
             }
         }
 
-        // A partition that announces entries and then has none is looked at again after a pause.
+        // After a signal that yielded no records, poll with a delay to avoid spinning.
         due = wasAnnounced && due > Limits.GroupWatchPause ? Limits.GroupWatchPause : due;
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(_owner.Over);
         Task timer = Task.Delay(due > TimeSpan.Zero ? TimeSpan.FromMilliseconds(Math.Ceiling(due.TotalMilliseconds)) : TimeSpan.Zero, _owner.Parts.Time, over.Token);
@@ -270,17 +270,16 @@ internal sealed partial class LiveGroup
         await over.CancelAsync();
         foreach (Task wait in waits.Skip(1))
         {
-            // However the wait ended (cancelled, or the store closes), the next read finds out.
+            // Ignore failures here. The next read reports them.
             await wait.Quietly();
         }
 
         return first != woken && first != timer;
     }
 
-    /// <summary>Wakes the serving loop.</summary>
     private void Wake() => _woken.TrySetResult();
 
-    /// <summary>Counts what is kept in mind, for all groups together.</summary>
+    /// <summary>Updates this group's share of the node-wide delivery budget.</summary>
     private void Account()
     {
         int tracked = _isClosed ? 0 : _book.Tracked;

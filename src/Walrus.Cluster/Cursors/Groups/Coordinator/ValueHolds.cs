@@ -1,16 +1,16 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The references that keep the values of an answer's entries valid. Filled by one thread, then disposed by the answer's receiver, any number of times.
+/// References to the pooled buffers of a response's values. Filled by one thread, and disposed by the response's receiver.
 /// </summary>
 internal sealed class ValueHolds : IDisposable
 {
     private List<PooledValues>? _held = [];
 
-    /// <summary>Memory that is held, about.</summary>
+    /// <summary>The approximate size of the retained buffers.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Holds <paramref name="values"/>, too; null is nothing to hold.</summary>
+    /// <summary>Retains a buffer. Ignores null.</summary>
     public void Add(PooledValues? values)
     {
         if (values is not null && _held is { } held && (held.Count == 0 || !ReferenceEquals(held[^1], values)))
@@ -21,6 +21,6 @@ internal sealed class ValueHolds : IDisposable
         }
     }
 
-    /// <summary>Lets everything go: the entries' values may change from now on.</summary>
+    /// <summary>Releases all buffers, which invalidates the values. Idempotent.</summary>
     public void Dispose() => Interlocked.Exchange(ref _held, null)?.ForEach(static values => values.LetGo());
 }

@@ -4,29 +4,26 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Which entries of a partition a group has done with: all below <see cref="Position"/>, and ranges above it. Pure, not for concurrent use.
+/// The offsets of a partition that a group has acknowledged: everything below <see cref="Position"/>, plus ranges above it. Not
+/// thread-safe.
 /// </summary>
-/// <param name="start">Everything below is done with.</param>
 internal sealed class AckedOffsets(Offset start)
 {
     private List<OffsetRange> _above = [];
 
-    /// <summary>The first entry that is not done with.</summary>
+    /// <summary>The first unacknowledged offset.</summary>
     public Offset Position { get; private set; } = start;
 
-    /// <summary>What is done with above the position: in order, none empty, none touching another or the position.</summary>
+    /// <summary>The acknowledged ranges above the position: sorted, non-empty and non-adjacent.</summary>
     public IReadOnlyList<OffsetRange> Above => _above;
 
-    /// <summary>How many entries that is.</summary>
     public long CountAbove => _above.Sum(static range => range.To - range.From);
 
-    /// <summary>One of its own that changes alone.</summary>
     public AckedOffsets Copy() => new(Position) { _above = [.. _above] };
 
-    /// <summary>True when the entry is done with.</summary>
     public bool Contains(Offset at) => SkipFrom(at) != at;
 
-    /// <summary>The first entry from <paramref name="at"/> on that is not done with.</summary>
+    /// <summary>Returns the first unacknowledged offset at or after <paramref name="at"/>.</summary>
     public Offset SkipFrom(Offset at)
     {
         Offset from = Offset.Max(at, Position);
@@ -34,13 +31,13 @@ internal sealed class AckedOffsets(Offset start)
         return index < _above.Count && _above[index].From <= from ? _above[index].To : from;
     }
 
-    /// <summary>What of it lies below <paramref name="end"/>.</summary>
+    /// <summary>Returns the acknowledgements below <paramref name="end"/>.</summary>
     public AckedPart Below(PartitionNumber partition, Offset end) => new(
         partition,
         Offset.Min(Position, end),
         [.. _above.TakeWhile(range => range.From < end).Select(range => range with { To = Offset.Min(range.To, end) })]);
 
-    /// <summary>All in <paramref name="range"/> is done with.</summary>
+    /// <summary>Marks a range as acknowledged.</summary>
     public void Add(OffsetRange range)
     {
         if (range.From <= Position)
@@ -49,7 +46,7 @@ internal sealed class AckedOffsets(Offset start)
             return;
         }
 
-        // Those that it overlaps or touches become one with it.
+        // Merge overlapping and adjacent ranges.
         int first = FirstEndingBeyond(new Offset(range.From.Value - 1));
         int behind = first;
         Offset from = range.From;
@@ -65,7 +62,7 @@ internal sealed class AckedOffsets(Offset start)
         _above.Insert(first, new OffsetRange(from, to));
     }
 
-    /// <summary>All below <paramref name="position"/> is done with. Never moves back.</summary>
+    /// <summary>Acknowledges everything below <paramref name="position"/>. Never lowers the position.</summary>
     public void RaiseTo(Offset position)
     {
         if (position <= Position)

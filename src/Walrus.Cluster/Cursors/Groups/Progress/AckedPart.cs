@@ -3,14 +3,13 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>What is done with in one partition, beside what was before.</summary>
-/// <param name="Partition">Which.</param>
-/// <param name="Position">Everything below.</param>
-/// <param name="Ranges">And these: in order, none empty, not touching one another.</param>
-/// <param name="Newest">The last segment that the partition had then, see <see cref="PartitionMetadata.CutBelow"/>; 0 when it was not recorded.</param>
+/// <summary>
+/// An incremental acknowledgement for one partition: all offsets below <paramref name="Position"/>, plus sorted, non-adjacent ranges.
+/// <paramref name="Newest"/> is the partition's last segment at that time, or 0, for truncation detection
+/// (<see cref="PartitionMetadata.CutBelow"/>).
+/// </summary>
 internal readonly record struct AckedPart(PartitionNumber Partition, Offset Position, ImmutableArray<OffsetRange> Ranges, SegmentNumber Newest = default)
 {
-    /// <summary>Notes it.</summary>
     public void AddTo(GroupProgress progress)
     {
         progress.Acked.RaiseTo(Position);
@@ -22,7 +21,7 @@ internal readonly record struct AckedPart(PartitionNumber Partition, Offset Posi
         progress.Newest = Newest.Value > progress.Newest.Value ? Newest : progress.Newest;
     }
 
-    /// <summary>A part of ranges that are given in the order of their beginnings, and may touch and overlap.</summary>
+    /// <summary>Creates an instance from ranges sorted by start, merging those that overlap or touch.</summary>
     public static AckedPart Of(PartitionNumber partition, Offset position, IEnumerable<OffsetRange> ranges, SegmentNumber newest)
     {
         ImmutableArray<OffsetRange>.Builder apart = ImmutableArray.CreateBuilder<OffsetRange>();

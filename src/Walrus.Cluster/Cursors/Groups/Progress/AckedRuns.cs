@@ -3,15 +3,14 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Gathers single entries of any partitions, in any order, into ranges; cheapest when each partition's follow one another.</summary>
+/// <summary>Collects individual offsets into ranges per partition. Fastest for consecutive offsets.</summary>
 internal sealed class AckedRuns
 {
     private readonly List<(PartitionNumber Partition, OffsetRange Range)> _runs = [];
 
-    /// <summary>True when there is none.</summary>
     public bool IsEmpty => _runs.Count == 0;
 
-    /// <summary>One entry more; again one that is there already changes nothing.</summary>
+    /// <summary>Adds an offset. Duplicates are allowed.</summary>
     public void Add(PartitionNumber partition, Offset at)
     {
         if (_runs is [.., var last] && last.Partition == partition && last.Range.To == at)
@@ -24,8 +23,7 @@ internal sealed class AckedRuns
         }
     }
 
-    /// <summary>What a record says of them.</summary>
-    /// <param name="of">What is known of a partition: asked once for each.</param>
+    /// <summary>Converts the ranges to their log representation. Calls <paramref name="of"/> once per partition.</summary>
     public ImmutableArray<AckedPart> ToParts(Func<PartitionNumber, Deliveries> of) =>
     [
         .. _runs.GroupBy(static run => run.Partition, static run => run.Range)

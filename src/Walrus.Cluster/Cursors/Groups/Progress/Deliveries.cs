@@ -2,62 +2,57 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>What a receipt is worth.</summary>
+/// <summary>The result of validating a delivery receipt.</summary>
 internal enum ReceiptVerdict
 {
-    /// <summary>The entry is with this consumer or with none: the request may be carried out.</summary>
+    /// <summary>Valid: the record is leased to this consumer or to no consumer.</summary>
     Good = 0,
 
-    /// <summary>The entry is done with already: there is nothing to do.</summary>
+    /// <summary>The record is already acknowledged.</summary>
     Done = 1,
 
-    /// <summary>The entry was handed out again meanwhile, or the group was put elsewhere: the receipt says nothing any more.</summary>
+    /// <summary>Stale: the record was redelivered, or the group has seeked since.</summary>
     Late = 2,
 }
 
-/// <summary>
-/// One partition's entries on their way through a group: handed out, given back, acknowledged. Decides only, time comes in as how long the node has run;
-/// what it remembers beside <see cref="Acked"/> is gone when another node becomes the owner. Pure, not for concurrent use.
-/// </summary>
+/// <summary>A group's delivery state for one partition. Only <see cref="Acked"/> is persistent. No I/O; not thread-safe.</summary>
 /// <remarks>
-/// <code>
-///   done | returned or in flight, done in ranges between | never handed out here, done in ranges between
-///        Position                                        Next
-/// </code>
-/// Entries that were inherited at a rollover may lie beyond <see cref="Next"/>.
+/// Offsets below the acknowledged position are finished. From there to <see cref="Next"/>, records are in flight, released or individually
+/// acknowledged. Deliveries inherited at a rollover may lie beyond <see cref="Next"/>.
 /// </remarks>
-/// <param name="progress">Where it takes over, with nothing in flight; left alone.</param>
 internal sealed class Deliveries(GroupProgress progress)
 {
     private const int EndsSlack = 64;
 
     private readonly Dictionary<Offset, Flight> _flying = [];
-    private readonly SortedDictionary<Offset, int> _returned = []; // With how often each was handed out.
+    private readonly SortedDictionary<Offset, int> _returned = []; // Offset to delivery count.
     private readonly PriorityQueue<(Offset At, HandOutStamp Stamp), TimeSpan> _ends = new();
     private Offset _inheritedEnd;
 
-    /// <summary>What is done with.</summary>
     public AckedOffsets Acked { get; private set; } = progress.Acked.Copy();
 
-    /// <summary>When the group was put where it began: receipts from before say nothing.</summary>
+    /// <summary>The stamp of the group's creation or last seek. Older receipts are stale.</summary>
     public HandOutStamp Era { get; set; } = progress.Era;
 
-    /// <summary>Everything below was handed out by this owner, or is done with.</summary>
+    /// <summary>All lower offsets were delivered by this coordinator or are acknowledged.</summary>
     public Offset Next { get; private set; } = progress.Acked.Position;
 
-    /// <summary>Past the last entry that was handed out or is done with.</summary>
+    /// <summary>The offset after the highest delivered or acknowledged record.</summary>
     public Offset Reached => Offset.Max(Offset.Max(Next, _inheritedEnd), Acked.Above is [.., var last] ? last.To : Offset.Zero);
 
-    /// <summary>The last segment that the partition had when the group came so far, see <see cref="PartitionMetadata.CutBelow"/>; 0 when unknown.</summary>
+    /// <summary>
+    /// The partition's last segment when <see cref="Reached"/> was set, or 0. Used to detect truncation
+    /// (<see cref="PartitionMetadata.CutBelow"/>).
+    /// </summary>
     public SegmentNumber Newest { get; set; } = progress.Newest;
 
-    /// <summary>Entries that consumers have.</summary>
+    /// <summary>The number of records leased to consumers.</summary>
     public int InFlight => _flying.Count;
 
-    /// <summary>Entries that were handed out and came back.</summary>
+    /// <summary>The number of records awaiting redelivery.</summary>
     public int Returned => _returned.Count;
 
-    /// <summary>When the next entry comes back by itself; null when none is in flight.</summary>
+    /// <summary>The earliest visibility deadline, or null if nothing is in flight.</summary>
     public TimeSpan? NextEnd
     {
         get
@@ -76,7 +71,7 @@ internal sealed class Deliveries(GroupProgress progress)
         }
     }
 
-    /// <summary>Entries whose time has passed come back. True when there was one.</summary>
+    /// <summary>Queues timed-out records for redelivery. Returns true if there were any.</summary>
     public bool Expire(TimeSpan now)
     {
         bool hasAny = false;
@@ -89,10 +84,10 @@ internal sealed class Deliveries(GroupProgress progress)
         return hasAny;
     }
 
-    /// <summary>The first entries that came back, in order, at most so many: to be handed out before others.</summary>
+    /// <summary>Returns the lowest <paramref name="max"/> offsets awaiting redelivery.</summary>
     public IReadOnlyList<Offset> PeekReturned(int max) => [.. _returned.Keys.Take(max)];
 
-    /// <summary>The first entry from <paramref name="at"/> on that is not in flight, returned or done with.</summary>
+    /// <summary>Returns the first offset at or after <paramref name="at"/> that is not in flight, released or acknowledged.</summary>
     public Offset FreshFrom(Offset at)
     {
         at = Acked.SkipFrom(Offset.Max(at, Next));
@@ -104,11 +99,13 @@ internal sealed class Deliveries(GroupProgress progress)
         return at;
     }
 
-    /// <summary>True when the entry may be handed out.</summary>
+    /// <summary>True if the record is neither acknowledged nor in flight.</summary>
     public bool IsAvailable(Offset at) => !Acked.Contains(at) && !_flying.ContainsKey(at);
 
-    /// <summary>The first entry from <paramref name="from"/> on is the one at <paramref name="at"/>: offsets before it have none, and are done with. True when it can be handed out;
-    /// an entry that came back is found by its own offset only, so that one search finds it once.</summary>
+    /// <summary>
+    /// Acknowledges the offset gap between <paramref name="from"/> and the record at <paramref name="at"/>, and returns true if that record
+    /// can be delivered. A redelivery matches only its exact offset, so that one search cannot select it twice.
+    /// </summary>
     public bool Reach(Offset from, Offset at)
     {
         if (from < at)
@@ -122,8 +119,8 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>
-    /// Gives an available entry to a consumer until <paramref name="until"/>, and says how often it was handed out by now. Of those not handed out before, the
-    /// first goes first.
+    /// Leases an available record until <paramref name="until"/> and returns its delivery count. First deliveries must be made in offset
+    /// order.
     /// </summary>
     public int HandOut(Offset at, HandOutStamp stamp, TimeSpan until)
     {
@@ -137,8 +134,7 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>
-    /// Takes over what consumers have and what came back from this node's owner of the segment before. After a seek that the log does not have, nothing of it
-    /// holds.
+    /// Takes over the in-flight and released records from before a rollover. Takes nothing if an uncommitted seek intervened.
     /// </summary>
     public void Inherit(Deliveries before)
     {
@@ -160,7 +156,7 @@ internal sealed class Deliveries(GroupProgress progress)
         }
     }
 
-    /// <summary>A consumer has the entry from the owner before, unless it is done with or tracked already.</summary>
+    /// <summary>Restores a lease from the previous coordinator, unless the record is already acknowledged or tracked.</summary>
     public void Resume(Offset at, HandOutStamp stamp, TimeSpan until, int count)
     {
         if (!Acked.Contains(at) && !IsTracked(at))
@@ -170,7 +166,7 @@ internal sealed class Deliveries(GroupProgress progress)
         }
     }
 
-    /// <summary>An inherited entry never reached the consumer that it was meant for. Only before anything is handed out here.</summary>
+    /// <summary>Drops an inherited lease whose delivery was never sent. Call before the first new delivery.</summary>
     public void Withdraw(Offset at, HandOutStamp stamp)
     {
         if (IsFlying(at, stamp, out _))
@@ -179,7 +175,7 @@ internal sealed class Deliveries(GroupProgress progress)
         }
     }
 
-    /// <summary>What a receipt is worth for acknowledging.</summary>
+    /// <summary>Validates a receipt for acknowledgement.</summary>
     public ReceiptVerdict Judge(Offset at, HandOutStamp stamp)
     {
         if (stamp <= Era)
@@ -195,7 +191,7 @@ internal sealed class Deliveries(GroupProgress progress)
         return _flying.TryGetValue(at, out Flight flight) && flight.Stamp != stamp ? ReceiptVerdict.Late : ReceiptVerdict.Good;
     }
 
-    /// <summary>The entries are acknowledged, whichever consumer has them.</summary>
+    /// <summary>Acknowledges a range, regardless of which consumers hold its records.</summary>
     public void Acknowledge(OffsetRange range)
     {
         for (Offset at = range.From; at < range.To && _flying.Count + _returned.Count > 0; at = at.Next)
@@ -207,7 +203,7 @@ internal sealed class Deliveries(GroupProgress progress)
         Next = Offset.Max(Next, Acked.Position);
     }
 
-    /// <summary>The consumer gives the entry back. Late when another consumer has it by now, or it is acknowledged.</summary>
+    /// <summary>Queues a record for redelivery. Returns Late if it was already redelivered or acknowledged.</summary>
     public ReceiptVerdict Release(Offset at, HandOutStamp stamp)
     {
         ReceiptVerdict verdict = Judge(at, stamp);
@@ -219,7 +215,7 @@ internal sealed class Deliveries(GroupProgress progress)
         return verdict == ReceiptVerdict.Done ? ReceiptVerdict.Late : verdict;
     }
 
-    /// <summary>The consumer needs longer, until <paramref name="until"/>. Late when the entry has come back.</summary>
+    /// <summary>Extends a lease to <paramref name="until"/>. Returns Late if the lease has ended.</summary>
     public ReceiptVerdict Extend(Offset at, HandOutStamp stamp, TimeSpan until)
     {
         if (stamp <= Era || !IsFlying(at, stamp, out Flight flight))
@@ -231,7 +227,7 @@ internal sealed class Deliveries(GroupProgress progress)
         return ReceiptVerdict.Good;
     }
 
-    /// <summary>A seek: everything that was handed out is forgotten.</summary>
+    /// <summary>Seeks to <paramref name="position"/> and discards all delivery state.</summary>
     public void Place(Offset position, HandOutStamp era)
     {
         _flying.Clear();
@@ -243,7 +239,7 @@ internal sealed class Deliveries(GroupProgress progress)
         _inheritedEnd = Offset.Zero;
     }
 
-    /// <summary>Entries below <paramref name="start"/> are trimmed and never handed out.</summary>
+    /// <summary>Skips the records below the log start offset.</summary>
     public void TrimTo(Offset start)
     {
         foreach (Offset gone in _flying.Keys.Concat(_returned.Keys).Where(at => at < start).ToArray())
@@ -273,7 +269,7 @@ internal sealed class Deliveries(GroupProgress progress)
         _returned.Remove(at);
     }
 
-    /// <summary>Ends of what is not in flight any more are left behind; when they are the most, they go.</summary>
+    /// <summary>Records a lease. Stale deadlines are removed lazily, and the heap is rebuilt when they dominate.</summary>
     private void Fly(Offset at, Flight flight)
     {
         _flying[at] = flight;
@@ -288,6 +284,6 @@ internal sealed class Deliveries(GroupProgress progress)
         }
     }
 
-    /// <summary>An entry that a consumer has.</summary>
+    /// <summary>The lease of an in-flight record.</summary>
     private readonly record struct Flight(HandOutStamp Stamp, TimeSpan Until, int Count);
 }

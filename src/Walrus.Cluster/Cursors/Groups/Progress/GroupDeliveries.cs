@@ -2,35 +2,36 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>A whole group at its owner: what is on its way in each partition. Decides only. Pure, not for concurrent use.</summary>
-/// <param name="logged">What the log says, which this object owns from now on; null when there is no such group.</param>
+/// <summary>
+/// A group's delivery state for all partitions. Takes ownership of the committed state <paramref name="logged"/>, which is null for a new
+/// group. Not thread-safe.
+/// </summary>
 internal sealed class GroupDeliveries(GroupState? logged)
 {
     private readonly Dictionary<PartitionNumber, Deliveries> _parts = [];
     private GroupState? _state = logged;
 
-    /// <summary>True when the group is there, or its making is on its way.</summary>
+    /// <summary>True if the group exists or its creation is being written.</summary>
     public bool IsCreated => _state is not null;
 
-    /// <summary>Another number whenever the group was put elsewhere: what was looked for before is not what is to be handed out.</summary>
+    /// <summary>Incremented by each seek or delete, to invalidate searches in progress.</summary>
     public int Version { get; private set; }
 
-    /// <summary>Entries that consumers have.</summary>
+    /// <summary>The number of records leased to consumers.</summary>
     public int InFlight => _parts.Values.Sum(part => part.InFlight);
 
-    /// <summary>The same by partition.</summary>
     public Dictionary<PartitionNumber, int> InFlightByPartition => _parts.ToDictionary(static part => part.Key, static part => part.Value.InFlight);
 
-    /// <summary>Entries that consumers have, or had and gave back.</summary>
+    /// <summary>The number of records in flight or awaiting redelivery.</summary>
     public int Tracked => _parts.Values.Sum(part => part.InFlight + part.Returned);
 
-    /// <summary>When the next entry comes back by itself; null when none is in flight.</summary>
+    /// <summary>The earliest visibility deadline, or null if nothing is in flight.</summary>
     public TimeSpan? NextEnd => _parts.Values.Min(part => part.NextEnd);
 
-    /// <summary>Partitions of which it knows something.</summary>
+    /// <summary>The partitions that have committed or in-memory state.</summary>
     public IEnumerable<PartitionNumber> Known => _parts.Keys.Concat(_state?.Partitions.Keys ?? Enumerable.Empty<PartitionNumber>()).Distinct().Order();
 
-    /// <summary>What is on its way in a partition.</summary>
+    /// <summary>Gets or creates a partition's delivery state.</summary>
     public Deliveries Of(PartitionNumber partition)
     {
         if (!_parts.TryGetValue(partition, out Deliveries? part))
@@ -50,7 +51,7 @@ internal sealed class GroupDeliveries(GroupState? logged)
         }
     }
 
-    /// <summary>Entries whose time has passed come back.</summary>
+    /// <summary>Queues timed-out records for redelivery.</summary>
     public void Expire(TimeSpan now)
     {
         foreach (Deliveries part in _parts.Values)
@@ -59,7 +60,7 @@ internal sealed class GroupDeliveries(GroupState? logged)
         }
     }
 
-    /// <summary>The group is made. What was found to be gone, or never there, when it looked for its first entries stays done with.</summary>
+    /// <summary>Creates the group. Trimmed offsets and gaps found by its first search remain skipped.</summary>
     public void Create(HandOutStamp stamp)
     {
         _state = new GroupState(stamp);
@@ -69,7 +70,7 @@ internal sealed class GroupDeliveries(GroupState? logged)
         }
     }
 
-    /// <summary>The ranges of <paramref name="done"/> are acknowledged, whichever consumer has them.</summary>
+    /// <summary>Acknowledges the ranges, regardless of which consumers hold their records.</summary>
     public void Acknowledge(in AckedPart done)
     {
         foreach (OffsetRange range in done.Ranges)
@@ -90,7 +91,6 @@ internal sealed class GroupDeliveries(GroupState? logged)
         Version++;
     }
 
-    /// <summary>There is no such group any more.</summary>
     public void Drop()
     {
         _parts.Clear();

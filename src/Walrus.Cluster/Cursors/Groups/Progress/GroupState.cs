@@ -1,27 +1,26 @@
 namespace Walrus.Cluster;
 
-/// <summary>A group as the log says it. Partitions of which the log says nothing are at their start.</summary>
-/// <param name="Created">When it was made.</param>
+/// <summary>A group's committed state.</summary>
 internal sealed record GroupState(HandOutStamp Created)
 {
-    /// <summary>Partitions of which the log says something.</summary>
+    /// <summary>The committed progress per partition. Omitted partitions are at their start.</summary>
     public Dictionary<PartitionNumber, GroupProgress> Partitions { get; private init; } = [];
 
-    /// <summary>How far it is in a partition.</summary>
     public GroupProgress Of(PartitionNumber partition) =>
         Partitions.TryGetValue(partition, out GroupProgress? progress) ? progress : new GroupProgress(Created, new AckedOffsets(Offset.Zero));
 
-    /// <summary>One of its own that changes alone.</summary>
+    /// <summary>Returns a deep copy.</summary>
     public GroupState Copy() => this with { Partitions = Partitions.ToDictionary(static part => part.Key, static part => part.Value with { Acked = part.Value.Acked.Copy() }) };
 }
 
-/// <summary>How far a group is in one partition, as the log says it.</summary>
-/// <param name="Era">When it was put where it began.</param>
-/// <param name="Acked">What it has done with.</param>
+/// <summary>
+/// A group's committed progress in one partition. <paramref name="Era"/> is the stamp of the group's creation or last seek.
+/// </summary>
 internal sealed record GroupProgress(HandOutStamp Era, AckedOffsets Acked)
 {
     /// <summary>
-    /// The last segment that the partition had when it came so far, see <see cref="PartitionMetadata.CutBelow"/>; 0 when it was not recorded.
+    /// The partition's last segment when the progress was written, or 0. Used to detect truncation
+    /// (<see cref="PartitionMetadata.CutBelow"/>).
     /// </summary>
     public SegmentNumber Newest { get; set; }
 }
