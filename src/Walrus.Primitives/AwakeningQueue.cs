@@ -2,14 +2,8 @@ using System.Collections.Concurrent;
 
 namespace Walrus;
 
-/// <summary>
-/// Resumes callers whose appends have completed, in batches on the thread pool: a group of hundreds costs a few work items instead of one each (measured with
-/// 512 callers: see docs/engine.md).
-/// </summary>
-/// <remarks>
-/// A continuation that blocks cannot stall the queue, even if it waits for an append queued after it: while more callers wait, another worker is requested
-/// before a continuation runs.
-/// </remarks>
+/// <summary>A continuation queue. Resumes many awaiting callers with a few thread pool work items instead of one each.</summary>
+/// <remarks>A blocking continuation cannot stall the queue: if more are queued, another worker is scheduled first.</remarks>
 public sealed class AwakeningQueue : IThreadPoolWorkItem
 {
     private readonly ConcurrentQueue<IAwakened> _done = new();
@@ -53,6 +47,6 @@ public sealed class AwakeningQueue : IThreadPoolWorkItem
 /// <summary>A continuation that waits in an <see cref="AwakeningQueue"/>.</summary>
 public interface IAwakened
 {
-    /// <summary>Runs what the caller does next, on this thread.</summary>
+    /// <summary>Runs the continuation on the current thread.</summary>
     void Resume();
 }

@@ -10,7 +10,7 @@ public static class BackgroundWork
     public static Task Start(Func<Task> work, CancellationToken cancellationToken = default) =>
         Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current).Unwrap();
 
-    /// <summary>The same for work with a result.</summary>
+    /// <summary>Starts work that returns a result on the current task scheduler.</summary>
     public static Task<T> Start<T>(Func<Task<T>> work, CancellationToken cancellationToken = default) =>
         Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current).Unwrap();
 }

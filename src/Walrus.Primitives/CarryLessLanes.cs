@@ -7,28 +7,26 @@ using ArmAes = System.Runtime.Intrinsics.Arm.Aes;
 namespace Walrus;
 
 /// <summary>
-/// CRC-32C of three equally long pieces side by side. A remainder r moves over n further bytes by a multiplication with x^8n mod P; the
-/// product of two bit-reflected numbers stands one bit low and the instruction that reduces it multiplies with x^32, so the factor in the
-/// table is x^(8n - 33). Method: V. Gopal et al., "Fast CRC Computation for iSCSI Polynomial Using CRC32 Instruction", Intel 2011.
+/// Computes CRC-32C over three equal-length lanes in parallel. Shifting a remainder by n bytes multiplies it by x^8n mod P. The table holds
+/// x^(8n - 33), because the bit-reflected product adds one power of x and the reduction adds 32. See V. Gopal et al., "Fast CRC Computation
+/// for iSCSI Polynomial Using CRC32 Instruction", Intel 2011.
 /// </summary>
 internal static class CarryLessLanes
 {
-    /// <summary>Lanes.</summary>
     public const int Count = 3;
 
     /// <summary>
-    /// Most words of a lane in one go. Lanes are long for the processor's prefetcher, which loses track of short ones: bytes that are not in this core's cache,
-    /// such as a batch that another core received, then take up to three times as long.
+    /// Maximum lane length in 64-bit words. Short lanes defeat the hardware prefetcher and are up to three times slower on uncached data.
     /// </summary>
     public const int WordsMax = 4_096;
 
     /// <summary>Fewest bytes for which three lanes beat one.</summary>
     public const int BytesMin = 144;
 
-    /// <summary>At index n: what moves a remainder over n words.</summary>
+    /// <summary>Element n is the multiplier that shifts a remainder by n words.</summary>
     private static readonly uint[] Factors = MakeFactors();
 
-    /// <summary>Whether this processor has both instructions.</summary>
+    /// <summary>True if the CPU has CRC-32C and carry-less multiply instructions.</summary>
     public static bool IsSupported => (Sse42.X64.IsSupported && Pclmulqdq.IsSupported) || (System.Runtime.Intrinsics.Arm.Crc32.Arm64.IsSupported && ArmAes.IsSupported);
 
     /// <summary>

@@ -5,14 +5,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus;
 
-/// <summary>
-/// CRC-32C (Castagnoli, RFC 3720 appendix B.4), the checksum of Kafka's record batch v2 and of our frames.
-/// Runs on the processor's own instruction where there is one.
-/// </summary>
-/// <remarks>
-/// One instruction waits three cycles for the one before it and could start every cycle, so longer inputs run as three independent lanes,
-/// which a carry-less multiplication puts together (<see cref="CarryLessLanes"/>): 2.5 times as fast from a few hundred bytes on.
-/// </remarks>
+/// <summary>Hardware-accelerated CRC-32C (Castagnoli, RFC 3720), used by Kafka record batches and journal frames.</summary>
 public static class Crc32C
 {
     /// <summary>The checksum of <paramref name="bytes"/>. Allocates nothing.</summary>
@@ -67,7 +60,7 @@ public static class Crc32C
         return state;
     }
 
-    /// <summary>Eight bytes in memory order, which a big-endian load would turn round.</summary>
+    /// <summary>Reads an unaligned little-endian 64-bit word.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static ulong Word(ref byte at)
     {

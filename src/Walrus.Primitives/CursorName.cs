@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus;
 
 /// <summary>
-/// The name of a cursor: any word of 1 to 249 bytes in UTF-8, without white space and control characters. Compared byte for byte. An engine by itself takes
-/// plain ones only (<see cref="IsPlain"/>).
+/// A case-sensitive cursor name: 1 to 249 UTF-8 bytes without white space or control characters. The embedded engine also requires
+/// <see cref="IsPlain"/>.
 /// </summary>
 public readonly record struct CursorName
 {
@@ -23,8 +23,8 @@ public readonly record struct CursorName
     public static CursorName Shared { get; } = new("shared");
 
     /// <summary>
-    /// True for 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>: names that are safe for files, that an engine by itself takes, and that a cluster
-    /// takes at its first level.
+    /// True for 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>. The embedded engine and clusters at format level 0 accept
+    /// only these names.
     /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 

@@ -3,21 +3,21 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// What a store and a cluster may hold: everything that builds of this level read. A build stores, proposes and sends nothing that is newer than the level that
-/// is in force, so the build before it can come back until an operator raises the level. docs/formats lists what each level added.
+/// The version of the disk and peer formats, like Kafka's metadata version. Nodes use nothing newer than the active level, so a downgrade
+/// is possible until the level is raised. See docs/formats.
 /// </summary>
 public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
 {
-    /// <summary>The formats of commit 5ac2a0a, whose nodes do not tell their level.</summary>
+    /// <summary>Level 0, introduced by commit 5ac2a0a. Nodes of that build do not advertise a level.</summary>
     public static FormatLevel First => default;
 
-    /// <summary>The formats of commit 20a7ae65.</summary>
+    /// <summary>Level 1, introduced by commit 20a7ae65.</summary>
     public static FormatLevel One => new(1);
 
-    /// <summary>The formats that follow those of commit 20a7ae65.</summary>
+    /// <summary>Level 2.</summary>
     public static FormatLevel Two => new(2);
 
-    /// <summary>The newest that this build knows. New stores and new clusters begin here.</summary>
+    /// <summary>The highest supported level, and the default for new stores and clusters.</summary>
     public static FormatLevel Newest => Two;
 
     /// <inheritdoc cref="CompareTo"/>
@@ -32,7 +32,7 @@ public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(FormatLevel left, FormatLevel right) => left.Value >= right.Value;
 
-    /// <summary>Older before newer.</summary>
+    /// <summary>Compares levels numerically.</summary>
     public int CompareTo(FormatLevel other) => Value.CompareTo(other.Value);
 
     /// <summary>The plain decimal number.</summary>

@@ -19,7 +19,7 @@ public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(Incarnation left, Incarnation right) => left.Value >= right.Value;
 
-    /// <summary>Older before newer.</summary>
+    /// <summary>Compares incarnations numerically.</summary>
     public int CompareTo(Incarnation other) => Value.CompareTo(other.Value);
 
     /// <summary>The plain decimal number.</summary>

@@ -1,44 +1,42 @@
 namespace Walrus;
 
-/// <content>Bounds of users, grants and logins.</content>
+/// <content>Limits for users, ACLs and authentication.</content>
 public static partial class Limits
 {
-    /// <summary>Users of a cluster. All are in every node's memory, some 300 bytes each.</summary>
+    /// <summary>Maximum users per cluster. Each takes about 300 bytes on every node.</summary>
     public const int UsersMax = 10_000;
 
-    /// <summary>Grants of a cluster.</summary>
+    /// <summary>Maximum ACL entries per cluster.</summary>
     public const int GrantsMax = 20_000;
 
-    /// <summary>Changes to users and grants that one command may carry: Kafka's tools send some hundred at once.</summary>
+    /// <summary>Maximum user and ACL changes per command.</summary>
     public const int AccessChangesMax = 1_000;
 
-    /// <summary>Bytes of a user's name, and of a host that a grant names, in UTF-8.</summary>
+    /// <summary>Maximum UTF-8 length of a user name or ACL host.</summary>
     public const int UserNameBytesMax = 249;
 
-    /// <summary>Rounds of PBKDF2 for a new password: some 6 ms for the side that derives the keys.</summary>
+    /// <summary>Default PBKDF2 iteration count (about 6 ms).</summary>
     public const int PasswordIterationsDefault = 8192;
 
-    /// <summary>The fewest rounds that are taken (RFC 7677).</summary>
+    /// <summary>Minimum PBKDF2 iteration count (RFC 7677).</summary>
     public const int PasswordIterationsMin = 4096;
 
-    /// <summary>The most: PLAIN makes the node do them for each login.</summary>
+    /// <summary>Maximum PBKDF2 iteration count. With SASL/PLAIN, the broker pays this cost at every login.</summary>
     public const int PasswordIterationsMax = 100_000;
 
-    /// <summary>Bytes of a salt. What is made here has 16.</summary>
+    /// <summary>Maximum salt length. Generated salts have 16 bytes.</summary>
     public const int SaltBytesMax = 64;
 
-    /// <summary>Bytes of one message of a login. Tokens are the longest.</summary>
+    /// <summary>Maximum size of an authentication message.</summary>
     public const int LoginBytesMax = 32 * 1024;
 
-    /// <summary>How far the clocks of a node and of the service that makes tokens may be apart.</summary>
+    /// <summary>Allowed clock skew between a node and the token issuer.</summary>
     public static readonly TimeSpan TokenClockSkew = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a client waits for the answer to a wrong password.</summary>
+    /// <summary>Delay before the response to a failed authentication.</summary>
     public static readonly TimeSpan LoginPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>
-    /// The longest pause of a client that is above its user's bound. Longer ones come one after another, so that the connection does not look dead.
-    /// </summary>
+    /// <summary>Maximum single throttle delay. Longer delays are split so that the connection does not appear dead.</summary>
     public static readonly TimeSpan RateWaitMax = TimeSpan.FromSeconds(1);
 
     /// <summary>No longer used.</summary>

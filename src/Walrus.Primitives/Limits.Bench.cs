@@ -1,52 +1,50 @@
 namespace Walrus;
 
-/// <content><c>walrus-cli bench</c>: what one run may ask of a cluster and of this process.</content>
+/// <content>Limits for <c>walrus-cli bench</c>.</content>
 public static partial class Limits
 {
-    /// <summary>Connections of a benchmark: what a node takes unless set (<c>--max-connections</c>).</summary>
+    /// <summary>Maximum benchmark connections. Matches the default of <c>--max-connections</c>.</summary>
     public const int BenchConnectionsMax = 10_000;
 
-    /// <summary>Requests in flight on one connection: what a node takes from one.</summary>
+    /// <summary>Maximum requests in flight per connection.</summary>
     public const int BenchDepthMax = 1_024;
 
-    /// <summary>Connections times depth: each is a loop with an entry of its own in this process.</summary>
+    /// <summary>Maximum requests in flight across all connections.</summary>
     public const int BenchLanesMax = 65_536;
 
-    /// <summary>Topics of a benchmark: each is made, used, and deleted again.</summary>
+    /// <summary>Maximum topics per benchmark.</summary>
     public const int BenchTopicsMax = 2_000;
 
-    /// <summary>Entries of one operation: what TAKE gives at once.</summary>
+    /// <summary>Maximum entries per operation. Matches the TAKE limit.</summary>
     public const int BenchBatchEntriesMax = 1_000;
 
-    /// <summary>Bytes of the shortest entry: the time at which it was to be sent stands in its first 19 digits.</summary>
+    /// <summary>Minimum entry size. The first 19 bytes hold the scheduled send time.</summary>
     public const int BenchEntryBytesMin = 20;
 
-    /// <summary>Bytes of the longest entry: a frame of a node that is not set otherwise holds it, with the name of its topic.</summary>
+    /// <summary>Maximum entry size. Fits the default frame size.</summary>
     public const int BenchEntryBytesMax = 1_000_000;
 
-    /// <summary>Operations per second that a fixed rate may ask for: more than loopback carries.</summary>
+    /// <summary>Maximum target rate in operations per second.</summary>
     public const int BenchRateMax = 10_000_000;
 
-    /// <summary>Entries that are put before consuming is measured.</summary>
+    /// <summary>Maximum entries preloaded for a consumer benchmark.</summary>
     public const int BenchEntriesMax = 100_000_000;
 
-    /// <summary>Intervals of the measured time that are kept for the plot over time: one for every few pixels.</summary>
+    /// <summary>Number of intervals in the time series plot.</summary>
     public const int BenchIntervals = 120;
 
-    /// <summary>The longest latency that is told apart from longer ones: four times the longest wait of a client for an answer unless set.</summary>
+    /// <summary>Highest latency that the histogram resolves.</summary>
     public static readonly TimeSpan BenchLatencyMax = TimeSpan.FromMinutes(2);
 
-    /// <summary>How long after the measured time its answers are waited for: what comes later, or was not even sent by then, is counted as missing.</summary>
+    /// <summary>How long to wait for outstanding responses after a run. Later responses count as missing.</summary>
     public static readonly TimeSpan BenchDrainMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>The longest measurement.</summary>
+    /// <summary>Maximum benchmark duration.</summary>
     public static readonly TimeSpan BenchDurationMax = TimeSpan.FromHours(12);
 
-    /// <summary>
-    /// The pause of a lane after a failure, and of a consumer that found nothing: long enough not to ask a broker in trouble as fast as it answers.
-    /// </summary>
+    /// <summary>Backoff after an error or an empty read.</summary>
     public static readonly TimeSpan BenchPause = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>How often nodes are asked what they use: their peak is that of these looks.</summary>
+    /// <summary>Sampling interval for node resource usage.</summary>
     public static readonly TimeSpan BenchNodeInterval = TimeSpan.FromSeconds(1);
 }

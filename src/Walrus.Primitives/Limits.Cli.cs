@@ -3,48 +3,50 @@ namespace Walrus;
 /// <content>walrus-cli: imports, the shell and output.</content>
 public static partial class Limits
 {
-    /// <summary>Bytes that <c>walrus-cli</c> reads at once from a source of lines: large enough that the call costs nothing per line.</summary>
+    /// <summary>Read buffer size for line input.</summary>
     public const int LineReadBytes = 256 * 1024;
 
-    /// <summary>Lines of an import in flight at once: enough to share a flush among thousands, few enough to compare again after a break.</summary>
+    /// <summary>Maximum lines in flight during an import.</summary>
     public const int ImportWindowLines = 8_192;
 
-    /// <summary>Bytes of an import in flight at once; a single longer line is a window of its own.</summary>
+    /// <summary>Maximum bytes in flight during an import. A longer line is sent alone.</summary>
     public const int ImportWindowBytes = 4 * 1024 * 1024;
 
-    /// <summary>Bytes at the start of an import's source that are hashed to know it again: one read, and two logs seldom share it.</summary>
+    /// <summary>Length of the prefix that is hashed to identify an import source.</summary>
     public const int ImportSourceHeadBytes = 64 * 1024;
 
-    /// <summary>Bytes of an import's state file: it holds about five hundred, so anything much longer is another file.</summary>
+    /// <summary>Maximum size of an import state file.</summary>
     public const int ImportStateBytesMax = 64 * 1024;
 
-    /// <summary>How often a running import writes its state file: what a kill costs is at most reading back this much.</summary>
+    /// <summary>Interval between import checkpoints.</summary>
     public static readonly TimeSpan ImportStateInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long after a break the topic's end must stay still before lines are sent again: requests in flight may still land.</summary>
+    /// <summary>
+    /// How long the topic's end offset must be stable before an interrupted import resends. Requests may still be in flight.
+    /// </summary>
     public static readonly TimeSpan ImportSettle = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The first pause between two tries to reach a broker that is gone; it doubles up to <see cref="ImportRetryPauseMax"/>.</summary>
+    /// <summary>Initial reconnect backoff of an import.</summary>
     public static readonly TimeSpan ImportRetryPauseMin = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The longest pause between two tries to reach a broker that is gone.</summary>
+    /// <summary>Maximum reconnect backoff of an import.</summary>
     public static readonly TimeSpan ImportRetryPauseMax = TimeSpan.FromSeconds(2);
 
-    /// <summary>Lines of the shell's history that are kept: what bash keeps.</summary>
+    /// <summary>Maximum lines in the shell history.</summary>
     public const int ShellHistoryLines = 1_000;
 
-    /// <summary>Characters of a line that the shell's history keeps; a longer one was pasted and is not wanted again.</summary>
+    /// <summary>Longest line saved in the shell history.</summary>
     public const int ShellHistoryLineCharsMax = 4_096;
 
-    /// <summary>How old the shell's list of topic names may be before it is asked for again.</summary>
+    /// <summary>How long the shell caches topic names.</summary>
     public static readonly TimeSpan ShellTopicsAgeMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long <c>walrus-cli</c> tries to connect: a person waits no longer before looking what is wrong.</summary>
+    /// <summary>Connect timeout of <c>walrus-cli</c>.</summary>
     public static readonly TimeSpan CliConnectTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often <c>node remove</c> asks how far a draining node is: a person sees it move, and a cluster does not notice.</summary>
+    /// <summary>Interval at which <c>node remove</c> polls drain progress.</summary>
     public static readonly TimeSpan CliRemovalPollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Bytes of output that <c>walrus-cli</c> gathers before it writes.</summary>
+    /// <summary>Output buffer size of <c>walrus-cli</c>.</summary>
     public const int OutputBufferBytes = 256 * 1024;
 }

@@ -3,7 +3,7 @@ namespace Walrus;
 /// <content>The journal ring: its files, their checkpoints and the flush intervals.</content>
 public static partial class Limits
 {
-    /// <summary>Bytes of one journal file by default: long enough for long runs in packs, short enough to be packed in a fraction of a second.</summary>
+    /// <summary>Default journal file size.</summary>
     public const long JournalFileBytesDefault = 64L * 1024 * 1024;
 
     /// <summary>The smallest journal file that an engine opens with: header, checkpoint and a batch must fit.</summary>
@@ -18,87 +18,77 @@ public static partial class Limits
     /// <summary>Fewest files in the ring: one is written while the other is packed.</summary>
     public const int JournalFilesMin = 2;
 
-    /// <summary>Most files in the ring.</summary>
+    /// <summary>Maximum number of journal files.</summary>
     public const int JournalFilesMax = 1_024;
 
-    /// <summary>
-    /// Bytes of the journal's stage, a power of two: what is written and not yet in its journal file. Fits a core's second-level cache, so that
-    /// building a record there and copying it to the file both find it there.
-    /// </summary>
+    /// <summary>Size of the journal write buffer. Must be a power of two. Sized to fit the L2 cache.</summary>
     public const int JournalStageBytes = 1024 * 1024;
 
-    /// <summary>Bytes of the longest record that is built in the stage; a longer one is worth a system call of its own.</summary>
+    /// <summary>Largest record that is buffered. Larger records are written directly.</summary>
     public const int JournalStagedRecordBytesMax = 64 * 1024;
 
-    /// <summary>Bytes of the record that single appends in a row share: its headers are under 1 % of it, and reading one entry of it stays cheap.</summary>
+    /// <summary>Maximum size of a batch shared by consecutive single-entry appends.</summary>
     public const int JournalOpenBatchBytesMax = 16 * 1024;
 
     /// <summary>
-    /// Where no flush follows each append: the disk's time for the journal bytes that may be on their way to it before appends wait. As much again may wait in
-    /// the queue, so a flush behind a burst waits about twice this time, and three times where the disk has a cache of its own.
+    /// Target write-behind backlog, in disk time. Appends wait above it. A flush after a burst takes two to three times this long.
     /// </summary>
     public static readonly TimeSpan JournalBehindTime = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The fewest bytes that this time stands for: with fewer, the disk would idle between the requests.</summary>
+    /// <summary>Minimum write-behind window, which keeps the disk busy.</summary>
     public const int JournalBehindBytesMin = 512 * 1024;
 
-    /// <summary>The bytes that it stands for until the disk's rate is known: those of a disk of 105 MB/s.</summary>
+    /// <summary>Initial write-behind window, before disk throughput is measured. Assumes 105 MB/s.</summary>
     public const int JournalBehindBytesAtFirst = 2 * 1024 * 1024;
 
-    /// <summary>The most bytes that are on their way, however fast the disk is.</summary>
+    /// <summary>Maximum write-behind window.</summary>
     public const int JournalBehindBytesMax = 10 * 1024 * 1024;
 
-    /// <summary>
-    /// While no next file is ready, appends leave this share of the current one (one part in so many) to Raft and durable values, which would otherwise wait
-    /// for a whole pack.
-    /// </summary>
+    /// <summary>Fraction (1/n) of the active journal file reserved for Raft and durable values until the next file is ready.</summary>
     public const int JournalHeadroomShareOfFile = 16;
 
-    /// <summary>Bytes that wait in the stage before they are copied to the journal file: beyond it a system call's fixed cost no longer shows.</summary>
+    /// <summary>Buffered bytes that trigger a write to the journal file.</summary>
     public const int JournalDrainBytes = 256 * 1024;
 
-    /// <summary>
-    /// Bytes of journal batches that a reader copies at once before it checks them: large enough that the copy's fixed cost does not show, small
-    /// enough that the check finds them in the second-level cache.
-    /// </summary>
+    /// <summary>Chunk size for copying and verifying journal batches. Fits the L2 cache.</summary>
     public const int ReadStretchBytes = 64 * 1024;
 
-    /// <summary>How often an engine looks whether its directory is still there.</summary>
+    /// <summary>Interval between checks that the store directory still exists.</summary>
     public static readonly TimeSpan StorePlaceLookInterval = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a write to the journal waits for room on file systems that write what is overwritten to another place.</summary>
+    /// <summary>How long a journal write waits for free space on a copy-on-write file system.</summary>
     public static readonly TimeSpan JournalRoomPatience = TimeSpan.FromMinutes(5);
 
-    /// <summary>How often it looks.</summary>
+    /// <summary>Retry interval while a journal write waits for free space.</summary>
     public static readonly TimeSpan JournalRoomLookDelay = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The share of a journal file that the checkpoint at its beginning may take (one part in this many).</summary>
+    /// <summary>Maximum fraction (1/n) of a journal file used by its checkpoint.</summary>
     public const int CheckpointShareOfFile = 4;
 
-    /// <summary>Bytes of one checkpoint part's body: a part fits into the smallest journal file's remainder and is checked in one go.</summary>
+    /// <summary>Maximum body size of one checkpoint record.</summary>
     public const int CheckpointPartBytesMax = 32 * 1024;
 
-    /// <summary>Cursors of one partition: each stands in every checkpoint.</summary>
+    /// <summary>Maximum cursors per partition.</summary>
     public const int PartitionCursorsMax = 1_000;
 
-    /// <summary>Bytes that recovery looks at in one read.</summary>
+    /// <summary>Read buffer size during recovery.</summary>
     public const int RecoveryWindowBytes = 4 * 1024 * 1024;
 
-    /// <summary>How long the engine waits after a full disk before it tries again to make room by itself.</summary>
+    /// <summary>Retry interval after a disk-full error.</summary>
     public static readonly TimeSpan RoomRetryDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>The shortest flush interval: below it, flushing each append costs less.</summary>
     public static readonly TimeSpan FsyncIntervalMin = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The longest flush interval: beyond it, "no fsync" says more truly what is meant.</summary>
+    /// <summary>Maximum fsync interval.</summary>
     public static readonly TimeSpan FsyncIntervalMax = TimeSpan.FromHours(1);
 
-    /// <summary>Callers in a group from which on the committer waits a moment for them to come back: fewer share a flush anyway.</summary>
+    /// <summary>Minimum writers in a group commit before the committer delays the next commit to batch them again.</summary>
     public const int GatherWaitersMin = 8;
 
-    /// <summary>Polls without a new caller after which the committer stops waiting; each yields the thread, so this is some 100 µs.</summary>
+    /// <summary>Idle spins after which the commit delay ends (about 100 µs).</summary>
     public const int GatherLooksMax = 100;
 
-    /// <summary>Groups that go without waiting at most, after it was in vain again and again.</summary>
+    /// <summary>Maximum commits that skip the commit delay after it repeatedly gathered no writers.</summary>
     public const int GatherGroupsSkippedMax = 64;
 }

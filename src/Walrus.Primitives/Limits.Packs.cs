@@ -3,105 +3,91 @@ namespace Walrus;
 /// <content>Packs and reading: indexes, reads and the cache of decoded entries.</content>
 public static partial class Limits
 {
-    /// <summary>Bytes of a pack's run between two items of its sparse index: about what one read from a disk brings in anyway.</summary>
+    /// <summary>Bytes between entries of a pack's sparse index.</summary>
     public const int PackIndexStrideBytes = 64 * 1024;
 
-    /// <summary>Bytes that a pack is written in: sequential writes of this size reach the disk's full rate (measured).</summary>
+    /// <summary>Size of each write to a pack file.</summary>
     public const int PackWriteBytes = 1024 * 1024;
 
-    /// <summary>A pack is flushed after every so many bytes. A disk empties its whole cache for a flush, so the journal's would otherwise wait for a whole pack.</summary>
+    /// <summary>
+    /// Bytes between flushes while writing a pack. Keeps journal flushes from waiting for a whole pack in the disk cache.
+    /// </summary>
     public const int PackFlushBytes = 16 * PackWriteBytes;
 
-    /// <summary>
-    /// Pause between two such pieces while the journal has room: a default journal file is packed in two seconds then, and not in a burst behind which flushes
-    /// wait.
-    /// </summary>
+    /// <summary>Delay between pack writes while the journal has free space. Avoids I/O bursts that would delay flushes.</summary>
     public static readonly TimeSpan PackRest = TimeSpan.FromMilliseconds(30);
 
     /// <summary>The longest that packing and merging pause for one awaited flush of the journal.</summary>
     public static readonly TimeSpan FlushPriorityMax = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>They go on for so long after such a pause, so that flushes without a break cannot stop them.</summary>
+    /// <summary>Minimum time that packing and merging run after yielding to a flush. Prevents starvation.</summary>
     public static readonly TimeSpan FlushPriorityBreak = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>
-    /// Mean bytes of a partition's stretches in a journal file from which on the file is kept as it is. Measured: one partition is then read from the disk
-    /// about three quarters as fast as from a pack.
-    /// </summary>
+    /// <summary>Minimum average contiguous bytes per partition for a journal file to be retained instead of rewritten as a pack.</summary>
     public const int KeptStretchBytesMin = 16 * 1024;
 
-    /// <summary>The same while appends wait for a file of the ring. Shorter stretches are read less than half as fast, so they are worth a merge.</summary>
+    /// <summary>Replaces <see cref="KeptStretchBytesMin"/> while appends are blocked on journal space.</summary>
     public const int KeptLateStretchBytesMin = 8 * 1024;
 
     /// <summary>
-    /// Partitions in such a file up to which, while appends wait, their batches may take turns one by one: a reader of one of them still uses a quarter of
-    /// each page that it reads.
+    /// While appends are blocked, a journal file with up to this many partitions is retained regardless of fragmentation.
     /// </summary>
     public const int KeptLatePartitionsMax = 4;
 
-    /// <summary>Percent of such a file that its live entries take at least: the room of the rest is lost as long as it is kept.</summary>
+    /// <summary>Minimum percentage of live data for a journal file to be retained.</summary>
     public const int KeptLivePercentMin = 50;
 
-    /// <summary>
-    /// Mean bytes of a batch in such a file: below that, what frames it is a fifth of what is stored, and joining batches is worth a second write.
-    /// </summary>
+    /// <summary>Minimum average batch size for a journal file to be retained. Smaller batches are worth merging.</summary>
     public const int KeptBatchBytesMin = 512;
 
-    /// <summary>Bytes of the newest kept journal files that stay in the page cache while entries are being read.</summary>
+    /// <summary>Bytes of recently retained journal files left in the page cache while readers are active.</summary>
     public const int KeptCachedBytes = 256 * 1024 * 1024;
 
-    /// <summary>For so long after a read they stay. A reader that pauses longer behind a fast writer is more than those bytes behind anyway.</summary>
+    /// <summary>How long readers count as active after a read. See <see cref="KeptCachedBytes"/>.</summary>
     public static readonly TimeSpan KeptCachedAfterRead = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// Bytes to which address, position and length of a write past the page cache are multiples: the largest logical block of common disks.
-    /// </summary>
+    /// <summary>Alignment of buffers, positions and lengths for direct I/O.</summary>
     public const int DirectIoBlockBytes = 4096;
 
-    /// <summary>Bytes read from a pack at least: twice the distance between two items of a run's sparse index.</summary>
+    /// <summary>Minimum read size for a pack: twice the index interval.</summary>
     public const int PackReadBytesMin = 128 * 1024;
 
-    /// <summary>
-    /// Bytes of small batches that are joined into one before they are compressed: measured, more gains little and each read inflates a whole batch.
-    /// </summary>
+    /// <summary>Maximum size of a merged batch before compression. Every read decompresses a whole batch.</summary>
     public const int PackJoinedBytesMax = 256 * 1024;
 
-    /// <summary>Bytes of small batches that are joined into one where packs are not compressed: it fits into the smallest read from a pack.</summary>
+    /// <summary>Maximum size of a merged batch in an uncompressed pack.</summary>
     public const int PackJoinedPlainBytesMax = 64 * 1024;
 
-    /// <summary>A batch is stored compressed when that saves at least one part in this many of it; below that, reading it is not worth the work.</summary>
+    /// <summary>Minimum fraction (1/n) that compression must save for a batch to be stored compressed.</summary>
     public const int CompressionSavingMinShare = 10;
 
-    /// <summary>zstd's effort unless asked otherwise.</summary>
+    /// <summary>Default zstd compression level.</summary>
     public const int ZstdLevelDefault = 1;
 
-    /// <summary>Brotli's effort unless asked otherwise.</summary>
+    /// <summary>Default Brotli compression level.</summary>
     public const int BrotliLevelDefault = 1;
 
-    /// <summary>Contexts of a compression library kept for reuse by one engine, each up to some hundred KiB: as many as threads that read at once.</summary>
+    /// <summary>Capacity of each codec context pool.</summary>
     public const int CodecContextsKept = 16;
 
-    /// <summary>Sequential readers of packs that read-ahead remembers: more than disks serve at a time.</summary>
+    /// <summary>Maximum sequential readers tracked for read-ahead.</summary>
     public const int ReadAheadStreams = 256;
 
-    /// <summary>Bytes that are asked for ahead of a sequential reader of packs: measured, more gains nothing on the disk here.</summary>
+    /// <summary>Read-ahead window for sequential pack reads.</summary>
     public const int ReadAheadBytes = 4 * 1024 * 1024;
 
-    /// <summary>
-    /// A kernel that reads so far ahead by itself is not helped: measured, at 8 MiB its own read-ahead costs half as much processor time as ours;
-    /// without it, ours reads a cold pack about one and a half times as fast. Most disks are set up with 128 KiB.
-    /// </summary>
+    /// <summary>Kernel read-ahead size at which the engine disables its own read-ahead.</summary>
     public const long ReadAheadKernelBytes = 1024 * 1024;
 
-    /// <summary>Bytes of one request to the kernel to read ahead: within what it takes at once on most disks (bdi read_ahead_kb, max_sectors_kb).</summary>
+    /// <summary>Size of each read-ahead request to the kernel.</summary>
     public const int ReadAheadPieceBytes = 1024 * 1024;
 
-    /// <summary>Bytes that a batch read takes when the caller names no budget.</summary>
+    /// <summary>Default size limit of a batch read.</summary>
     public const int ReadBytesDefault = 1024 * 1024;
 
-    /// <summary>Batches of which the decoded entries are kept for readers that take one entry at a time.</summary>
+    /// <summary>Number of decoded batches cached for single-entry reads.</summary>
     public const int EntryCacheBatches = 32;
 
-    /// <summary>Bytes of a read whose entries the cache keeps; entries of larger ones are decoded again.</summary>
+    /// <summary>Largest read whose decoded entries are cached.</summary>
     public const int EntryCacheBatchBytesMax = 1024 * 1024;
 }

@@ -1,11 +1,9 @@
 namespace Walrus;
 
-/// <content>Walrus.Cluster: reading other nodes' copies, sealing, failover, repair and retention.</content>
+/// <content>Walrus.Cluster: remote replica reads, sealing, failover, repair and retention.</content>
 public static partial class Limits
 {
-    /// <summary>
-    /// Bytes of record batches that one node asks another for at once, beyond which only a single larger batch goes: long enough to make a round trip cheap.
-    /// </summary>
+    /// <summary>Maximum size of a fetch between nodes. A single larger batch is still returned.</summary>
     public const int SegmentPieceBytesMax = 1024 * 1024;
 
     /// <summary>Read size of a lookup by offset: enough for the next few entries, cheap if only one is wanted.</summary>
@@ -14,160 +12,140 @@ public static partial class Limits
     /// <summary>Bytes of entries that a node caches after such reads, for lookups of the next ones.</summary>
     public const long RecentReadsBytesMax = 16L * 1024 * 1024;
 
-    /// <summary>The most of one read that is cached; the rest of a larger batch is read again when needed, a few times in all.</summary>
+    /// <summary>Maximum bytes cached from one read.</summary>
     public const long RecentStretchBytesMax = 2L * 1024 * 1024;
 
-    /// <summary>Reads of which entries are kept: readers at so many places do not get into each other's way.</summary>
+    /// <summary>Maximum number of cached reads.</summary>
     public const int RecentStretchesMax = 64;
 
-    /// <summary>Answers with record batches that a node has in memory for others at once: 64 MiB of pieces; further questions wait.</summary>
+    /// <summary>Maximum concurrent fetches that a node serves to peers. Further requests wait.</summary>
     public const int SegmentReadsServedMax = 64;
 
-    /// <summary>How long a reader waits for a node before it asks another one.</summary>
+    /// <summary>Timeout of a remote read, after which another replica is tried.</summary>
     public static readonly TimeSpan SegmentReadPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>The longest wait for new entries before the reader looks again: bounds what a lost notice costs.</summary>
+    /// <summary>Maximum long-poll time for new entries. Limits the delay after a lost notification.</summary>
     public static readonly TimeSpan SegmentWaitMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// Long questions to leaders that a node has open at once: a quarter of what a link takes, so that reads have room beside them. More wait by looking again.
-    /// </summary>
+    /// <summary>Maximum long polls in flight to leaders, per node. Further readers poll periodically.</summary>
     public const int SegmentWaitsMax = 1_024;
 
-    /// <summary>When a reader that waits looks again while the leader of the segment does not answer.</summary>
+    /// <summary>Poll interval while the segment leader is unreachable.</summary>
     public static readonly TimeSpan SegmentWaitRetry = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long a coordinator waits for a replica's promise or for a part to be durable there: beyond any flush that is going to succeed.</summary>
+    /// <summary>Timeout for fencing or writing to a replica during a seal.</summary>
     public static readonly TimeSpan SealPatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// How long a coordinator that knows enough lengths waits for the other replicas: a longer copy among them keeps entries whose outcome was unknown.
-    /// </summary>
+    /// <summary>How long a seal waits for the remaining replicas after a quorum has responded. They may hold additional entries.</summary>
     public static readonly TimeSpan SealStragglerPatience = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// How long a coordinator tries to have the whole segment on an ack quorum before a seal quorum has to do, which is smaller where the number of replicas is
-    /// even, and still survives the loss of any minority of them.
+    /// How long a seal tries to reach an ack quorum before it accepts a seal quorum, which is smaller for even replica counts.
     /// </summary>
     public static readonly TimeSpan SealCopiesPatience = TimeSpan.FromSeconds(1);
 
-    /// <summary>The first pause before a replica that did not answer a coordinator is asked again; doubles up to <see cref="SealRetryMax"/>.</summary>
+    /// <summary>Initial retry backoff for an unresponsive replica during a seal.</summary>
     public static readonly TimeSpan SealRetryMin = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The longest pause before a replica that did not answer a coordinator is asked again.</summary>
+    /// <summary>Maximum retry backoff for an unresponsive replica during a seal.</summary>
     public static readonly TimeSpan SealRetryMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>When a coordinator begins anew, forgetting what replicas said: one that could not vouch for its copy may have recovered.</summary>
+    /// <summary>Timeout of one seal attempt. The coordinator then queries all replicas again.</summary>
     public static readonly TimeSpan SealAttemptMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// A leader whose links broke and that has not come back for so long has lost its segments: long against a pause of the runtime or the network, short
-    /// against what clients bear.
-    /// </summary>
+    /// <summary>How long a leader may be disconnected before its segments fail over.</summary>
     public static readonly TimeSpan LeaderSilenceMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>How often the failover controller looks while a node is silent or a segment rests: then something may be due by time alone.</summary>
+    /// <summary>Failover check interval while a node is unresponsive or a segment is in backoff.</summary>
     public static readonly TimeSpan FailoverInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How often it checks otherwise, unless a change wakes it.</summary>
+    /// <summary>Failover check interval when the cluster is healthy.</summary>
     public static readonly TimeSpan FailoverRestInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The shortest time between two looks at all partitions: a look walks them, and thousands of seals change the metadata as often.</summary>
+    /// <summary>Minimum interval between failover scans of all partitions.</summary>
     public static readonly TimeSpan FailoverLookPause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>
-    /// Segments that a controller seals at once: enough to fill the batches of Raft and of the journal, and few enough to leave room on the links.
-    /// </summary>
+    /// <summary>Maximum concurrent seals per controller.</summary>
     public const int SealsAtOnceMax = 512;
 
-    /// <summary>How long a count of the nodes' load is placed by; within it each placement knows of those before.</summary>
+    /// <summary>How long node load statistics are cached for replica placement.</summary>
     public static readonly TimeSpan PlacementFactsAge = TimeSpan.FromSeconds(1);
 
-    /// <summary>Time between two looks whether enough nodes answer to place a topic.</summary>
+    /// <summary>Poll interval while a new topic waits for enough live nodes.</summary>
     public static readonly TimeSpan PlacementPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How long a new topic waits for enough nodes before its client is told that it is unavailable.</summary>
+    /// <summary>How long topic creation waits for enough live nodes before it fails.</summary>
     public static readonly TimeSpan PlacementWaitMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// Bytes a second of sealed copies that a node reads against their checksums, by default: a terabyte in a day and a half, and less than a tenth of what a
-    /// slow disk reads.
-    /// </summary>
+    /// <summary>Default rate of checksum verification of sealed replicas: about a terabyte in 36 hours.</summary>
     public const long ScrubBytesPerSecondDefault = 8L * 1024 * 1024;
 
-    /// <summary>Fastest rate at which a node can be told to scrub: more than a disk reads.</summary>
+    /// <summary>Maximum configurable scrub rate.</summary>
     public const long ScrubBytesPerSecondMax = 1L << 40;
 
-    /// <summary>
-    /// Time from one round of scrubbing to the next, by default: damage in unread data is found within days, while the other copies are still there, and a disk
-    /// is not kept busy for nothing.
-    /// </summary>
+    /// <summary>Default interval between scrub passes.</summary>
     public static readonly TimeSpan ScrubEveryDefault = TimeSpan.FromDays(7);
 
-    /// <summary>Shortest time between the beginnings of two rounds.</summary>
+    /// <summary>Minimum interval between scrub passes.</summary>
     public static readonly TimeSpan ScrubEveryMin = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Longest time between the beginnings of two rounds.</summary>
+    /// <summary>Maximum interval between scrub passes.</summary>
     public static readonly TimeSpan ScrubEveryMax = TimeSpan.FromDays(366);
 
-    /// <summary>Bytes that are scrubbed at a time: between two pieces others have the disk.</summary>
+    /// <summary>Size of each scrub read.</summary>
     public const int ScrubPieceBytes = 256 * 1024;
 
-    /// <summary>Longest time between two looks whether there is something to scrub.</summary>
+    /// <summary>Maximum interval between checks for data to scrub.</summary>
     public static readonly TimeSpan ScrubPauseMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>Copies of open segments that a node with a new store notes as lost at once: they share flushes.</summary>
+    /// <summary>Maximum replicas that a node with a new store marks as lost concurrently.</summary>
     public const int SegmentDoubtsAtOnceMax = 256;
 
-    /// <summary>Segments that a node names in its report of what it lacks; a report says how many more there are. So a report stays within 1 MiB.</summary>
+    /// <summary>Maximum missing segments listed in a repair report. Keeps the report within 1 MiB.</summary>
     public const int RepairReportSegmentsMax = 65_536;
 
-    /// <summary>Time that a node has for such a report: an operator waits for the answer.</summary>
+    /// <summary>Timeout of a repair report request.</summary>
     public static readonly TimeSpan RepairReportPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>
-    /// Bytes a second that a node takes in to repair its copies of sealed segments: half of a gigabit link, so that clients keep the other half.
-    /// </summary>
+    /// <summary>Inbound replica repair rate per node: half of a gigabit link.</summary>
     public const long RepairBytesPerSecond = 64L * 1024 * 1024;
 
-    /// <summary>Copies that a node completes at once: more share the same rate.</summary>
+    /// <summary>Maximum concurrent replica repairs per node. They share one rate limit.</summary>
     public const int RepairsPerNodeMax = 4;
 
-    /// <summary>Segments of the whole cluster that are being given another replica at once.</summary>
+    /// <summary>Maximum concurrent re-replications in the cluster.</summary>
     public const int RepairsAtOnceMax = 16;
 
-    /// <summary>Segments that one walk over all of them finds for another place: a walk is long in a large cluster.</summary>
+    /// <summary>Maximum replica reassignments collected by one scan.</summary>
     public const int RepairMovesPerLookMax = 1_024;
 
-    /// <summary>How long a segment that could not be repaired is left alone.</summary>
+    /// <summary>Backoff after a failed segment repair.</summary>
     public static readonly TimeSpan RepairRest = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often gaps of this node and missing replicas of the cluster are looked for.</summary>
+    /// <summary>Interval between scans for incomplete or missing replicas.</summary>
     public static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a node that does not answer still counts as holding its copies: longer than a restart, because it comes back with them.</summary>
+    /// <summary>How long a node may be down before its replicas are replaced. Longer than a restart.</summary>
     public static readonly TimeSpan ReplicaAwayMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long a node copies before it answers how far it is, and is asked to go on.</summary>
+    /// <summary>How long a node works on one copy request before it reports progress.</summary>
     public static readonly TimeSpan CopyTurnMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long the node that asks waits for such an answer: a turn of waiting for a place, one of copying, and a piece that is slow.</summary>
+    /// <summary>Timeout of a copy request, including queueing time.</summary>
     public static readonly TimeSpan CopyPatience = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a copy that the metadata does not name is kept after the last request for it.</summary>
+    /// <summary>How long an unassigned replica is kept after its last request.</summary>
     public static readonly TimeSpan CopyKeptMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// From which size on the copy of an open segment gives back what the cluster has given up of it. Smaller ones keep it until they are sealed.
-    /// </summary>
+    /// <summary>Minimum size at which an open segment's replica frees trimmed data. Smaller replicas wait for the seal.</summary>
     public const long OpenCopyTrimmedBytesMin = 16 * 1024 * 1024;
 
-    /// <summary>How often the Raft leader looks for entries that retention gives up.</summary>
+    /// <summary>Interval between retention checks on the Raft leader.</summary>
     public static readonly TimeSpan ClusterRetentionInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>Sealed segments whose size and age the Raft leader remembers: 40 MiB; beyond it forgets all and asks again.</summary>
+    /// <summary>Maximum sealed segments whose size and age the Raft leader caches (40 MiB). A full cache is cleared.</summary>
     public const int SegmentSizesKeptMax = 500_000;
 
-    /// <summary>Questions for size and age of segments that are under way at once.</summary>
+    /// <summary>Maximum requests for segment size and age in flight.</summary>
     public const int SegmentSizeQuestionsMax = 64;
 }

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Walrus;
 
-/// <summary>What names may be made of.</summary>
+/// <summary>Validates topic, cursor and value names.</summary>
 internal static class NameRules
 {
     /// <summary>The rule of <see cref="IsName"/> in words, for messages.</summary>
@@ -18,7 +18,7 @@ internal static class NameRules
         && name is not ("." or "..")
         && !name.ContainsAnyExcept(Plain);
 
-    /// <summary>Any text that is one word, and can be said in UTF-8.</summary>
+    /// <summary>True for valid Unicode within the length limit, without white space or control characters.</summary>
     public static bool IsName(ReadOnlySpan<char> name)
     {
         if (IsPlain(name))

@@ -2,10 +2,7 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>
-/// A node of a cluster, from 1. In Raft an id stands for one store: a node that lost its disk keeps its id for operators, but is another member of the metadata
-/// group (decision 0011).
-/// </summary>
+/// <summary>A node id, starting at 1. A node that loses its disk keeps its id but rejoins as a new Raft member (decision 0011).</summary>
 public readonly record struct NodeId(long Value) : IComparable<NodeId>
 {
     /// <summary>No node: no vote was cast, or no leader is known.</summary>
@@ -26,7 +23,7 @@ public readonly record struct NodeId(long Value) : IComparable<NodeId>
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(NodeId left, NodeId right) => left.Value >= right.Value;
 
-    /// <summary>Orders ids by number; the order means nothing but gives every node the same one.</summary>
+    /// <summary>Compares ids numerically.</summary>
     public int CompareTo(NodeId other) => Value.CompareTo(other.Value);
 
     /// <summary>The plain decimal number.</summary>

@@ -46,7 +46,7 @@ public readonly record struct Offset : IComparable<Offset>
     /// <summary>The earlier of two offsets.</summary>
     public static Offset Min(Offset left, Offset right) => left.Value <= right.Value ? left : right;
 
-    /// <summary>Orders offsets as they lie in the log.</summary>
+    /// <summary>Compares offsets numerically.</summary>
     public int CompareTo(Offset other) => Value.CompareTo(other.Value);
 
     /// <summary>The plain decimal number, as the wire protocol writes it.</summary>

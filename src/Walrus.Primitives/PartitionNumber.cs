@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>A partition's place in its topic, from 0.</summary>
+/// <summary>The zero-based index of a partition in its topic.</summary>
 public readonly record struct PartitionNumber(int Value) : IComparable<PartitionNumber>
 {
-    /// <summary>The partition of a topic that has one.</summary>
+    /// <summary>Partition 0.</summary>
     public static PartitionNumber First => default;
 
     /// <inheritdoc cref="CompareTo"/>
@@ -20,7 +20,7 @@ public readonly record struct PartitionNumber(int Value) : IComparable<Partition
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(PartitionNumber left, PartitionNumber right) => left.Value >= right.Value;
 
-    /// <summary>By place.</summary>
+    /// <summary>Compares partition numbers numerically.</summary>
     public int CompareTo(PartitionNumber other) => Value.CompareTo(other.Value);
 
     /// <summary>The plain decimal number.</summary>

@@ -17,7 +17,7 @@ public readonly record struct ProducerId(long Value) : IComparable<ProducerId>
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(ProducerId left, ProducerId right) => left.Value >= right.Value;
 
-    /// <summary>Earlier before later.</summary>
+    /// <summary>Compares ids numerically.</summary>
     public int CompareTo(ProducerId other) => Value.CompareTo(other.Value);
 
     /// <summary>The plain decimal number.</summary>
@@ -39,15 +39,15 @@ public readonly record struct ProducerEpoch(short Value) : IComparable<ProducerE
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(ProducerEpoch left, ProducerEpoch right) => left.Value >= right.Value;
 
-    /// <summary>Older before newer.</summary>
+    /// <summary>Compares epochs numerically.</summary>
     public int CompareTo(ProducerEpoch other) => Value.CompareTo(other.Value);
 
     /// <summary>The plain decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>What a producer writes on a batch so that a retry is recognised (KIP-98).</summary>
-/// <param name="Id">The producer.</param>
-/// <param name="Epoch">In which epoch.</param>
-/// <param name="First">Its number of the batch's first entry; the others follow.</param>
+/// <summary>The batch fields that let a broker deduplicate retries (KIP-98).</summary>
+/// <param name="Id">The producer id.</param>
+/// <param name="Epoch">The producer epoch.</param>
+/// <param name="First">The base sequence number.</param>
 public readonly record struct ProducerStamp(ProducerId Id, ProducerEpoch Epoch, SequenceNumber First);

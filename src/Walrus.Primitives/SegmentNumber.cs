@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>A segment's place in its partition's chain, from 1.</summary>
+/// <summary>The one-based index of a segment in its partition.</summary>
 public readonly record struct SegmentNumber(int Value)
 {
     /// <summary>The first segment of every partition.</summary>

@@ -15,16 +15,16 @@ public readonly record struct SequenceNumber
         Value = value;
     }
 
-    /// <summary>What every producer begins with, in each partition and each epoch.</summary>
+    /// <summary>Sequence number 0, at which a producer starts in each partition and epoch.</summary>
     public static SequenceNumber First => default;
 
     /// <summary>The number itself, 0 or more.</summary>
     public int Value { get; }
 
-    /// <summary>The number <paramref name="entries"/> further on, which are not negative.</summary>
+    /// <summary>Adds a non-negative count, wrapping to 0.</summary>
     public static SequenceNumber operator +(SequenceNumber number, int entries) => new((int)(((long)number.Value + entries) & int.MaxValue));
 
-    /// <summary>How many entries it is from <paramref name="right"/> on to <paramref name="left"/>: 0 to 2^31 - 1.</summary>
+    /// <summary>Returns the forward distance from <paramref name="right"/> to <paramref name="left"/>, modulo 2^31.</summary>
     public static int operator -(SequenceNumber left, SequenceNumber right) => unchecked(left.Value - right.Value) & int.MaxValue;
 
     /// <summary>The plain decimal number.</summary>

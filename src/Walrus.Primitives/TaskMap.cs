@@ -3,14 +3,13 @@ using System.Threading.Tasks.Sources;
 namespace Walrus;
 
 /// <summary>
-/// Maps the results of tasks without allocating for each. An async method allocates for every call that waits, even with the runtime's pooling, which keeps one
-/// object per processor: thousands of requests that wait for one flush would become garbage at once. Thread-safe.
+/// Maps task results with pooled continuations, avoiding an async state machine allocation per pending call. Thread-safe.
 /// </summary>
-/// <typeparam name="TFrom">What the tasks give.</typeparam>
-/// <typeparam name="TWith">What the caller knows beside it.</typeparam>
-/// <typeparam name="TTo">What is made of both.</typeparam>
-/// <param name="map">Makes it. Runs on the thread that completes the task.</param>
-/// <param name="keptMax">Objects that are kept for reuse.</param>
+/// <typeparam name="TFrom">The source result type.</typeparam>
+/// <typeparam name="TWith">The caller's state type.</typeparam>
+/// <typeparam name="TTo">The mapped result type.</typeparam>
+/// <param name="map">The mapping. Runs on the thread that completes the task.</param>
+/// <param name="keptMax">The pool capacity.</param>
 public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int keptMax)
 {
     private readonly FreeList<Waiter> _free = new(keptMax);
@@ -27,7 +26,7 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
         return waiter.Begin(task, with);
     }
 
-    /// <summary>One task on its way. Goes back when its result is taken, which is once.</summary>
+    /// <summary>A pending mapping. Returns to the pool when its result is consumed.</summary>
     private sealed class Waiter : IValueTaskSource<TTo>
     {
         private readonly TaskMap<TFrom, TWith, TTo> _owner;
@@ -44,7 +43,7 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
 
         public ValueTask<TTo> Begin(ValueTask<TFrom> task, TWith with)
         {
-            ValueTask<TTo> own = new(this, _core.Version); // Before: it may be done, taken and used again within the call below.
+            ValueTask<TTo> own = new(this, _core.Version); // Read the version first: this object may be reused during the call below.
             _with = with;
             _task = task;
             task.GetAwaiter().UnsafeOnCompleted(_onDone);
@@ -86,7 +85,7 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
                 return;
             }
 
-            _core.SetResult(result); // Not within the try: it runs what the caller does next.
+            _core.SetResult(result); // Outside the try block because continuations run inline.
         }
     }
 

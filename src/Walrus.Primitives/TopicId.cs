@@ -26,7 +26,7 @@ public readonly record struct TopicId(long Value) : IComparable<TopicId>
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(TopicId left, TopicId right) => left.Value >= right.Value;
 
-    /// <summary>Older before newer.</summary>
+    /// <summary>Compares ids numerically.</summary>
     public int CompareTo(TopicId other) => Value.CompareTo(other.Value);
 
     /// <summary>The plain decimal number.</summary>

@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus;
 
 /// <summary>
-/// The name of a topic: any word of 1 to 249 bytes in UTF-8, without white space and control characters. Compared byte for byte. An engine by itself takes
-/// plain ones only (<see cref="IsPlain"/>).
+/// A case-sensitive topic name: 1 to 249 UTF-8 bytes without white space or control characters. The embedded engine also requires
+/// <see cref="IsPlain"/>.
 /// </summary>
 public readonly record struct TopicName
 {
@@ -29,8 +29,8 @@ public readonly record struct TopicName
     public bool IsReserved => Value.StartsWith(ReservedPrefix, StringComparison.Ordinal);
 
     /// <summary>
-    /// True for 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>: names that are safe for files, that an engine by itself takes, and that a cluster
-    /// takes at its first level.
+    /// True for a legal Kafka topic name: 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>. The embedded engine and clusters at
+    /// format level 0 accept only these names.
     /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 

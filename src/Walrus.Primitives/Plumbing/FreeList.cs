@@ -2,11 +2,7 @@ using System.ComponentModel;
 
 namespace Walrus;
 
-/// <summary>Keeps up to <paramref name="keptMax"/> objects for reuse. Thread-safe.</summary>
-/// <remarks>
-/// Each processor has a stack, and turns to the next ones only when its own is empty or full. So threads seldom meet, and get the object that is most likely in
-/// their cache.
-/// </remarks>
+/// <summary>A thread-safe pool of up to <paramref name="keptMax"/> objects. Per-processor stacks reduce contention.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FreeList<T>(int keptMax)
     where T : class
@@ -16,7 +12,7 @@ public sealed class FreeList<T>(int keptMax)
 
     private readonly ProcessorStack[] _stacks = MakeStacks(Math.Clamp(Math.Min(Environment.ProcessorCount, keptMax), 1, StacksMax), keptMax);
 
-    /// <summary>A kept object; null when there is none.</summary>
+    /// <summary>Returns a pooled object, or null if the pool is empty.</summary>
     public T? Take()
     {
         T? item = null;

@@ -2,14 +2,16 @@ using System.ComponentModel;
 
 namespace Walrus;
 
-/// <summary>Binary search in what is sorted by offset, position or partition.</summary>
+/// <summary>Binary search over sorted spans.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Sorted
 {
-    /// <summary>Whether an item lies before the place that is searched.</summary>
+    /// <summary>Returns true if the item sorts before the key.</summary>
     public delegate bool IsBefore<T, in TKey>(in T item, TKey key);
 
-    /// <summary>The index of the first item that does not lie before <paramref name="key"/>; the count when all do.</summary>
+    /// <summary>
+    /// Returns the lower bound: the index of the first item not less than <paramref name="key"/>, or the length if there is none.
+    /// </summary>
     public static int Find<T, TKey>(ReadOnlySpan<T> items, TKey key, IsBefore<T, TKey> isBefore)
     {
         int low = 0;

@@ -4,8 +4,8 @@ using System.ComponentModel;
 namespace Walrus;
 
 /// <summary>
-/// Reads fields one after another, little-endian. Total: the first field that does not fit makes <see cref="IsFailed"/> true for good, and
-/// from then on every read gives zero, so a caller may read all fields and ask once.
+/// Reads little-endian fields without throwing. A read past the end sets <see cref="IsFailed"/> and later reads return zero, so callers can
+/// check once at the end.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct SpanReader(ReadOnlySpan<byte> from)
@@ -21,7 +21,7 @@ public ref struct SpanReader(ReadOnlySpan<byte> from)
     /// <summary>Bytes not read yet.</summary>
     public readonly int Remaining => _rest.Length;
 
-    /// <summary>For a caller that finds a field's value impossible.</summary>
+    /// <summary>Marks the input as invalid.</summary>
     public void Fail()
     {
         IsFailed = true;
@@ -65,7 +65,7 @@ public ref struct SpanReader(ReadOnlySpan<byte> from)
         return Bytes(guidBytes) is { IsEmpty: false } bytes ? new Guid(bytes, bigEndian: true) : System.Guid.Empty;
     }
 
-    /// <summary>So many bytes; fewer, or a negative number, fail. Borrowed from what is read.</summary>
+    /// <summary>Reads a slice without copying. Fails if the count is negative or exceeds the remaining bytes.</summary>
     public ReadOnlySpan<byte> Bytes(int count)
     {
         if (count < 0 || count > _rest.Length)

@@ -15,7 +15,7 @@ public ref struct SpanWriter(Span<byte> into)
     /// <summary>Bytes written so far.</summary>
     public int Written { get; private set; }
 
-    /// <summary>What is still free.</summary>
+    /// <summary>The unwritten part of the buffer.</summary>
     public readonly Span<byte> Rest => _into[Written..];
 
     /// <summary>Counts bytes that the caller put into <see cref="Rest"/>.</summary>

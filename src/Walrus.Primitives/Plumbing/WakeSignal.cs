@@ -48,7 +48,7 @@ public sealed class WakeSignal : IValueTaskSource
             return;
         }
 
-        // The first of several raisers wakes the waiter, which then sees what all of them did before they got here.
+        // Only one concurrent caller wakes the waiter, which sees the earlier writes of all callers.
         if (Interlocked.CompareExchange(ref _state, Idle, Waiting) == Waiting)
         {
             _core.SetResult(true);

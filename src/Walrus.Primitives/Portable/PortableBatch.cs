@@ -2,15 +2,15 @@ using System.Buffers.Binary;
 
 namespace Walrus;
 
-/// <summary>The header of a record batch (docs/formats/record-batch.md), as far as a portable segment looks at it.</summary>
-/// <param name="Bytes">Of the whole batch.</param>
-/// <param name="Base">The first entry's offset.</param>
-/// <param name="End">The offset behind the last entry.</param>
-/// <param name="Count">Entries.</param>
-/// <param name="Latest">The latest time of an entry.</param>
+/// <summary>The record batch header fields that a portable segment uses (docs/formats/record-batch.md).</summary>
+/// <param name="Bytes">The batch size.</param>
+/// <param name="Base">The first offset.</param>
+/// <param name="End">The end offset (exclusive).</param>
+/// <param name="Count">The entry count.</param>
+/// <param name="Latest">The maximum timestamp.</param>
 public readonly record struct PortableBatch(int Bytes, Offset Base, Offset End, int Count, EntryTimestamp Latest)
 {
-    /// <summary>Bytes of a batch before its entries: <see cref="TryMeasure"/> wants as many.</summary>
+    /// <summary>The size of a batch header.</summary>
     public const int HeaderBytes = 61;
 
     private const int UncountedBytes = 12;
@@ -19,7 +19,7 @@ public readonly record struct PortableBatch(int Bytes, Offset Base, Offset End, 
     private const int ChecksumFrom = 21;
     private const byte Version = 2;
 
-    /// <summary>Reads the header of a batch; false when it is none, or claims more than a batch may have.</summary>
+    /// <summary>Parses a batch header. Returns false if it is invalid or exceeds the size limit.</summary>
     public static bool TryMeasure(ReadOnlySpan<byte> header, out PortableBatch batch)
     {
         batch = default;
@@ -42,10 +42,7 @@ public readonly record struct PortableBatch(int Bytes, Offset Base, Offset End, 
         return true;
     }
 
-    /// <summary>
-    /// Whether a whole batch is as its producer has sealed it. What the batch's own checksum leaves out is <paramref name="prefix"/>, the checksum itself
-    /// included.
-    /// </summary>
+    /// <summary>Verifies the batch CRC. <paramref name="prefix"/> receives the leading bytes that the CRC does not cover.</summary>
     internal static bool IsIntact(ReadOnlySpan<byte> batch, out ReadOnlySpan<byte> prefix)
     {
         prefix = batch[..ChecksumFrom];

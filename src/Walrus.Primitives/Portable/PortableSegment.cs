@@ -4,14 +4,13 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// Identifies the entries of a portable segment: one segment of a partition, or a range of it. It does not depend on the bytes, because copies on two nodes may
-/// group their entries into different batches.
+/// The header of a portable segment file. Identifies a range of a segment independently of how replicas batch its entries.
 /// </summary>
-/// <param name="Topic">The topic's id among those of all clusters.</param>
+/// <param name="Topic">The globally unique topic id.</param>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The segment.</param>
-/// <param name="Epoch">How often the right to write the segment had changed hands: with the same epoch an offset means the same entry.</param>
-/// <param name="First">The first offset; the first batch may begin before it.</param>
+/// <param name="Epoch">The segment epoch. Within an epoch, an offset always identifies the same entry.</param>
+/// <param name="First">The first offset. The first batch may start earlier.</param>
 public readonly record struct PortableSegment(Guid Topic, PartitionNumber Partition, SegmentNumber Segment, SegmentEpoch Epoch, Offset First)
 {
     /// <summary>Bytes of the header, which come first in the file.</summary>
@@ -40,7 +39,7 @@ public readonly record struct PortableSegment(Guid Topic, PartitionNumber Partit
         BinaryPrimitives.WriteUInt32LittleEndian(into[ChecksumAt..], Crc32C.Compute(into[..ChecksumAt]));
     }
 
-    /// <summary>Reads a header; false for bytes that are none of this version, or damaged.</summary>
+    /// <summary>Parses a header. Returns false if it is corrupt or has an unsupported version.</summary>
     public static bool TryRead(ReadOnlySpan<byte> header, out PortableSegment segment)
     {
         segment = default;

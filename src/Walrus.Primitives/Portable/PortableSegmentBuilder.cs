@@ -9,14 +9,14 @@ namespace Walrus;
 /// <param name="segment">What the file's header says.</param>
 public sealed class PortableSegmentBuilder(PortableSegment segment)
 {
-    /// <summary>The index has an item for the first batch, and for each that begins so many bytes behind the last one that has one.</summary>
+    /// <summary>Minimum distance in bytes between indexed batches. The first batch is always indexed.</summary>
     public const int IndexStride = 64 * 1024;
 
     private readonly List<byte> _index = [];
     private long _indexedAt = -1;
     private PortableSegmentTrailer _so = new(segment.First, 0, 0, new EntryTimestamp(long.MinValue), 0, 0, 0);
 
-    /// <summary>The offset behind the last entry so far.</summary>
+    /// <summary>The end offset (exclusive) of the batches added so far.</summary>
     public Offset End => _so.End;
 
     /// <summary>Entries so far.</summary>

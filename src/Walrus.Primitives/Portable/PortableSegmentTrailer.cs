@@ -2,13 +2,13 @@ using System.Buffers.Binary;
 
 namespace Walrus;
 
-/// <summary>The end of a portable segment: its length and checksums.</summary>
-/// <param name="End">The offset behind the last entry.</param>
-/// <param name="Entries">How many entries the batches have.</param>
-/// <param name="BatchBytes">Bytes of all batches.</param>
-/// <param name="Latest">The latest time of an entry, by its producer's clock.</param>
-/// <param name="IndexCount">Items of the index.</param>
-/// <param name="BatchChecksum">CRC-32C over the first 21 bytes of each batch: the batches' own checksums cover the rest.</param>
+/// <summary>The trailer of a portable segment file.</summary>
+/// <param name="End">The end offset (exclusive).</param>
+/// <param name="Entries">The entry count.</param>
+/// <param name="BatchBytes">The total size of the batches.</param>
+/// <param name="Latest">The maximum timestamp.</param>
+/// <param name="IndexCount">The number of index items.</param>
+/// <param name="BatchChecksum">CRC-32C of the first 21 bytes of each batch, which the batch CRCs do not cover.</param>
 /// <param name="IndexChecksum">CRC-32C of the index.</param>
 public readonly record struct PortableSegmentTrailer(Offset End, long Entries, long BatchBytes, EntryTimestamp Latest, int IndexCount, uint BatchChecksum, uint IndexChecksum)
 {

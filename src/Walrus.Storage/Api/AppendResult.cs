@@ -1,9 +1,9 @@
 namespace Walrus.Storage;
 
-/// <summary>Where an append landed and what it survives.</summary>
-/// <param name="First">The offset of the first entry of this append; the others follow without a hole.</param>
-/// <param name="Count">Entries appended.</param>
-/// <param name="Reached">The durability at the time of the acknowledgement.</param>
+/// <summary>The result of an append.</summary>
+/// <param name="First">The first entry's offset. The other offsets are consecutive.</param>
+/// <param name="Count">The number of entries appended.</param>
+/// <param name="Reached">The durability at acknowledgement.</param>
 public readonly record struct AppendResult(Offset First, int Count, Durability Reached)
 {
     /// <summary>The offset of the last entry.</summary>
@@ -13,9 +13,9 @@ public readonly record struct AppendResult(Offset First, int Count, Durability R
 /// <summary>How durable an append was when it was acknowledged.</summary>
 public enum Durability
 {
-    /// <summary>The kernel has it: it survives the end of this process, but not an OS crash or a power cut.</summary>
+    /// <summary>Written to the OS page cache. Survives a process crash, but not an OS crash or power loss.</summary>
     Kernel,
 
-    /// <summary>The disk has it: it survives a power cut.</summary>
+    /// <summary>Flushed to disk. Survives power loss.</summary>
     Disk,
 }

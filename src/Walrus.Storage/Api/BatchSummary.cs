@@ -1,10 +1,10 @@
 namespace Walrus.Storage;
 
-/// <summary>What the header of a stored batch says.</summary>
-/// <param name="First">The offset of its first entry.</param>
-/// <param name="Count">Entries in it.</param>
-/// <param name="Time">The latest time among them.</param>
-/// <param name="Producer">The producer that numbered them; null when there is none.</param>
+/// <summary>Header fields of a stored batch.</summary>
+/// <param name="First">The base offset.</param>
+/// <param name="Count">The entry count.</param>
+/// <param name="Time">The maximum timestamp.</param>
+/// <param name="Producer">The idempotent producer's id, epoch and sequence, or null.</param>
 public readonly record struct BatchSummary(Offset First, int Count, EntryTimestamp Time, ProducerStamp? Producer)
 {
     /// <summary>The offset after its last entry. Exceeds the first offset plus the count when some offsets have no entry.</summary>

@@ -4,9 +4,8 @@ using System.Globalization;
 namespace Walrus.Storage;
 
 /// <summary>
-/// When a cursor's move is recorded, and so whether a crash can skip or repeat the entries that were read just before it. Both modes are as durable as the
-/// fsync schedule: with <see cref="FsyncSchedule.SyncEach"/> they hold across power cuts; with the other schedules they hold when the process dies, and a power
-/// cut may set a cursor back to the last flush.
+/// The delivery guarantee of cursors after a crash. Covers power loss only with <see cref="FsyncSchedule.SyncEach"/>. With other schedules,
+/// power loss may rewind a cursor to the last flush.
 /// </summary>
 public sealed record ConsistencyMode
 {
@@ -17,7 +16,7 @@ public sealed record ConsistencyMode
     /// </summary>
     public static ConsistencyMode AtMostOnce { get; } = new(0);
 
-    /// <summary>Another name for <see cref="AtMostOnce"/>.</summary>
+    /// <summary>An alias of <see cref="AtMostOnce"/>. Does not mean exactly-once delivery.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static ConsistencyMode StrictlyAtOnce => AtMostOnce;
 
@@ -33,7 +32,7 @@ public sealed record ConsistencyMode
 
     /// <inheritdoc cref="PersistEvery"/>
     /// <param name="persistEvery">From 1 to <see cref="Limits.CursorPersistEveryMax"/>.</param>
-    /// <exception cref="ArgumentOutOfRangeException">It lies outside.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public static ConsistencyMode AtLeastOnce(int persistEvery)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(persistEvery, 1);

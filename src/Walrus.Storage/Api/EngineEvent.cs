@@ -19,10 +19,10 @@ public abstract record EngineEvent
     /// <param name="Recovery">What opening found and did.</param>
     public sealed record Opened(RecoveryReport Recovery) : EngineEvent;
 
-    /// <summary>Recovery cut a torn tail that was never acknowledged as durable. Follows <see cref="Opened"/>, in every watch.</summary>
+    /// <summary>Recovery truncated a torn write that was never acknowledged as durable. Follows <see cref="Opened"/>.</summary>
     /// <param name="Path">The journal file.</param>
-    /// <param name="Position">The byte where the torn end began.</param>
-    /// <param name="Bytes">How many bytes were cut.</param>
+    /// <param name="Position">The byte position of the truncation.</param>
+    /// <param name="Bytes">The number of bytes removed.</param>
     public sealed record TailCut(string Path, long Position, long Bytes) : EngineEvent;
 
     /// <summary>A topic was created; it is durable once the creating call has completed.</summary>
@@ -35,19 +35,19 @@ public abstract record EngineEvent
     /// <param name="Path">The file that takes records from here on.</param>
     public sealed record JournalRolled(long Generation, string Path) : EngineEvent;
 
-    /// <summary>A flush of the journal ended well.</summary>
-    /// <param name="Bytes">Bytes of entries that were waiting for it.</param>
-    /// <param name="Duration">How long it took.</param>
+    /// <summary>A journal flush succeeded.</summary>
+    /// <param name="Bytes">The entry bytes flushed.</param>
+    /// <param name="Duration">The flush duration.</param>
     public sealed record Flushed(long Bytes, TimeSpan Duration) : EngineEvent;
 
-    /// <summary>The entries of a full journal file were moved to a pack.</summary>
-    /// <param name="Pack">The pack's number, as in its file's name.</param>
-    /// <param name="Generation">The use of a journal file that it stands for.</param>
-    /// <param name="Bytes">The pack's length.</param>
+    /// <summary>A full journal file was archived as a pack (an immutable data file).</summary>
+    /// <param name="Pack">The pack number.</param>
+    /// <param name="Generation">The archived journal generation.</param>
+    /// <param name="Bytes">The pack size.</param>
     public sealed record PackPublished(long Pack, long Generation, long Bytes) : EngineEvent;
 
-    /// <summary>A journal file whose records are no longer needed returned to the ring (or was deleted, when the ring had grown too large).</summary>
-    /// <param name="Generation">The use that ended.</param>
+    /// <summary>An obsolete journal file was recycled or deleted.</summary>
+    /// <param name="Generation">The file's last generation.</param>
     /// <param name="Path">The file.</param>
     public sealed record JournalFileReclaimed(long Generation, string Path) : EngineEvent;
 
@@ -71,18 +71,20 @@ public abstract record EngineEvent
     /// <param name="Entries">How many they were.</param>
     public sealed record Cut(TopicName Topic, int Partition, Offset End, long Entries) : EngineEvent;
 
-    /// <summary>A topic was deleted, for good.</summary>
-    /// <param name="Topic">Its name, which may be given again.</param>
+    /// <summary>A topic was deleted.</summary>
+    /// <param name="Topic">The topic name, which can be reused.</param>
     public sealed record TopicDeleted(TopicName Topic) : EngineEvent;
 
-    /// <summary>Packs were replaced by one that holds their live entries, or by none, and their files were deleted.</summary>
-    /// <param name="Packs">How many gave way.</param>
-    /// <param name="BytesBefore">The length of their files together.</param>
-    /// <param name="BytesAfter">The size of the replacement; 0 when there is none.</param>
+    /// <summary>Pack files were merged or deleted.</summary>
+    /// <param name="Packs">The number of packs removed.</param>
+    /// <param name="BytesBefore">Their total size.</param>
+    /// <param name="BytesAfter">The size of the merged pack, or 0.</param>
     public sealed record PacksReplaced(int Packs, long BytesBefore, long BytesAfter) : EngineEvent;
 
-    /// <summary>The disk has no space for the next journal file or pack: appends that need it fail until there is. Raised for every attempt.</summary>
-    /// <param name="Cause">What is in the way.</param>
+    /// <summary>
+    /// The disk has no space for the next journal file or pack. Appends that need the space fail. Raised on every attempt.
+    /// </summary>
+    /// <param name="Cause">The error.</param>
     public sealed record RoomLacking(StorageException Cause) : EngineEvent;
 
     /// <summary>A write or flush failed: the engine takes no more writes until it is opened again.</summary>

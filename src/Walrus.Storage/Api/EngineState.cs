@@ -1,9 +1,9 @@
 namespace Walrus.Storage;
 
-/// <summary>What an engine can do at the moment.</summary>
+/// <summary>The lifecycle state of an engine.</summary>
 public enum EngineState
 {
-    /// <summary>Reads and writes.</summary>
+    /// <summary>Accepts reads and writes.</summary>
     Open,
 
     /// <summary>A flush or write failed: reads only, until reopened.</summary>

@@ -14,7 +14,7 @@ public static class EntryOrder
         int high = entries.Count;
         if (high > 0 && at - entries[0].Offset is >= 0 and var distance && distance < high && entries[(int)distance].Offset == at)
         {
-            return (int)distance; // Mostly no offset is left out.
+            return (int)distance; // Fast path: the offsets have no gaps.
         }
 
         while (low < high)

@@ -2,10 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Storage;
 
-/// <summary>
-/// When an append's bytes go to the disk, and so what an acknowledgement means. Under every schedule an append completes at the
-/// earliest once the kernel has the bytes: killing the process loses nothing that was acknowledged.
-/// </summary>
+/// <summary>Controls when appends are flushed to disk. With every schedule, acknowledged appends survive a process crash.</summary>
 public sealed record FsyncSchedule
 {
     private FsyncSchedule(bool isEach, TimeSpan? interval)
@@ -14,12 +11,12 @@ public sealed record FsyncSchedule
         Interval = interval;
     }
 
-    /// <summary>An append completes when it is durable; all that wait share one flush. Survives a power cut.</summary>
+    /// <summary>Acknowledges an append after fsync, so it survives power loss. Concurrent appends share one flush (group commit).</summary>
     public static FsyncSchedule SyncEach { get; } = new(true, null);
 
     /// <summary>
-    /// No flush by the clock: only at shutdown, on request, and in the background before <see cref="Limits.UnflushedBytesMax"/> are unflushed. An OS crash or a
-    /// power cut may lose the unflushed tail.
+    /// Flushes only on shutdown, on request, and before <see cref="Limits.UnflushedBytesMax"/> accumulate. An OS crash or power loss may
+    /// lose unflushed appends.
     /// </summary>
     public static FsyncSchedule NoFsync { get; } = new(false, null);
 
@@ -38,7 +35,7 @@ public sealed record FsyncSchedule
         return new FsyncSchedule(false, interval);
     }
 
-    /// <summary>Reads what the command line takes: <c>each</c>, <c>none</c>, or an interval such as <c>200ms</c> or <c>2s</c>.</summary>
+    /// <summary>Parses <c>each</c>, <c>none</c>, or an interval such as <c>200ms</c> or <c>2s</c>.</summary>
     public static bool TryParse(string? text, out FsyncSchedule schedule)
     {
         FsyncSchedule? parsed = text switch

@@ -6,8 +6,7 @@ namespace Walrus.Storage;
 /// <summary>Checks that stay on in Release: continuing after a violation could write or serve wrong data.</summary>
 internal static class Invariant
 {
-    /// <summary>Nothing when <paramref name="condition"/> holds.</summary>
-    /// <exception cref="UnreachableException">The code is wrong; the caller's owner stops.</exception>
+    /// <summary>Throws <see cref="UnreachableException"/> if <paramref name="condition"/> is false.</summary>
     public static void Holds([DoesNotReturnIf(false)] bool condition, string what)
     {
         if (!condition)

@@ -6,15 +6,12 @@ namespace Walrus.Storage;
 /// </summary>
 public enum JournalBackend
 {
-    /// <summary>
-    /// Copies into and out of a shared mapping. The fastest where flushes are rare (<see cref="FsyncSchedule"/> with an interval, or none): a
-    /// write is no system call.
-    /// </summary>
+    /// <summary>Memory-mapped reads and writes. Fastest when flushes are rare, because writes need no system call.</summary>
     Mapped,
 
     /// <summary>
-    /// pwrite, and copies out of a shared mapping. The fastest where a flush follows each write: the kernel need not find out through the page
-    /// tables what was written, nor write-protect it again. Only on Linux, whose page cache is one for both; elsewhere <see cref="Positioned"/>.
+    /// Writes with pwrite and reads through a memory map. Fastest when every write is flushed. Falls back to <see cref="Positioned"/>
+    /// outside Linux.
     /// </summary>
     MappedReads,
 
@@ -22,8 +19,8 @@ public enum JournalBackend
     Positioned,
 
     /// <summary>
-    /// <see cref="MappedReads"/>, and a group that is to be durable is one submission to an io_uring: the write, and the flush linked behind it.
-    /// Only on Linux where the kernel lets this process have one.
+    /// Like <see cref="MappedReads"/>, but submits the write and the fsync as linked io_uring operations. Requires Linux with io_uring
+    /// enabled.
     /// </summary>
     IoUring,
 }

@@ -3,12 +3,12 @@ namespace Walrus.Storage;
 /// <summary>How the records of a journal file end.</summary>
 public enum JournalVerdict
 {
-    /// <summary>Where they were meant to end: nothing was begun behind the last one.</summary>
+    /// <summary>The last record is complete.</summary>
     Clean,
 
-    /// <summary>In a write that was never confirmed as durable. Opening cuts it.</summary>
+    /// <summary>The file ends in a torn write that was never confirmed durable. Recovery truncates it.</summary>
     Torn,
 
-    /// <summary>At damage to what was durable. Opening refuses.</summary>
+    /// <summary>Durable data is corrupt. The store cannot be opened.</summary>
     Corrupt,
 }

@@ -1,10 +1,10 @@
 namespace Walrus.Storage;
 
-/// <summary>How much a partition or topic holds. A snapshot from the index; reads no entries.</summary>
-/// <param name="Entries">Readable entries; approximate when a run with gaps in its offsets was partly trimmed or cut.</param>
-/// <param name="Bytes">Their size on disk, overhead included; a partly trimmed or cut run may count in full.</param>
+/// <summary>The size of a partition or topic, computed from the index.</summary>
+/// <param name="Entries">The readable entries. Approximate after trimming or truncating a range with offset gaps.</param>
+/// <param name="Bytes">The size on disk. A partly removed range may count in full.</param>
 public readonly record struct LogStatistics(long Entries, long Bytes)
 {
-    /// <summary>Both together.</summary>
+    /// <summary>Adds two statistics.</summary>
     public static LogStatistics operator +(LogStatistics left, LogStatistics right) => new(left.Entries + right.Entries, left.Bytes + right.Bytes);
 }

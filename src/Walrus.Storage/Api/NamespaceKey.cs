@@ -5,27 +5,26 @@ using System.Text;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Where an engine instance that is scoped by a key keeps its store: a directory of its own below a common root, so that tenants (or
-/// tests) share nothing. Two different keys never share a directory, on case-insensitive file systems neither.
+/// Maps a tenant key to its own store directory. Different keys never share a directory, even on case-insensitive file systems.
 /// </summary>
 public static class NamespaceKey
 {
     /// <summary>Keys up to this length can be directory names as they are: far below the 255 bytes of every file system.</summary>
     private const int PlainCharsMax = 64;
 
-    /// <summary>Characters of an altered key that stay readable in front of the checksum.</summary>
+    /// <summary>Length of the readable prefix of a hashed directory name.</summary>
     private const int ReadableCharsMax = 32;
 
     /// <summary>128 bits of SHA-256, so that colliding keys cannot be constructed. A CRC would be easy to forge.</summary>
     private const int ChecksumBytes = 16;
 
-    /// <summary>Not allowed in a plain key, so no plain key can be the altered form of another one.</summary>
+    /// <summary>Not allowed in unhashed names, so they cannot collide with hashed names.</summary>
     private const char Separator = '~';
 
     /// <summary>
-    /// The store's directory for <paramref name="key"/>: <paramref name="root"/> itself for null or an empty key, else one directory in it. A key of
-    /// at most 64 characters out of <c>a-z 0-9 . _ -</c>, beginning with a letter, digit or underscore, is the directory's name; of any other the
-    /// harmless characters and a checksum of the whole. The same on every system. Nothing is made on disk.
+    /// Returns the store directory for <paramref name="key"/> without creating it. A null or empty key maps to <paramref name="root"/>. A
+    /// key of up to 64 characters from <c>a-z 0-9 . _ -</c> that is a safe file name is used unchanged. Other keys become a sanitized
+    /// prefix plus a hash. The mapping is the same on every OS.
     /// </summary>
     public static string Directory(string root, string? key)
     {
@@ -37,7 +36,7 @@ public static class NamespaceKey
         key.Length <= PlainCharsMax
         && key.All(IsPlain)
         && key[0] is not ('.' or '-') // Hidden, "..", or taken for an option by a command.
-        && key[^1] != '.'             // Windows drops it.
+        && key[^1] != '.' // Windows strips a trailing dot.
         && !IsDeviceName(key);
 
     private static bool IsPlain(char c) => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '_' or '-';
@@ -50,7 +49,7 @@ public static class NamespaceKey
             || (stem.Length == 4 && stem[..3] is "com" or "lpt" && char.IsAsciiDigit(stem[3]));
     }
 
-    /// <summary>Upper case counts as altered: "Orders" and "orders" would be one directory on macOS and Windows.</summary>
+    /// <summary>Builds a hashed name. Upper-case keys need one because macOS and Windows ignore case.</summary>
     private static string Altered(string key)
     {
         StringBuilder name = new();
@@ -61,7 +60,7 @@ public static class NamespaceKey
             name.Append(harmless ? lower : '_');
         }
 
-        // The characters as they are in memory: every encoding makes one replacement character of all unpaired surrogates.
+        // Hash the raw UTF-16: encoding would map all unpaired surrogates to the same character.
         byte[] checksum = SHA256.HashData(MemoryMarshal.AsBytes(key.AsSpan()));
         return name.Append(Separator).Append(Convert.ToHexStringLower(checksum.AsSpan(0, ChecksumBytes))).ToString();
     }

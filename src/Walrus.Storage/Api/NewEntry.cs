@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>An entry to append. The memory is read before the append call returns its task; afterwards it is the caller's again.</summary>
+/// <summary>An entry to append. The caller can reuse the memory as soon as the append method returns its task.</summary>
 public readonly record struct NewEntry(ReadOnlyMemory<byte> Value)
 {
     /// <summary>The optional key; null means none (an empty key is a key).</summary>

@@ -5,7 +5,7 @@ namespace Walrus.Storage;
 /// <param name="To">The one after the last.</param>
 public readonly record struct OffsetRange(Offset From, Offset To)
 {
-    /// <summary>How many.</summary>
+    /// <summary>The number of offsets.</summary>
     public long Count => To - From;
 
     /// <summary><c>10 to 20 (exclusive)</c>.</summary>

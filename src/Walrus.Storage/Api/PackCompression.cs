@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Walrus.Storage;
 
-/// <summary>What compresses the entries of packs.</summary>
+/// <summary>The compression codec for pack files.</summary>
 public enum PackCodec
 {
-    /// <summary>Nothing: packs are as large as the entries.</summary>
+    /// <summary>No compression.</summary>
     None,
 
-    /// <summary>The best that is installed: zstd, else lz4, else gzip.</summary>
+    /// <summary>The default codec, zstd.</summary>
     Auto,
 
     /// <summary>zstd: the best ratio for its time.</summary>
@@ -17,16 +17,16 @@ public enum PackCodec
     /// <summary>LZ4: the fastest.</summary>
     Lz4,
 
-    /// <summary>gzip, by the framework: always there.</summary>
+    /// <summary>gzip.</summary>
     Gzip,
 
-    /// <summary>Brotli, by the framework: always there. Kafka has no code for it, so other readers of the files do not know it.</summary>
+    /// <summary>Brotli. Kafka's record format has no codec id for it, so other tools cannot read such batches.</summary>
     Brotli,
 }
 
 /// <summary>
-/// Whether and how entries are compressed when a full journal file is packed. Applies to packs that are written from now on: every store
-/// reads every codec, whatever this says. Under a load that packing cannot follow, packs are written uncompressed instead of slowing appends.
+/// Compression settings for newly written pack files. Existing packs stay readable with any setting. If packing falls behind, packs are
+/// written uncompressed to avoid slowing appends.
 /// </summary>
 public sealed record PackCompression
 {
@@ -39,13 +39,13 @@ public sealed record PackCompression
     /// <summary>No compression: the default.</summary>
     public static PackCompression None { get; } = new(PackCodec.None, level: null);
 
-    /// <summary>The best that is installed.</summary>
+    /// <summary>The default codec, zstd.</summary>
     public static PackCompression Auto { get; } = new(PackCodec.Auto, level: null);
 
-    /// <summary>What compresses.</summary>
+    /// <summary>The codec.</summary>
     public PackCodec Codec { get; }
 
-    /// <summary>The effort, in the codec's own scale; null means the engine's default for the codec.</summary>
+    /// <summary>The codec's compression level, or null for the default.</summary>
     public int? Level { get; }
 
     /// <summary>A codec, at its default level or another: zstd 1 to 19, lz4 0 to 12, gzip 1 to 9, brotli 0 to 11.</summary>
@@ -54,7 +54,7 @@ public sealed record PackCompression
         TryMake(codec, level, out PackCompression made) ? made : throw new ArgumentOutOfRangeException(nameof(level), level, $"{codec} has no such level.");
 
     /// <summary>
-    /// Reads what the command line takes: <c>none</c>, <c>auto</c>, or <c>zstd</c>, <c>lz4</c>, <c>gzip</c>, <c>brotli</c>, with or without a level such as
+    /// Parses <c>none</c>, <c>auto</c>, <c>zstd</c>, <c>lz4</c>, <c>gzip</c> or <c>brotli</c>. A codec may have a level, as in
     /// <c>zstd:6</c>.
     /// </summary>
     public static bool TryParse(string? text, out PackCompression compression)

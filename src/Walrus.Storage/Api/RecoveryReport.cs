@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// What opening a store found and did: how much was scanned, how much was valid, how much was cut and why. It never reports corruption: a store with damage to
-/// durable data does not open (<see cref="StoreCorruptException"/> names the place); use <see cref="StoreInspections"/> for such a store.
+/// Statistics of the recovery that ran when the store was opened. A corrupt store throws <see cref="StoreCorruptException"/> instead;
+/// examine it with <see cref="StoreInspections"/>.
 /// </summary>
 public sealed record RecoveryReport
 {
@@ -21,16 +21,13 @@ public sealed record RecoveryReport
     /// <summary>Entries found in the journal (those in packs are not counted: packs are not scanned at open).</summary>
     public long EntriesInJournal { get; init; }
 
-    /// <summary>Bytes of a torn, never acknowledged tail that were cut; usually 0.</summary>
+    /// <summary>Bytes truncated from a torn tail. Usually 0.</summary>
     public long BytesCut { get; init; }
 
-    /// <summary>File and byte position at which the torn tail began; null when nothing was cut.</summary>
+    /// <summary>The file and byte position of the truncation, or null.</summary>
     public (string Path, long Position)? CutAt { get; init; }
 
-    /// <summary>
-    /// What was found instead of a valid record; null when nothing was cut. No later record shows that it was ever flushed, so it is a write that a crash
-    /// interrupted before it was acknowledged as durable, not corruption.
-    /// </summary>
+    /// <summary>Why the first truncated record was invalid, or null if nothing was truncated.</summary>
     public string? CutReason { get; init; }
 
     /// <summary>Published packs that were opened.</summary>

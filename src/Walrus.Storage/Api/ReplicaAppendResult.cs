@@ -3,25 +3,25 @@ namespace Walrus.Storage;
 /// <summary>Whether batches from another node's log were appended.</summary>
 public enum ReplicaAppendOutcome
 {
-    /// <summary>All of them.</summary>
+    /// <summary>All batches were appended.</summary>
     Appended,
 
     /// <summary>Nothing was appended: the batches do not begin at this log's end, or not at the stated offset.</summary>
     WrongOffset,
 }
 
-/// <summary>What <see cref="PartitionLog.AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/> did.</summary>
-/// <param name="Outcome">Whether the batches were taken over.</param>
-/// <param name="End">The log's end afterwards: the offset that the next batches must begin with.</param>
-/// <param name="Reached">The durability of what was appended; meaningless when nothing was.</param>
+/// <summary>The result of appending replicated batches.</summary>
+/// <param name="Outcome">Whether the batches were appended.</param>
+/// <param name="End">The resulting log end offset.</param>
+/// <param name="Reached">The durability reached. Undefined if nothing was appended.</param>
 public readonly record struct ReplicaAppendResult(ReplicaAppendOutcome Outcome, Offset End, Durability Reached);
 
-/// <summary>How long the entries from an offset on, up to the next such offset, have been stored.</summary>
-/// <param name="From">The first of them.</param>
-/// <param name="Age">How long the youngest of them is.</param>
+/// <summary>The age of a range of entries, which extends to the start of the next range.</summary>
+/// <param name="From">The range's first offset.</param>
+/// <param name="Age">The time since the newest entry in the range was stored.</param>
 public readonly record struct StoredAge(Offset From, TimeSpan Age);
 
-/// <summary>What the sending node states about replicated batches.</summary>
+/// <summary>Metadata that the source node supplies with replicated batches.</summary>
 public readonly record struct ReplicaOrigin
 {
     /// <summary>
@@ -33,8 +33,8 @@ public readonly record struct ReplicaOrigin
     public bool HasInflated { get; init; }
 
     /// <summary>
-    /// How long ago the sending node stored them, in offset order: a copy is as old as its original, so that retention treats both alike
-    /// (<see cref="PartitionLog.AgesOf"/>). Null for new entries.
+    /// The entries' ages on the source node (<see cref="PartitionLog.AgesOf"/>), in offset order, so that replicas expire together. Null
+    /// for new entries.
     /// </summary>
     public IReadOnlyList<StoredAge>? Ages { get; init; }
 }

@@ -1,20 +1,19 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// What a topic keeps, per partition. An entry is removed when any bound that is set says so. Entries are removed oldest first, and only once they are durable;
-/// reads stop seeing them at once, and disk space is freed in the background.
+/// A topic's retention limits, applied per partition. The oldest durable entries are removed when any limit is exceeded. Disk space is
+/// freed in the background.
 /// </summary>
 public sealed record RetentionPolicy
 {
     private readonly TimeSpan? _ageMax;
     private readonly long? _bytesMax;
 
-    /// <summary>Everything stays until it is trimmed by hand.</summary>
+    /// <summary>Retains entries until they are trimmed explicitly.</summary>
     public static RetentionPolicy Keep { get; } = new();
 
     /// <summary>
-    /// Entries stored longer ago are removed, whatever their timestamps say: all before the first younger one. Whole milliseconds, at least one; null keeps
-    /// all.
+    /// The maximum time since an entry was stored, regardless of its timestamp. Rounded down to milliseconds. Null means unlimited.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">Below 1 ms or above <see cref="Limits.RetentionAgeMax"/>.</exception>
     public TimeSpan? AgeMax
@@ -55,6 +54,6 @@ public sealed record RetentionPolicy
     /// <summary>Removes entries that all cursors of the partition have passed. A partition without a cursor keeps all.</summary>
     public bool DropsConsumed { get; init; }
 
-    /// <summary>True when nothing ever goes by itself.</summary>
+    /// <summary>True if no retention limit is set.</summary>
     public bool KeepsAll => AgeMax is null && BytesMax is null && !DropsConsumed;
 }

@@ -1,8 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// Where the synchronous forms wait: for the engine's own threads only, never for an async method, whose continuation may need the very
-/// thread that waits here.
+/// Blocks on tasks that engine threads complete. Never pass the task of an async method: its continuation could deadlock.
 /// </summary>
 internal static class SyncWait
 {

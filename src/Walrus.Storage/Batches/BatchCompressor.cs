@@ -5,26 +5,23 @@ namespace Walrus.Storage.Batches;
 /// <summary>How <see cref="BatchCompressor.TryCompressBatch"/> ended.</summary>
 internal enum CompressStatus
 {
-    /// <summary>There is a compressed batch.</summary>
     Done,
 
-    /// <summary>It would save too little.</summary>
+    /// <summary>Compression would save too little space.</summary>
     NotWorthIt,
 
-    /// <summary>What was compressed does not inflate to what it was made of: the codec cannot be trusted.</summary>
+    /// <summary>The output failed the round-trip check.</summary>
     Distrusted,
 }
 
 /// <summary>
-/// Makes compressed batches of plain ones, and inflates each again to compare it before it counts: the entries are acknowledged, and their
-/// only other copy is about to go. Not thread-safe. Owns pooled buffers until disposed.
+/// Compresses batches and verifies each by decompressing it, because the original is about to be deleted. Not thread-safe.
 /// </summary>
 internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
 {
     private byte[] _compressed = [];
     private byte[] _inflated = [];
 
-    /// <summary>The codec's number.</summary>
     public CompressionCode Code => codec.Code;
 
     /// <summary>Compresses a whole plain batch; <paramref name="batch"/> is valid until the next call.</summary>

@@ -2,47 +2,39 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>Why a compressed batch did not become a plain one.</summary>
 internal enum DecompressFault
 {
-    /// <summary>It did.</summary>
     None,
 
-    /// <summary>A number that no codec has.</summary>
+    /// <summary>The codec id is unknown.</summary>
     UnknownCode,
 
-    /// <summary>The bytes do not inflate.</summary>
+    /// <summary>The compressed data is corrupt.</summary>
     Damaged,
 
-    /// <summary>There is more in it than a batch may have.</summary>
+    /// <summary>The output exceeds the maximum batch size.</summary>
     TooLarge,
 
-    /// <summary>What comes out is not what the header says.</summary>
+    /// <summary>The entries do not match the batch header.</summary>
     BadEntries,
 }
 
-/// <summary>
-/// Makes the plain batch of a compressed one: the same header but for compression, length and checksum, and the entries, checked. Total, and
-/// bounded: no claim of the bytes makes it take more memory than <see cref="Limits.BatchBytesMax"/>.
-/// </summary>
+/// <summary>Decompresses and validates untrusted batches. Output is limited to <see cref="Limits.BatchBytesMax"/>.</summary>
 internal sealed class BatchDecompressor(Codecs codecs)
 {
     private const int EntriesBytesMax = Limits.BatchBytesMax - BatchHeader.Bytes;
     private const int GuessBytesMin = 64 * 1024;
     private const int GuessFactor = 4;
 
-    /// <summary>
-    /// What a whole compressed batch claims to have as a plain one, header included; a guess when it does not say, its own size when no codec has its
-    /// number. Never less than that.
-    /// </summary>
+    /// <summary>Returns the declared or estimated uncompressed batch size, and at least the compressed size.</summary>
     public int ClaimedBytes(ReadOnlySpan<byte> batch, in BatchHeader header) => codecs.Find(header.Compression) is { } codec
         ? Math.Max(batch.Length, BatchHeader.Bytes + EntriesRoom(batch[BatchHeader.Bytes..], codec))
         : batch.Length;
 
-    /// <summary>Whether a batch like this can be inflated here.</summary>
+    /// <summary>True if the batch's codec is supported.</summary>
     public bool CanInflate(in BatchHeader header) => codecs.Find(header.Compression) is not null;
 
-    /// <summary>Whether the batch inflates to the entries that its header counts.</summary>
+    /// <summary>True if the batch decompresses and its entries match the header.</summary>
     public bool Inflates(ReadOnlySpan<byte> batch, in BatchHeader header)
     {
         using RecordBuffer room = new();
@@ -50,7 +42,7 @@ internal sealed class BatchDecompressor(Codecs codecs)
     }
 
     /// <summary>
-    /// Adds the plain batch to <paramref name="into"/>, which is as before when there is a fault. The checksums of <paramref name="batch"/> are good.
+    /// Appends the decompressed batch to <paramref name="into"/>, which is unchanged on failure. The caller must have verified the CRC.
     /// </summary>
     public DecompressFault TryDecompress(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer into)
     {
@@ -75,10 +67,7 @@ internal sealed class BatchDecompressor(Codecs codecs)
         return DecompressFault.None;
     }
 
-    /// <summary>
-    /// As <see cref="TryDecompress"/>, for a look at the entries: they are not checked, and the plain batch has no checksum. It lies in
-    /// <paramref name="room"/>, which has no record more than before.
-    /// </summary>
+    /// <summary>Decompresses into uncommitted space of <paramref name="room"/> without validating entries or computing a CRC.</summary>
     public DecompressFault TryDecompressUnchecked(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer room, out Span<byte> plain)
     {
         plain = default;

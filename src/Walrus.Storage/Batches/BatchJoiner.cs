@@ -3,13 +3,12 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Batches;
 
 /// <summary>
-/// Makes one larger plain batch of small ones that follow one another, with or without a hole between them: key, value, headers and time of every entry stay as
-/// they are, only the distances to the batch's first offset and time are written anew. A single batch comes out as it went in, byte for byte. Not thread-safe.
-/// Owns a pooled buffer until disposed.
+/// Merges adjacent uncompressed batches, rewriting only offset and timestamp deltas. A single batch passes through unchanged. Not
+/// thread-safe.
 /// </summary>
 internal sealed class BatchJoiner : IDisposable
 {
-    /// <summary>Both varints that are written anew may grow from 1 byte to their longest; the length before them with them.</summary>
+    /// <summary>Worst-case growth of an entry's length, timestamp delta and offset delta varints.</summary>
     private const int EntryGrowthBytesMax = VarInt.BytesMax + (2 * VarInt.Int32BytesMax);
 
     private byte[] _buffer = [];
@@ -17,13 +16,11 @@ internal sealed class BatchJoiner : IDisposable
     private BatchHeader _header;
     private bool _isJoined;
 
-    /// <summary>True while nothing is in it.</summary>
     public bool IsEmpty => _bytes == 0;
 
     /// <summary>
-    /// Adds an intact plain batch when it may go with those that are in, into no more than about <paramref name="bytesMax"/>. False, and as
-    /// before, when it may not: it goes on another epoch, is not next, belongs to a producer or a transaction, has all its times from the
-    /// append, is compressed, does not parse, or would make the batch too large.
+    /// Adds a batch. Returns false if it is malformed, out of order, from another leader epoch, has a producer id or attributes, or would
+    /// exceed <paramref name="bytesMax"/>.
     /// </summary>
     public bool TryAdd(ReadOnlySpan<byte> batch, int bytesMax)
     {
@@ -45,7 +42,7 @@ internal sealed class BatchJoiner : IDisposable
         return MayFollow(header, bytesMax) && TryJoin(batch, header);
     }
 
-    /// <summary>The batch, valid until the next call; afterwards the joiner is to be cleared.</summary>
+    /// <summary>Returns the merged batch, valid until the next call. Call <see cref="Clear"/> before reuse.</summary>
     public ReadOnlySpan<byte> Finish()
     {
         Span<byte> batch = _buffer.AsSpan(0, _bytes);
@@ -57,7 +54,6 @@ internal sealed class BatchJoiner : IDisposable
         return batch;
     }
 
-    /// <summary>Forgets what is in; keeps the buffer.</summary>
     public void Clear() => _bytes = 0;
 
     /// <inheritdoc/>

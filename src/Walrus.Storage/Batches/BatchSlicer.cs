@@ -2,10 +2,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>
-/// Takes some of a batch's entries out into a batch of their own. Key, value, headers and time of every entry stay as they are, only its distance
-/// to the first offset is written anew.
-/// </summary>
+/// <summary>Copies an offset range of a batch into a new batch, rewriting the offset deltas.</summary>
 internal static class BatchSlicer
 {
     /// <summary>
@@ -47,7 +44,7 @@ internal static class BatchSlicer
                 MaxTimestamp = reader.Current.Timestamp > taken.MaxTimestamp ? reader.Current.Timestamp : taken.MaxTimestamp,
             };
 
-            // No longer than it was: the distance only gets smaller.
+            // Always fits, because the offset delta can only shrink.
             _ = entry.TryWrite(ref writer, timeShift: 0, header.BaseOffset - first);
         }
 

@@ -5,15 +5,12 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>
-/// Brotli (RFC 7932) by the framework. The format has no size of its own, so ours begins with one:
-/// <c>i32 big-endian plain bytes, brotli stream</c>.
-/// </summary>
+/// <summary>Brotli (RFC 7932), prefixed with the uncompressed size as a big-endian int32.</summary>
 internal sealed class BrotliCodec : ICodec
 {
     private const int HeadBytes = sizeof(int);
 
-    /// <summary>A window of 256 KiB: as large as what is joined into one batch.</summary>
+    /// <summary>A 256 KiB window, the size of a merged batch.</summary>
     private const int WindowBits = 18;
 
     /// <inheritdoc/>

@@ -2,14 +2,11 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>Which codec writes packs, decided once, at open.</summary>
-/// <param name="Code">None when packs are not compressed.</param>
-/// <param name="Level">In the codec's own scale.</param>
+/// <summary>The resolved codec and compression level for new packs.</summary>
 internal readonly record struct CodecChoice(CompressionCode Code, int Level)
 {
     private const int GzipLevel = 1;
 
-    /// <summary>What was asked for, at its own default level when none was named.</summary>
     public static CodecChoice Of(PackCompression asked) => asked.Codec switch
     {
         PackCodec.None => new CodecChoice(CompressionCode.None, 0),

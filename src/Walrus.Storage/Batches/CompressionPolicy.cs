@@ -1,18 +1,13 @@
 namespace Walrus.Storage.Batches;
 
-/// <summary>How far packing is behind.</summary>
-/// <param name="FullFiles">Journal files that take no more records and are not packed, the one being packed included.</param>
-/// <param name="FilesMax">Files that the ring may have.</param>
-/// <param name="CurrentBytes">Bytes written to the file that takes records now.</param>
-/// <param name="FileBytes">Bytes of each file.</param>
+/// <summary>The packing backlog: the number of full journal files and the bytes in the active file, with their limits.</summary>
 internal readonly record struct PackPressure(int FullFiles, int FilesMax, long CurrentBytes, long FileBytes);
 
-/// <summary>Whether there is time to compress. Pure.</summary>
+/// <summary>Decides whether to compress a batch during packing.</summary>
 internal static class CompressionPolicy
 {
     /// <summary>
-    /// True while at least half of the ring, the file that is being packed left out, can still be written to. Appends stop when nothing is
-    /// left; packing without compression keeps up far longer, and has half of the ring to catch up.
+    /// True while at least half of the journal's capacity is free. Otherwise packing skips compression to catch up before appends block.
     /// </summary>
     public static bool HasTime(in PackPressure pressure)
     {

@@ -2,12 +2,12 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>Checks batches to their last entry, inflating those that are compressed.</summary>
+/// <summary>Validates every entry of a batch, decompressing it if necessary.</summary>
 internal sealed class EntryCheck(Codecs codecs)
 {
     private readonly BatchDecompressor _decompressor = new(codecs);
 
-    /// <summary>Total: any bytes give an answer.</summary>
+    /// <summary>Does not throw on malformed input.</summary>
     public BatchFault Verify(ReadOnlySpan<byte> batch)
     {
         BatchFault fault = BatchCheck.VerifyEntries(batch);

@@ -4,7 +4,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>gzip (RFC 1952) by the framework, everywhere available. Its last four bytes are the plain size.</summary>
+/// <summary>gzip (RFC 1952). The last four bytes hold the uncompressed size.</summary>
 internal sealed class GzipCodec : ICodec
 {
     /// <summary>Header and trailer of the shortest member.</summary>
@@ -31,7 +31,7 @@ internal sealed class GzipCodec : ICodec
             }
             catch (NotSupportedException)
             {
-                return 0; // The stream does not grow.
+                return 0; // The output buffer is full.
             }
 
             return (int)output.Position;
@@ -69,7 +69,7 @@ internal sealed class GzipCodec : ICodec
             }
         }
 
-        // The framework takes a stream that ends early for a whole one.
+        // GZipStream does not detect truncated input, so check the size.
         return written == BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) ? DecompressStatus.Done : DecompressStatus.Damaged;
     }
 }

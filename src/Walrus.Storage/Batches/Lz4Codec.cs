@@ -8,8 +8,8 @@ using Blocks = K4os.Compression.LZ4.LZ4Codec;
 namespace Walrus.Storage.Batches;
 
 /// <summary>
-/// The LZ4 frame format (https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md), one frame for each batch. Blocks that are written are independent, which
-/// Kafka's own reader insists on, and the frame says its content's size. Checksums inside of a frame are passed over: the batch has its own.
+/// The LZ4 frame format (https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md). Writes independent blocks, as Kafka requires.
+/// Ignores frame checksums because the batch has a CRC.
 /// </summary>
 internal sealed class Lz4Codec : ICodec
 {
@@ -57,7 +57,7 @@ internal sealed class Lz4Codec : ICodec
                 return 0;
             }
 
-            // What does not get smaller is stored as it is.
+            // An incompressible block is stored uncompressed.
             Span<byte> room = into[(at + sizeof(uint))..^sizeof(uint)];
             int bytes = Blocks.Encode(block, room[..Math.Min(room.Length, block.Length - 1)], level < HighLevelFrom ? LZ4Level.L00_FAST : (LZ4Level)level);
             bool isPlain = bytes <= 0;
@@ -145,7 +145,7 @@ internal sealed class Lz4Codec : ICodec
     private static int Decode(ReadOnlySpan<byte> block, Span<byte> into, ReadOnlySpan<byte> window) =>
         into.IsEmpty ? -1 : window.IsEmpty ? Blocks.Decode(block, into) : Blocks.Decode(block, into, window);
 
-    /// <summary>Whether a block that did not fit would, with the room that the largest may need.</summary>
+    /// <summary>Retries with the maximum block size to distinguish a small buffer from corrupt input.</summary>
     private static bool IsSound(ReadOnlySpan<byte> block, int room, ReadOnlySpan<byte> window)
     {
         const int blockBytesMax = 4 * 1024 * 1024;

@@ -2,15 +2,14 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>An entry as it stands in a plain batch, to be written into another one: its deltas change, and key, value and headers stay byte for byte.</summary>
+/// <summary>An encoded entry that can be copied to another batch with new offset and timestamp deltas.</summary>
 internal readonly ref struct RawEntry(byte attributes, long timeDelta, long offsetDelta, ReadOnlySpan<byte> fields)
 {
     private readonly ReadOnlySpan<byte> _fields = fields;
 
-    /// <summary>Its distance to the batch's first time, in milliseconds.</summary>
+    /// <summary>Milliseconds relative to the batch's base timestamp.</summary>
     public long TimeDelta => timeDelta;
 
-    /// <summary>Its distance to the batch's first offset.</summary>
     public long OffsetDelta => offsetDelta;
 
     /// <summary>Takes an entry off the front of <paramref name="rest"/>; false when its length or its deltas do not parse.</summary>
@@ -33,7 +32,7 @@ internal readonly ref struct RawEntry(byte attributes, long timeDelta, long offs
         return true;
     }
 
-    /// <summary>Writes it with its deltas moved by so much; false when it does not fit.</summary>
+    /// <summary>Writes the entry with shifted deltas. Returns false if it does not fit.</summary>
     public bool TryWrite(scoped ref SpanWriter writer, long timeShift, long offsetShift)
     {
         long time = unchecked(timeDelta + timeShift);

@@ -3,9 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage;
 
 /// <summary>
-/// A whole record batch (Kafka's layout, version 2; docs/formats/record-batch.md) that was checked and has no place in a log yet: its offsets count from 0. It
-/// is stored, replicated and read as it is; only base offset and leader epoch are written into it, which its checksum leaves out. Made by
-/// <see cref="BatchIntake"/>.
+/// A Kafka v2 record batch that <see cref="BatchIntake"/> has validated and that has no offsets assigned yet. Appending sets only the base
+/// offset and leader epoch, which the CRC does not cover.
 /// </summary>
 public readonly struct ReadyBatch
 {
@@ -27,7 +26,7 @@ public readonly struct ReadyBatch
             : null;
     }
 
-    /// <summary>All of it, compressed if its maker has compressed it. Borrowed.</summary>
+    /// <summary>The encoded batch, possibly compressed. This struct does not own the memory.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
 
     /// <summary>
@@ -36,16 +35,16 @@ public readonly struct ReadyBatch
     /// </summary>
     public IBatchMemory? Memory { get; init; }
 
-    /// <summary>Entries in it.</summary>
+    /// <summary>The number of entries.</summary>
     public int Count { get; }
 
-    /// <summary>Offsets that it takes: more than <see cref="Count"/> when there are holes.</summary>
+    /// <summary>The number of offsets spanned. Exceeds <see cref="Count"/> if there are gaps.</summary>
     public int Span { get; }
 
     /// <summary>The largest time of its entries.</summary>
     public EntryTimestamp MaxTimestamp { get; }
 
-    /// <summary>The idempotent producer that sent it, with its number of the first entry; null for a plain one.</summary>
+    /// <summary>The producer id, epoch and base sequence, or null for a non-idempotent producer.</summary>
     public ProducerStamp? Producer { get; }
 
     /// <summary>Accepts a batch that another node of the cluster has already validated. False when the bytes are not a whole batch.</summary>

@@ -2,10 +2,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>
-/// Whole records one after another, as readers of entries walk them, in a pooled buffer that grows. Owns the buffer until it is detached or
-/// disposed. Frames hold nothing but their length: what is in here was checked before.
-/// </summary>
+/// <summary>A growable pooled buffer of validated records. Their frame headers contain only the length.</summary>
 internal sealed class RecordBuffer : IDisposable
 {
     private byte[] _buffer = [];
@@ -13,20 +10,19 @@ internal sealed class RecordBuffer : IDisposable
     /// <summary>Bytes of records, padding included.</summary>
     public int Bytes { get; private set; }
 
-    /// <summary>The records.</summary>
     public ReadOnlySpan<byte> Records => _buffer.AsSpan(0, Bytes);
 
     /// <summary>The batch of the first record, which must exist.</summary>
     public ReadOnlySpan<byte> FirstBatch => Records[RecordFrame.Bytes..RecordFrame.LengthOf(Records)];
 
-    /// <summary>Room for a batch of up to <paramref name="batchBytesMax"/> behind the records; valid until the next call.</summary>
+    /// <summary>Reserves space for a batch at the end of the buffer. Valid until the next call.</summary>
     public Span<byte> Reserve(int batchBytesMax)
     {
         PooledBytes.Grow(ref _buffer, Bytes + RecordFrame.PaddedBytes(RecordFrame.Bytes + batchBytesMax), keptBytes: Bytes);
         return _buffer.AsSpan(Bytes + RecordFrame.Bytes, batchBytesMax);
     }
 
-    /// <summary>The batch that was written to what <see cref="Reserve"/> gave is now a record.</summary>
+    /// <summary>Commits the batch written to the span from <see cref="Reserve"/>.</summary>
     public void Commit(int batchBytes)
     {
         int recordBytes = RecordFrame.Bytes + batchBytes;
@@ -38,7 +34,7 @@ internal sealed class RecordBuffer : IDisposable
         Bytes += padded;
     }
 
-    /// <summary>Forgets all records beyond the first <paramref name="bytes"/> of them.</summary>
+    /// <summary>Truncates the buffer.</summary>
     public void CutTo(int bytes) => Bytes = bytes;
 
     /// <summary>Gives the buffer away; the caller returns it to the shared pool.</summary>

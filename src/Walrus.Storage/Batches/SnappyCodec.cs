@@ -110,7 +110,7 @@ internal sealed class SnappyCodec : ICodec
         return false;
     }
 
-    /// <summary>True when the elements fill <paramref name="into"/> exactly and point nowhere else.</summary>
+    /// <summary>Decompresses a block. Returns false unless it is valid and fills <paramref name="into"/> exactly.</summary>
     private static bool TryInflateBlock(ReadOnlySpan<byte> from, Span<byte> into)
     {
         int at = 0;

@@ -4,7 +4,7 @@ using ZstdSharp.Unsafe;
 
 namespace Walrus.Storage.Batches;
 
-/// <summary>Zstandard (RFC 8878), one frame for each batch, which says its content's size.</summary>
+/// <summary>Zstandard (RFC 8878). Each batch is one frame that includes the content size.</summary>
 internal sealed class ZstdCodec : ICodec, IDisposable
 {
     private readonly CodecPool<Compressor> _deflating = new(static () => new Compressor());

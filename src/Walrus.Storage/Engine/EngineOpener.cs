@@ -18,8 +18,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Opens a store: lock, recovery, a new generation of the journal, threads. A new generation at every open means that nothing is ever
-/// appended behind a torn end: its header cuts the old end off, durably, before the first append.
+/// Locks and recovers a store, then starts the engine. Every open starts a new journal generation whose header records the previous valid
+/// end, so nothing is appended after a torn write.
 /// </summary>
 internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<StoreIdentity> newIdentity, EngineWorkers? workers = null)
 {
@@ -80,11 +80,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         }
     }
 
-    /// <summary>
-    /// Everything that <see cref="Open"/> does before it begins to write, and nothing else: says whether the store would open. To be called with
-    /// a file system that cannot write.
-    /// </summary>
-    /// <exception cref="StorageException">As of <see cref="Open"/>.</exception>
+    /// <summary>Runs recovery as a dry run and throws if the store would not open. Requires a read-only file system.</summary>
     public RecoveryReport Examine()
     {
         long started = options.Time.GetTimestamp();
@@ -118,7 +114,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.RetentionInterval, Limits.RetentionIntervalMax);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.BackgroundBytesPerSecond, Limits.BackgroundBytesPerSecondMin);
 
-        // Each file keeps room for the publications of all others, beside a checkpoint and a record of half its size.
+        // Each file must fit a checkpoint, a record of half its size, and a PackPublished record for every other file.
         ArgumentOutOfRangeException.ThrowIfGreaterThan(
             JournalWriter.ReserveBytes(options.JournalFilesMax, options.JournalFileBytes), options.JournalFileBytes / Limits.CheckpointShareOfFile / 2, nameof(options.JournalFilesMax));
     }
@@ -169,21 +165,19 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         return new EngineParts(context, options, files, Encode(codecs, log, ring, writer)) { Stage = stage, Codecs = codecs, DirectoryLock = directoryLock };
     }
 
-    /// <summary>The level to go on at, given that of the store; null when it is new.</summary>
+    /// <summary>Chooses the format level. <paramref name="stored"/> is null for a new store.</summary>
     private FormatLevel LevelFor(FormatLevel? stored)
     {
         FormatLevel wanted = options.Level ?? FormatLevel.Newest;
         return stored is { } present && (present > wanted || !options.RaisesLevel) ? present : wanted;
     }
 
-    /// <summary>How packs are written.</summary>
     private PackEncoding Encode(Codecs codecs, StorageLog log, JournalRing ring, JournalWriter writer) => new(
         codecs, CodecChoice.Of(options.PackCompression), () => new PackPressure(ring.FullCount, options.JournalFilesMax, writer.End.Offset, options.JournalFileBytes), log);
 
     /// <summary>
-    /// Where a flush follows each append, the stage need not outlive the process. Its file is no part of the store's state: recovery has taken from it what it
-    /// needs, durably, and an old one is gone for good before the next generation begins (<see cref="Begin"/>). That may have the number of one that a power
-    /// cut took away while the stage kept records of it, which would then look like its own.
+    /// Creates the write buffer, which is file-backed unless every append is flushed. The old file has already been recovered. It must be
+    /// deleted before <see cref="Begin"/>: after power loss, a generation number can be reused and stale records would look valid.
     /// </summary>
     private JournalStage OpenStage(JournalRing ring)
     {
@@ -204,7 +198,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         }
         catch (DiskFullException)
         {
-            // The store can be opened all the same: each group of records goes to the journal at once.
+            // Open without the buffer file. Each group is then written directly to the journal.
             files.Delete(_folders.Stage);
             return new JournalStage();
         }
@@ -215,16 +209,13 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         }
     }
 
-    /// <summary>
-    /// Begins the new generation in a file outside the chain, flushes it, and only then frees the files that nothing needs any more.
-    /// </summary>
+    /// <summary>Starts and flushes a new generation in an unused journal file, then deletes obsolete files.</summary>
     private void Begin(RecoveryOutcome outcome, EngineContext context)
     {
         IReadOnlyList<JournalFile> walked = outcome.Replay?.Files ?? [];
         var inChain = walked.Select(file => file.File).ToHashSet();
 
-        // Of those that were cut off the newest is used first: were its header still there when an older one has gone, and this opening interrupted, the next
-        // one would miss a file between them.
+        // Reuse the newest discarded file first. Otherwise a crash during this open could leave a gap in the generations.
         foreach (ScannedFile file in outcome.Scan.JournalFiles.Where(file => !inChain.Contains(file.File)).OrderByDescending(static file => file.Header.Generation))
         {
             context.Ring.AddFree(file.File);
@@ -237,7 +228,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         files.FlushDirectory(_folders.Root);
         files.FlushDirectory(_folders.Journal);
         Invariant.Holds(context.Ring.TryPrepare(beyondMax: true), "the ring may grow by one at open");
-        // What recovery read it has flushed: the new generation says so, as evidence for the next recovery.
+        // Recovery flushed everything that it read. Record that position for the next recovery.
         context.Writer.FlushedTo = outcome.End;
         Generation oldest = walked.Count > 0 ? walked[0].Generation : outcome.Next;
         context.Writer.StartGeneration(context.Ring.TakePrepared()!, outcome.Next, outcome.End, oldest);
@@ -247,12 +238,12 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             context.Ring.AddFull(file);
         }
 
-        // Only now: the store has proved to be whole without them. Before the keeper runs, which takes their numbers again.
+        // Delete after recovery has succeeded, and before the archiver can reuse the file numbers.
         DeleteAll(_folders.Journal, outcome.GivenUp);
         DeleteAll(_folders.Packs, [.. outcome.Unpublished.Select(id => Path.Combine(_folders.Packs, PackFile.Name(id)))]);
     }
 
-    /// <summary>The name of the store's directory, which stands in the one above.</summary>
+    /// <summary>Flushes the parent directory to make the store's directory entry durable.</summary>
     private void FlushOwnName()
     {
         try

@@ -9,7 +9,7 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage;
 
-/// <summary>The running parts of one engine, and the order in which they stop.</summary>
+/// <summary>Owns an engine's components and their shutdown order.</summary>
 internal sealed class EngineParts : IDisposable
 {
     private readonly HistoryWriter _history;
@@ -52,7 +52,7 @@ internal sealed class EngineParts : IDisposable
         _archiver.Start();
         if (faults is not null)
         {
-            faults.Changed += (_, _) => _archiver.RoomLacks(); // Nothing else would have it look before the journal goes on to its next file.
+            faults.Changed += (_, _) => _archiver.RoomLacks(); // Recheck now instead of at the next journal roll.
         }
 
         _archiver.Notice(isStarved: false);
@@ -100,10 +100,7 @@ internal sealed class EngineParts : IDisposable
         }
     }
 
-    /// <summary>
-    /// The keeper ends while the committer still publishes its packs; before that, what waits for room gets it. What comes after the
-    /// barrier and finds no room fails.
-    /// </summary>
+    /// <summary>Drains pending writes, then stops the archiver before the committer, which must still publish its packs.</summary>
     private async Task StopThreadsAsync()
     {
         foreach (Cursor cursor in Context.Catalog.Topics.SelectMany(topic => topic.Partitions).SelectMany(log => log.Cursors))
@@ -153,7 +150,7 @@ internal sealed class EngineParts : IDisposable
         return written;
     }
 
-    /// <summary>Wakes all waiters: ends will not move any more, and the ring will not get room.</summary>
+    /// <summary>Fails all pending readers and writers.</summary>
     private void OnFailed(StorageException cause)
     {
         Context.Log.Failed(cause.Message);

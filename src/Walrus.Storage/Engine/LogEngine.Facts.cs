@@ -2,7 +2,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage;
 
-/// <content>What is fixed about a store.</content>
+/// <content>Store identity, format level and limits.</content>
 public sealed partial class LogEngine
 {
     /// <summary>
@@ -15,10 +15,10 @@ public sealed partial class LogEngine
     public FormatLevel Level => _context.Writer.Level;
 
     /// <summary>
-    /// Raises the store to a level, durably whatever the fsync schedule, or does nothing when it is there already. There is no way back: builds that do not
-    /// know the level refuse the store from then on. Cancelling stops only the wait.
+    /// Durably upgrades the store's format level, unless it is already at that level. Irreversible: builds without support for the level
+    /// can no longer open the store. Cancellation stops only the wait.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">This build does not know the level.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">This build does not support the level.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask RaiseLevelAsync(FormatLevel level, CancellationToken cancellationToken = default)
     {

@@ -75,7 +75,6 @@ public sealed partial class LogEngine
         CheckName(name);
     }
 
-    /// <summary>A store's names are ASCII.</summary>
     private static void CheckName(TopicName name)
     {
         if (!name.IsPlain)

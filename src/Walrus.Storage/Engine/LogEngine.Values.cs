@@ -2,7 +2,7 @@ using Walrus.Storage.Topics.Values;
 
 namespace Walrus.Storage;
 
-/// <content>Small durable values beside the topics, and calls that are to share one flush.</content>
+/// <content>Durable key-value pairs and write groups.</content>
 public sealed partial class LogEngine
 {
     /// <summary>All durable values. A snapshot; see <see cref="FindValue"/>.</summary>

@@ -3,12 +3,9 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage;
 
-/// <summary>
-/// The log on one disk: topics in one directory, made durable through one journal. Thread-safe.
-/// </summary>
+/// <summary>An embedded log store. All topics share one directory and one write-ahead journal. Thread-safe.</summary>
 /// <remarks>
-/// A failed flush or write is final (<see cref="EngineState.Failed"/>): every waiter and every later append gets a typed error, reads go on, and only disposing
-/// and reopening, which runs recovery, ends that state. The host has to do that.
+/// After a failed write or flush, the engine is read-only (<see cref="EngineState.Failed"/>). The host must dispose and reopen it.
 /// </remarks>
 public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 {
@@ -17,19 +14,19 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 
     internal LogEngine(EngineParts parts, RecoveryReport recovery)
     {
-        // On the thread pool from the first step: the thread that waits for it may be the one that its continuations would want.
+        // Close on the thread pool, so that a blocking Dispose cannot deadlock on its synchronization context.
         _closing = new Lazy<Task>(() => Task.Run(parts.CloseAsync));
         _context = parts.Context;
         Recovery = recovery;
     }
 
-    /// <summary>What opening found.</summary>
+    /// <summary>The result of recovery at open.</summary>
     public RecoveryReport Recovery { get; }
 
-    /// <summary>How the journal is written and read: what <see cref="LogOptions.Backend"/> asked for, or the next best that works here.</summary>
+    /// <summary>The journal I/O backend in use. Differs from <see cref="LogOptions.Backend"/> after a fallback.</summary>
     public JournalBackend Backend => _context.Ring.Backend.Backend;
 
-    /// <summary>Whether the engine writes.</summary>
+    /// <summary>Whether the engine is open, failed or closed.</summary>
     public EngineState State => _context.Health.State;
 
     /// <summary>The first cause of a failure; null while there is none.</summary>
@@ -38,7 +35,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>Completes when the engine fails, with the first cause; never when it does not. The host has to act on it.</summary>
     public Task<StorageException> Failed => _context.Health.Failed;
 
-    /// <summary>Whether entries are refused because the disk is full, or nearly full. Clears by itself when there is space.</summary>
+    /// <summary>True while appends are rejected for lack of disk space. Clears automatically.</summary>
     public bool IsDiskFull => _context.Reserve.Refusal is not null;
 
     /// <summary><see cref="IsDiskFull"/> has changed. Raised on a thread of the engine: handlers must return quickly.</summary>
@@ -57,7 +54,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>All topics, unordered and without a copy, for very large stores. A topic created or deleted meanwhile may or may not be included.</summary>
     public IEnumerable<Topic> EnumerateTopics() => _context.Catalog.Unordered;
 
-    /// <summary>Opens the store in a directory, or makes one there, after recovery.</summary>
+    /// <summary>Opens and recovers a store, or creates it if it does not exist.</summary>
     /// <exception cref="DirectoryInUseException">Another engine has it open.</exception>
     /// <exception cref="StoreCorruptException">Acknowledged data is damaged; nothing was changed.</exception>
     /// <exception cref="NotAStoreException">The directory holds something else, or another format version.</exception>
@@ -120,24 +117,24 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>The topic, or null.</summary>
     public Topic? FindTopic(TopicName name) => _context.Catalog.Find(name);
 
-    /// <summary>On completion everything that was appended before the call is durable.</summary>
-    /// <exception cref="FlushFailedException">It is not known what is; the engine has failed.</exception>
+    /// <summary>Flushes all earlier appends to disk.</summary>
+    /// <exception cref="FlushFailedException">Durability is unknown and the engine has failed.</exception>
     public async ValueTask FlushAsync(CancellationToken cancellationToken = default) =>
         _ = await RunAsync(JournalCommand.Flush(), cancellationToken);
 
     /// <summary>
-    /// Completes when an append would not have to wait for memory: queued appends are bounded, and above the bound the append call itself blocks. A server
-    /// awaits this before it takes more from a connection. Unless each append is flushed, it also waits while more is queued than the disk takes in
-    /// <see cref="Limits.JournalBehindTime"/>, so that a flush has little before it. It waits, too, while packing is so late that the journal is nearly full.
+    /// Applies backpressure: completes when an append would not block. Waits while the append queue is full, the write-behind backlog
+    /// exceeds <see cref="Limits.JournalBehindTime"/>, or the journal is nearly full. Servers should await this before reading more
+    /// requests.
     /// </summary>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken = default) =>
         _context.Budget.WaitForRoomAsync(cancellationToken);
 
     /// <summary>
-    /// The engine's events as they happen, from what opening did until the engine is closed. Any number of watchers may be active; each queues at most
-    /// <see cref="Limits.EventsPerWatcherMax"/> events, and a slower one gets an <see cref="EngineEvent.EventsDropped"/>. Costs nothing without a watcher.
+    /// Streams engine events, starting with the recovery result. A subscriber that lags by more than
+    /// <see cref="Limits.EventsPerWatcherMax"/> events receives <see cref="EngineEvent.EventsDropped"/>. The subscription starts when
+    /// enumeration starts.
     /// </summary>
-    /// <remarks>A watch begins with the first step of its enumeration.</remarks>
     public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) => _context.Events.WatchAsync(cancellationToken);
 
     /// <summary>
@@ -146,7 +143,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// </summary>
     public ValueTask DisposeAsync() => new(CloseAsync());
 
-    /// <summary>Every caller gets the same task: a second one, too, finds the directory free when it completes.</summary>
+    /// <summary>All callers share one task, which completes after the directory is unlocked.</summary>
     private Task CloseAsync()
     {
         _context.Health.Close();

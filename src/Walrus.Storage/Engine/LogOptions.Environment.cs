@@ -3,7 +3,7 @@ namespace Walrus.Storage;
 /// <content>Options from the environment.</content>
 public sealed partial record LogOptions
 {
-    /// <summary>Where the store lies when <c>WALRUS_DATA_DIR</c> does not say.</summary>
+    /// <summary>The store directory if <c>WALRUS_DATA_DIR</c> is not set.</summary>
     public const string DirectoryDefault = "./data";
 
     /// <summary>
@@ -25,7 +25,7 @@ public sealed partial record LogOptions
         string? Text(string name) => lookup(name) is { } text && !string.IsNullOrWhiteSpace(text) ? text.Trim() : null;
     }
 
-    /// <summary>As the other form, from the environment of this process. The engine itself never looks there.</summary>
+    /// <summary>Reads options from this process's environment variables. The engine never reads them implicitly.</summary>
 #pragma warning disable RS0030 // The caller asks explicitly for the environment to be read.
     public static LogOptions FromEnvironment() => FromEnvironment(Environment.GetEnvironmentVariable);
 #pragma warning restore RS0030

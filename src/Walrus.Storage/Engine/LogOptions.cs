@@ -30,18 +30,17 @@ public sealed partial record LogOptions
     /// <summary>Bytes of one journal file, a multiple of 4096. Applies to files created from now on; recycled ones are recreated when it changes.</summary>
     public long JournalFileBytes { get; init; } = Limits.JournalFileBytesDefault;
 
-    /// <summary>Files in the journal ring: when all wait for packing, appends wait too.</summary>
+    /// <summary>The maximum number of journal files. Appends wait if all are full and not yet archived.</summary>
     public int JournalFilesMax { get; init; } = Limits.JournalFilesDefault;
 
     /// <summary>
-    /// The level of formats at which a new store begins, and to which an older one is raised when it is opened; null for the newest. A store never goes down,
-    /// and builds that do not know its level refuse it.
+    /// The format level for a new store, and the upgrade target for an older store. Null means the newest level. Stores are never
+    /// downgraded.
     /// </summary>
     public FormatLevel? Level { get; init; }
 
     /// <summary>
-    /// False leaves an existing store at its level until <see cref="LogEngine.RaiseLevelAsync"/>, so that the build which wrote it can open it again: for a
-    /// host whose operator decides when there is no way back.
+    /// Whether opening upgrades an older store. Set to false to allow rollback until <see cref="LogEngine.RaiseLevelAsync"/> is called.
     /// </summary>
     public bool RaisesLevel { get; init; } = true;
 
@@ -49,8 +48,8 @@ public sealed partial record LogOptions
     public PackCompression PackCompression { get; init; } = PackCompression.None;
 
     /// <summary>
-    /// How the journal is written and read. Null, the default, takes what measures best for <see cref="Fsync"/> on this system (docs/decisions/0001 and 0002).
-    /// A backend that does not work here is replaced by the next best, which <see cref="LogEngine.Backend"/> then names.
+    /// The journal I/O backend, or null to select one automatically. An unavailable backend falls back to another; see
+    /// <see cref="LogEngine.Backend"/>.
     /// </summary>
     public JournalBackend? Backend { get; init; }
 
@@ -60,13 +59,13 @@ public sealed partial record LogOptions
     /// <summary>How often retention is checked: expired entries are removed at most about this late.</summary>
     public TimeSpan RetentionInterval { get; init; } = Limits.RetentionIntervalDefault;
 
-    /// <summary>Bytes a second that merging and rewriting packs may read and write beside appends.</summary>
+    /// <summary>The I/O rate limit for merging and rewriting packs.</summary>
     public long BackgroundBytesPerSecond { get; init; } = Limits.BackgroundBytesPerSecondDefault;
 
-    /// <summary>From which sizes on packs are merged and holes punched: tests have small ones.</summary>
+    /// <summary>Thresholds for merging and hole punching. Tests lower them.</summary>
     internal Packing.Merging.MergeBounds Merging { get; init; } = new();
 
-    /// <summary>From which sizes on journal files are kept as they are: tests have small ones.</summary>
+    /// <summary>Thresholds for retaining journal files instead of rewriting them. Tests lower them.</summary>
     internal Packing.HistoryBounds Keeping { get; init; } = new();
 
     /// <summary>The bound on unflushed bytes where the engine cannot measure the disk, as on a simulated one. Tests set a small bound.</summary>
@@ -80,6 +79,6 @@ public sealed partial record LogOptions
     public TimeProvider Time { get; init; } = TimeProvider.System;
 #pragma warning restore RS0030
 
-    /// <summary>Where the engine's few log lines go. They never hold entry bytes.</summary>
+    /// <summary>The logger factory. Log messages never contain entry data.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 }

@@ -9,11 +9,9 @@ namespace Walrus.Storage;
 public static class WalrusLogServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds one <see cref="LogEngine"/> for the whole application, opened when it is needed first and closed with the container. It logs to the application's
-    /// loggers, unless <paramref name="options"/> name others.
+    /// Registers a singleton <see cref="LogEngine"/> that opens on first use. Uses the application's logger factory unless
+    /// <paramref name="options"/> specifies one.
     /// </summary>
-    /// <param name="services">The application's services.</param>
-    /// <param name="options">Where the log is, and what is to differ from the defaults.</param>
     public static IServiceCollection AddWalrusLog(this IServiceCollection services, LogOptions options)
     {
         ArgumentNullException.ThrowIfNull(services);

@@ -7,6 +7,6 @@ public ref struct WriteGroup
 
     internal WriteGroup(Lock together) => _scope = together.EnterScope();
 
-    /// <summary>The group is complete: the journal takes it.</summary>
+    /// <summary>Ends the group and lets the journal write it.</summary>
     public void Dispose() => _scope.Dispose();
 }

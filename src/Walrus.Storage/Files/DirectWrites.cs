@@ -2,15 +2,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Storage.Files;
 
-/// <summary>
-/// Writes whole blocks of a file past the page cache (O_DIRECT, man 2 open), over a descriptor of its own. Measured in docs/decisions/0002:
-/// a large file costs a twentieth of the processor time that way. What is written is not durable before a flush of the file.
-/// </summary>
+/// <summary>Writes whole blocks with O_DIRECT through a separate descriptor, to save CPU time. The data still needs a flush.</summary>
 internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
 {
     private bool _isRefused;
 
-    /// <summary>Opens an existing file a second time. Null when that is not possible, for whatever reason: the page cache serves all the same.</summary>
+    /// <summary>Reopens the file with O_DIRECT. Returns null if that fails.</summary>
     public static DirectWrites? TryOpen(string path) =>
         OperatingSystem.IsLinux() && Environment.Is64BitProcess && LibC.OpenDirect is { } flags && LibC.TryOpen(path, flags, out _) is { } opened ? new DirectWrites(opened) : null;
 
@@ -35,8 +32,7 @@ internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
         }
         catch (IOException e) when (FileFaults.Classify(e) is { Code: FileFaults.InvalidArgument } or { Kind: FileFaultKind.NotSupported })
         {
-            // Larger blocks than ours, a file system that says so only now, or the rest of a write that ended within a block. What was
-            // written already is simply written again.
+            // The alignment or O_DIRECT itself is unsupported. The caller rewrites the range with buffered I/O.
             _isRefused = true;
             return 0;
         }

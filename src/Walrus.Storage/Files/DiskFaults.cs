@@ -2,10 +2,8 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Storage;
 
-/// <summary>
-/// A disk that fails on command, for tests of programs that keep their data in an engine: give it to <see cref="LogOptions.Faults"/>. Thread-safe.
-/// </summary>
-#pragma warning disable CA1001 // The lock creates its handles only for long waits, and they are left to the collector: the last engine to use the disk is not known.
+/// <summary>Injects disk faults in application tests. Assign an instance to <see cref="LogOptions.Faults"/>. Thread-safe.</summary>
+#pragma warning disable CA1001 // The instance has no single owner. The lock's lazily created handles are left to the finalizer.
 public sealed class DiskFaults
 #pragma warning restore CA1001
 {
@@ -15,9 +13,7 @@ public sealed class DiskFaults
     private volatile bool _isFull;
     private bool _isCutOff;
 
-    /// <summary>
-    /// True lets the volume say that it is full: entries are refused soon, and what frees space goes on. False, unless set, gives the room back.
-    /// </summary>
+    /// <summary>Simulates a full disk. Appends are rejected shortly afterwards, while trimming and deletion still work.</summary>
     public bool IsFull
     {
         get => _isFull;
@@ -28,13 +24,10 @@ public sealed class DiskFaults
         }
     }
 
-    /// <summary>Raised when the disk is full, or is not any more.</summary>
+    /// <summary>Raised when <see cref="IsFull"/> is set.</summary>
     internal event EventHandler? Changed;
 
-    /// <summary>
-    /// From now on nothing reaches the files, for good: what the engine still does comes to nothing, as if its process had been killed at this moment. Waits
-    /// for what is being written.
-    /// </summary>
+    /// <summary>Simulates a process crash: waits for I/O in flight, then permanently fails all further I/O.</summary>
     public void CutOff()
     {
         _gate.EnterWriteLock();
@@ -42,8 +35,7 @@ public sealed class DiskFaults
         _gate.ExitWriteLock();
     }
 
-    /// <summary>For the time of one call to a file, which <see cref="CutOff"/> waits for.</summary>
-    /// <exception cref="StorageException">The files are cut off.</exception>
+    /// <summary>Begins a file operation that <see cref="CutOff"/> waits for. Throws if the crash was already injected.</summary>
     internal Passage Enter(string operation, string path)
     {
         _gate.EnterReadLock();
@@ -56,7 +48,6 @@ public sealed class DiskFaults
         throw operation == FailingFileSystem.Flushing ? FileFaults.FlushFailure(InputOutput, path) : FileFaults.FromErrno(InputOutput, operation, path);
     }
 
-    /// <summary>Ends with the call.</summary>
     internal readonly ref struct Passage(ReaderWriterLockSlim gate)
     {
         public void Dispose() => gate.ExitReadLock();

@@ -2,10 +2,9 @@ using Walrus.Storage.Files.Backends;
 
 namespace Walrus.Storage.Files;
 
-/// <summary>Files whose disk fails when <see cref="DiskFaults"/> says so. Nothing is mapped into memory: a store to that could not be stopped.</summary>
+/// <summary>Applies <see cref="DiskFaults"/> to a file system. Disables mmap, because mapped writes cannot be intercepted.</summary>
 internal sealed class FailingFileSystem(IFileSystem inner, DiskFaults faults) : IFileSystem
 {
-    /// <summary>The operation whose failure is of a kind of its own.</summary>
     public const string Flushing = "flush";
 
     /// <inheritdoc/>

@@ -1,9 +1,7 @@
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// The one place that turns what the operating system or .NET says into the engine's typed errors. Pure: codes in, exception out.
-/// .NET gives errno in <see cref="Exception.HResult"/> on Unix (or in that of the inner exception) and 0x8007xxxx with the
-/// Win32 code on Windows, and for a few cases only an exception type.
+/// Translates OS and .NET errors into storage exceptions. <see cref="Exception.HResult"/> holds errno on Unix and 0x8007xxxx on Windows.
 /// </summary>
 internal static class FileFaults
 {
@@ -13,7 +11,7 @@ internal static class FileFaults
     /// <summary>ENOTDIR.</summary>
     public const int NotADirectory = 20;
 
-    /// <summary>EAGAIN (Linux): it would have to wait.</summary>
+    /// <summary>EAGAIN on Linux.</summary>
     public const int WouldBlock = 11;
 
     /// <summary>EINVAL.</summary>
@@ -28,23 +26,22 @@ internal static class FileFaults
     private const int Win32Facility = unchecked((int)0x80070000);
     private const int FacilityMask = unchecked((int)0xFFFF0000);
 
-    /// <summary>Whether <paramref name="exception"/> comes from the environment. The rest (disposed, out of range) are mistakes of the caller.</summary>
+    /// <summary>True for untranslated I/O errors, as opposed to programming errors.</summary>
     public static bool IsFault(Exception exception) => exception is (IOException or UnauthorizedAccessException) and not StorageException;
 
     /// <summary>The typed error for a failed <paramref name="operation"/> (a verb, for "Cannot open '…'") on <paramref name="path"/>.</summary>
     public static StorageException Translate(Exception exception, string operation, string path) =>
         Make(Classify(exception), operation, path, exception);
 
-    /// <summary>The same for a call of the C library.</summary>
+    /// <summary>Translates the errno of a failed libc call.</summary>
     public static StorageException FromErrno(int errno, string operation, string path) => Make(ClassifyErrno(errno), operation, path, null);
 
     /// <summary>A flush that failed is always this type, whatever the cause: no cause makes repeating it safe.</summary>
     public static FlushFailedException FlushFailure(Exception exception, string path) => new(path, Reason(Classify(exception), exception), exception);
 
-    /// <summary>The same for a call of the C library.</summary>
+    /// <summary>Translates the errno of a failed flush.</summary>
     public static FlushFailedException FlushFailure(int errno, string path) => new(path, Reason(ClassifyErrno(errno), null));
 
-    /// <summary>What the exception means.</summary>
     public static FileFault Classify(Exception exception)
     {
         // The inner exception first: an UnauthorizedAccessException says "access denied" itself and keeps the errno, EROFS say, in there.
@@ -64,10 +61,7 @@ internal static class FileFaults
         };
     }
 
-    /// <summary>
-    /// What errno means. Linux and macOS number some differently; those that are listed twice have no other meaning that a file call of
-    /// the other system returns.
-    /// </summary>
+    /// <summary>Classifies Linux and macOS errno values. Where they differ, the values do not conflict for file operations.</summary>
     public static FileFault ClassifyErrno(int errno) => new(
         errno switch
         {

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Files;
 /// </summary>
 internal static class FileFlush
 {
-    /// <summary>What was written to the file, and its length.</summary>
+    /// <summary>Flushes the file's data and length.</summary>
     public static void Data(SafeFileHandle file, string path)
     {
         if (!OperatingSystem.IsLinux())
@@ -17,7 +17,7 @@ internal static class FileFlush
             return;
         }
 
-        // .NET's own FlushToDisk is an fsync, which writes the modification time too, and it takes some errors for success.
+        // Avoid FlushToDisk: it also writes the modification time and ignores some errors.
         if (LibC.ErrorOf(file, LibC.FlushData) is { } errno)
         {
             throw FileFaults.FlushFailure(errno, path);

@@ -1,15 +1,13 @@
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// What the engine needs of a file system. The real one is <c>OsFileSystem</c>; tests put a simulated or a faulting one in its place.
-/// Every method turns an environment fault into a typed <see cref="StorageException"/> that names the path.
+/// The file system abstraction, which tests replace with a simulation. I/O errors are thrown as <see cref="StorageException"/>.
 /// </summary>
 internal interface IFileSystem
 {
-    /// <summary>Makes the directory and its parents, durably (each parent of a new one is flushed); nothing happens when it exists.</summary>
+    /// <summary>Durably creates the directory and any missing parents.</summary>
     void CreateDirectory(string directory);
 
-    /// <summary>Whether <paramref name="directory"/> is there.</summary>
     bool DirectoryExists(string directory);
 
     /// <summary>The names (not paths) of the directory's files and folders, in no particular order.</summary>
@@ -28,8 +26,7 @@ internal interface IFileSystem
     void FlushDirectory(string directory);
 
     /// <summary>
-    /// Whether a sequential reader of files in <paramref name="directory"/> should ask for what it will need (<see cref="IReadOnlyFile.WillNeed"/>),
-    /// because the system by itself reads less far ahead than disks need. False where that is not known.
+    /// True if the kernel's read-ahead is known to be too small, so sequential readers should call <see cref="IReadOnlyFile.WillNeed"/>.
     /// </summary>
     bool WantsReadAhead(string directory) => false;
 
@@ -42,30 +39,27 @@ internal interface IFileSystem
     /// </summary>
     IDisposable Lock(string path);
 
-    /// <summary>What <see cref="OpenJournalFile"/> opens with. May change while files are opened: what does not work is replaced.</summary>
+    /// <summary>The current journal backend. May change through a fallback when a file is opened.</summary>
     Backends.JournalBackendInUse Backend => new(JournalBackend.Positioned);
 
     /// <summary>Opens an existing journal file of <paramref name="length"/> bytes.</summary>
     Backends.IJournalFile OpenJournalFile(string path, long length);
 
-    /// <summary>
-    /// Opens the existing file of a journal stage; null when there is no way to write it that is cheaper than writing to the journal itself.
-    /// </summary>
+    /// <summary>Opens the write buffer file. Returns null if it would be no faster than writing to the journal.</summary>
     Backends.IJournalFile? OpenStage(string path, long length) => OpenJournalFile(path, length);
 }
 
-/// <summary>How <see cref="IFileSystem.Open"/> treats what is there.</summary>
+/// <summary>The mode for <see cref="IFileSystem.Open"/>.</summary>
 internal enum FileOpening
 {
     /// <summary>The file must exist.</summary>
     Existing,
 
-    /// <summary>The file must not exist; it is made, empty.</summary>
+    /// <summary>Creates an empty file. Fails if the file exists.</summary>
     New,
 
     /// <summary>
-    /// Like <see cref="New"/>, for a file that is written once from front to back and not read soon: whole blocks go past the page cache
-    /// where the system allows it, and <see cref="IFile.StartWrite"/> does not wait for the disk.
+    /// Like <see cref="New"/>, with direct I/O where available and background writes. For files written once, sequentially.
     /// </summary>
     NewOutput,
 
@@ -73,10 +67,9 @@ internal enum FileOpening
     ExistingReadOnly,
 }
 
-/// <summary>Cleaning up after a failure.</summary>
 internal static class Leftovers
 {
-    /// <summary>Deletes a file that a failed step has left. A file that cannot be deleted stays, so nothing may rely on its being gone.</summary>
+    /// <summary>Deletes a file after a failed operation, on a best-effort basis.</summary>
     public static void DeleteLeftover(this IFileSystem files, string path)
     {
         try
@@ -93,9 +86,8 @@ internal static class Leftovers
 /// <summary>A directory that is held open, so that its removal can be noticed; <see cref="IFileSystem.Lock"/> returns one where that can happen.</summary>
 internal interface IHeldPlace
 {
-    /// <summary>The directory.</summary>
     string Directory { get; }
 
-    /// <summary>True when what is held is no longer found where it was. Never waits for a volume.</summary>
+    /// <summary>True if the directory was moved or deleted. Never blocks on the disk.</summary>
     bool IsGone { get; }
 }

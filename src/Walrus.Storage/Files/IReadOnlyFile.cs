@@ -1,30 +1,24 @@
 namespace Walrus.Storage.Files;
 
-/// <summary>One file as its readers see it. Positions are bytes from the start; any number of threads may read at a time.</summary>
+/// <summary>A file that supports concurrent positioned reads.</summary>
 internal interface IReadOnlyFile : IDisposable
 {
-    /// <summary>Where the file is, for messages.</summary>
     string Path { get; }
 
-    /// <summary>Bytes in the file now.</summary>
     long Length { get; }
 
     /// <summary>Reads until <paramref name="into"/> is full or the file ends; returns the bytes read.</summary>
     int Read(long position, Span<byte> into);
 
-    /// <summary>
-    /// Whether reading this byte would not wait for the disk; true also where that cannot be asked. Never fails. Measured: <see cref="WillNeed"/> for bytes that
-    /// are in the cache costs a third of reading them.
-    /// </summary>
+    /// <summary>True if the byte is in the page cache or the OS cannot report that. Avoids needless <see cref="WillNeed"/> calls.</summary>
     bool IsCached(long position) => true;
 
-    /// <summary>Lets the system read these bytes into its cache if it can. Does not wait for them, changes nothing, never fails.</summary>
+    /// <summary>Hints that the OS should prefetch a range. Never blocks or throws.</summary>
     void WillNeed(long position, long bytes)
     {
     }
 }
 
-/// <summary>Reading a file whose content is known to be there.</summary>
 internal static class ExactReads
 {
     /// <summary>Fills <paramref name="into"/>.</summary>
@@ -38,6 +32,5 @@ internal static class ExactReads
         }
     }
 
-    /// <summary>The exception for damage at a byte of the file.</summary>
     public static StoreCorruptException Corrupt(this IReadOnlyFile file, long position, string reason) => new(file.Path, position, reason);
 }

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Walrus.Storage.Files;
 
-/// <summary>How far Linux itself reads ahead of a sequential reader on the disk below a directory.</summary>
+/// <summary>Reads the Linux read-ahead setting of a directory's block device.</summary>
 internal static class KernelReadAhead
 {
     private const string Mounts = "/proc/self/mountinfo";
     private const int DeviceField = 2;
     private const int MountPointField = 4;
 
-    /// <summary>Bytes, as the disk is set up now (read_ahead_kb); null where that cannot be found out.</summary>
+    /// <summary>Returns read_ahead_kb in bytes, or null if unavailable.</summary>
     public static long? BytesBelow(string directory)
     {
         try
@@ -22,12 +22,10 @@ internal static class KernelReadAhead
         }
     }
 
-    /// <summary>
-    /// Bytes for a device, "major:minor", as <paramref name="system"/> (/sys) has it: a disk, a partition of one, or a file system without a disk of its own.
-    /// </summary>
+    /// <summary>Reads the setting for a "major:minor" device from the sysfs root <paramref name="system"/>.</summary>
     public static long? BytesOf(string device, string system)
     {
-        // A partition's directory lies in that of its disk. "disk/.." would not lead there: .NET takes the dots out before the system follows the link.
+        // A disk partition uses its parent's setting. Resolve the symlink first, because .NET normalizes ".." lexically.
         string disk = Path.Combine(system, "dev/block", device);
         string? above = Directory.Exists(disk) ? Path.GetDirectoryName(Directory.ResolveLinkTarget(disk, returnFinalTarget: true)?.FullName) : null;
         foreach (string place in (string[])[$"{disk}/queue", $"{above}/queue", Path.Combine(system, "class/bdi", device)])
@@ -42,10 +40,7 @@ internal static class KernelReadAhead
         return null;
     }
 
-    /// <summary>
-    /// "major:minor" of what is mounted at <paramref name="directory"/> or nearest above, from lines as in man 5 proc_pid_mountinfo; null when no
-    /// line says. The last of two mounts at one place hides the first.
-    /// </summary>
+    /// <summary>Finds the directory's "major:minor" device in mountinfo lines, or returns null. Later mounts hide earlier ones.</summary>
     public static string? FindDevice(IEnumerable<string> mounts, string directory)
     {
         IEnumerable<string> nearestLast =

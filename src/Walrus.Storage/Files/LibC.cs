@@ -40,7 +40,7 @@ internal static partial class LibC
         _ => null,
     };
 
-    /// <summary>Makes a call, again while a signal interrupts it: the kernel did nothing then. Returns errno of its failure; null when it succeeded.</summary>
+    /// <summary>Invokes a libc call, retrying on EINTR. Returns errno, or null on success.</summary>
     public static int? ErrorOf<T>(T with, Func<T, int> call)
     {
         while (call(with) < 0)
@@ -54,11 +54,11 @@ internal static partial class LibC
         return null;
     }
 
-    /// <summary><see cref="Reserve"/>, as <see cref="ErrorOf"/> makes calls.</summary>
+    /// <summary>Calls fallocate, retrying on EINTR.</summary>
     [SupportedOSPlatform("linux")]
     public static int? ErrorOfReserve(SafeFileHandle file, int mode, long offset, long length) => ErrorOf(file, handle => Reserve(handle, mode, offset, length));
 
-    /// <summary><see cref="Lock"/>, as <see cref="ErrorOf"/> makes calls.</summary>
+    /// <summary>Calls flock, retrying on EINTR.</summary>
     public static int? ErrorOfLock(SafeFileHandle file, int operation) => ErrorOf(file, handle => Lock(handle, operation));
 
     /// <summary><see cref="Open"/>, again while it is interrupted. Null with <paramref name="errno"/> when it fails.</summary>
@@ -89,13 +89,13 @@ internal static partial class LibC
     [SupportedOSPlatform("linux")]
     public static partial int Advise(SafeFileHandle file, long offset, long length, int advice);
 
-    /// <summary>posix_fadvise: these bytes will not be read soon; what of them is on the disk may leave the page cache.</summary>
+    /// <summary>POSIX_FADV_DONTNEED: evict clean pages from the page cache.</summary>
     public const int AdviceNotNeeded = 4;
 
-    /// <summary>sync_file_range: wait for what is being written.</summary>
+    /// <summary>SYNC_FILE_RANGE_WAIT_BEFORE.</summary>
     public const uint WaitForWrites = 1;
 
-    /// <summary>sync_file_range: begin to write what is dirty.</summary>
+    /// <summary>SYNC_FILE_RANGE_WRITE.</summary>
     public const uint StartWrites = 2;
 
     /// <summary>man 2 sync_file_range: no flush; it tells the kernel when to write pages.</summary>
@@ -122,15 +122,15 @@ internal static partial class LibC
     /// <summary>See <see cref="GetFlags"/>.</summary>
     public const uint SetFlags = 0x40086602;
 
-    /// <summary>FS_NOCOW_FL: what is overwritten stays where it is. Only for an empty file.</summary>
+    /// <summary>FS_NOCOW_FL: disables copy-on-write. Can be set only on an empty file.</summary>
     public const int OverwrittenInPlace = 0x00800000;
 
-    /// <summary>man 2 statfs into at least <see cref="VolumeFactsBytes"/>; begins with the type, a word.</summary>
+    /// <summary>man 2 statfs. The first field of the result is the file system type.</summary>
     [LibraryImport("libc", EntryPoint = "statfs", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [SupportedOSPlatform("linux")]
     public static unsafe partial int VolumeFacts(string path, byte* into);
 
-    /// <summary>More than a struct statfs has anywhere.</summary>
+    /// <summary>A buffer size that fits struct statfs on every platform.</summary>
     public const int VolumeFactsBytes = 512;
 
     /// <summary>man 2 ioctl with a pointer.</summary>

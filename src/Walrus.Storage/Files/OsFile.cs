@@ -4,10 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Storage.Files;
 
-/// <summary>
-/// A file of the operating system; takes <paramref name="handle"/> over. Calls may run at the same time; disposing beside a running call is safe (the handle is
-/// counted).
-/// </summary>
+/// <summary>An OS file that owns <paramref name="handle"/>. Thread-safe, including disposal.</summary>
 internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
 {
     private const int ZeroBytes = 1024 * 1024;
@@ -140,7 +137,7 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
             return;
         }
 
-        // The kernel cuts each request to its own limit for one; what it answers does not matter.
+        // The kernel caps the size of each hint, so split the range. Errors are ignored.
         for (long end = position + bytes; position < end; position += Limits.ReadAheadPieceBytes)
         {
             _ = LibC.Advise(handle, position, Math.Min(Limits.ReadAheadPieceBytes, end - position), LibC.AdviceWillNeed);
@@ -186,10 +183,7 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
         return _cannotProbe;
     }
 
-    /// <summary>
-    /// Asks a file system that copies on write (btrfs) to leave this file's blocks where they are: then those that it has are enough for ever. Others refuse,
-    /// and need not be asked.
-    /// </summary>
+    /// <summary>Disables copy-on-write on btrfs, so that overwrites need no new blocks. Other file systems reject the flag.</summary>
     private void KeepInPlace()
     {
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
@@ -205,7 +199,7 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
         }
     }
 
-    /// <summary>Meets a full disk before a byte is written, where the system can; false where it can not.</summary>
+    /// <summary>Preallocates with fallocate to detect a full disk early. Returns false if unsupported.</summary>
     private bool TryReserve(long length)
     {
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess || length == 0)
@@ -216,7 +210,7 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
         return LibC.ErrorOfReserve(handle, mode: 0, offset: 0, length) switch
         {
             null => true,
-            FileFaults.NotSupported => false, // NFS before 4.2, some FUSE: writing the zeros finds out.
+            FileFaults.NotSupported => false, // NFS before 4.2 and some FUSE file systems. The caller zero-fills instead.
             int errno => throw FileFaults.FromErrno(errno, "allocate", Path),
         };
     }

@@ -4,17 +4,14 @@ using Walrus.Storage.Files.Uring;
 
 namespace Walrus.Storage.Files;
 
-/// <summary>The operating system's files.</summary>
-/// <param name="start">What journal files are opened with, as long as it works.</param>
-/// <param name="createUring">Makes the ring of the io_uring backend, or says why there can be none.</param>
+/// <summary>The real file system. <paramref name="start"/> is the initial journal backend.</summary>
 internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create createUring) : IFileSystem
 {
-    // Everyone may open what this process has open: exclusion is the lock file's work, and offline readers look at copies in place.
+    // The lock file provides exclusion. Inspection tools must be able to open the other files.
     private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
     private readonly JournalFileOpener _journals = new(start, new SharedUring(createUring));
 
-    /// <summary>Over a backend, as long as it works.</summary>
     public OsFileSystem(JournalBackend backend)
         : this(new JournalBackendInUse(backend), UringSupport.TryCreate)
     {
@@ -69,7 +66,7 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
         }
         catch (DirectoryNotFoundException)
         {
-            // Not there, like a missing file.
+            // A missing directory means that the file is already gone.
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
@@ -101,7 +98,7 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
     public IJournalFile? OpenStage(string path, long length) =>
         _journals.OpenStage(() => OpenHandle(path, FileOpening.Existing), path, length);
 
-    /// <summary>A directory that could not be made durable must not stay: the next try would find it and think it done.</summary>
+    /// <summary>Removes the new directory if the flush fails. Otherwise a retry would assume that it is durable.</summary>
     private static void FlushParentOrUndo(string made)
     {
         try

@@ -10,7 +10,7 @@ namespace Walrus.Storage.Files;
 /// </summary>
 internal sealed class OsLockFile : IDisposable, IHeldPlace
 {
-    /// <summary>Digits of the largest process id and a line end, padded, so that writing it anew never needs a fresh block on a full disk.</summary>
+    /// <summary>The process id is padded to a fixed size, so rewriting it needs no new block on a full disk.</summary>
     private const int RecordBytes = 16;
 
     private readonly SafeFileHandle _handle;
@@ -64,9 +64,7 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
     /// <inheritdoc/>
     public void Dispose() => _handle.Dispose();
 
-    /// <summary>
-    /// Where the kernel finds the open file now: another place once it was moved, with a remark once it was deleted. Null where the system does not tell.
-    /// </summary>
+    /// <summary>Returns the lock file's current path from /proc, which changes on rename or deletion. Null if unavailable.</summary>
     private string? Place()
     {
         if (!OperatingSystem.IsLinux())
@@ -94,8 +92,7 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
     }
 
     /// <summary>
-    /// The runtime goes on without a lock where the file system has none or DOTNET_SYSTEM_IO_DISABLEFILELOCKING is set; two engines in
-    /// one directory would destroy it. Asking again for a lock that this open file already has does nothing.
+    /// Calls flock explicitly, because .NET silently skips locking if it is unsupported or DOTNET_SYSTEM_IO_DISABLEFILELOCKING is set.
     /// </summary>
     private static void InsistOnLock(SafeFileHandle handle, string path)
     {
@@ -119,7 +116,7 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
-            // A full volume that copies on write has no room even for that. The lock holds without it: it is for the message to others.
+            // Ignore a full copy-on-write volume. The process id is used only in error messages.
             if (FileFaults.Translate(e, "write", path) is var fault and not DiskFullException)
             {
                 throw fault;
@@ -127,7 +124,7 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
         }
     }
 
-    /// <summary>Null when it cannot be read: it is only for the message, and the holder may be about to write it.</summary>
+    /// <summary>Returns the lock holder's process id, or null if it cannot be read.</summary>
     internal static int? ReadHolder(string path)
     {
         try

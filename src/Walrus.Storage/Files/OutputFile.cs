@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// A file that is written once from front to back by <see cref="StartWrite"/>: whole blocks past the page cache where <paramref name="direct"/>
-/// is there, the rest of the last one through it, and one write under way while the caller fills the next buffer. Owns both. One thread at a time.
+/// A sequential output file with one background write in flight. Whole blocks use direct I/O if available. Owns both handles. Not
+/// thread-safe.
 /// </summary>
 internal sealed class OutputFile(OsFile file, DirectWrites? direct) : IFile
 {

@@ -2,24 +2,24 @@ using System.Text;
 
 namespace Walrus.Storage.Format;
 
-/// <summary>The fields of the engine's formats. A value that cannot be makes the reader fail.</summary>
+/// <summary>Reads and writes on-disk field types. An invalid value fails the reader.</summary>
 internal static class StoredFields
 {
-    /// <summary>Eight bytes, not negative.</summary>
+    /// <summary>Reads a non-negative int64.</summary>
     public static Offset Offset(this ref SpanReader reader)
     {
         long value = reader.Int64();
         return new Offset(reader.Checked(value, value >= 0));
     }
 
-    /// <summary>Eight bytes that are a packed position.</summary>
+    /// <summary>Reads a journal position packed into 64 bits.</summary>
     public static JournalPosition Position(this ref SpanReader reader)
     {
         bool isValid = JournalPosition.TryFromPacked(reader.UInt64(), out JournalPosition position);
         return reader.Checked(position, isValid);
     }
 
-    /// <summary>One byte of length, then so many ASCII characters. Allocates at most 255 characters.</summary>
+    /// <summary>Reads an ASCII string with a one-byte length prefix.</summary>
     public static string Name(this ref SpanReader reader) => Encoding.ASCII.GetString(reader.Bytes(reader.Byte()));
 
     public static TopicName TopicName(this ref SpanReader reader)
@@ -40,7 +40,6 @@ internal static class StoredFields
         return reader.Checked(name, isValid);
     }
 
-    /// <summary>See <see cref="Format.VarInt"/>.</summary>
     public static void VarInt(this ref SpanWriter writer, long value) => writer.Advance(Format.VarInt.Write(writer.Rest, value));
 
     /// <summary>One byte of length, then ASCII.</summary>

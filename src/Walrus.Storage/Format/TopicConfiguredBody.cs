@@ -1,17 +1,12 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// What a topic keeps: u32 first partition id, i64 most ms of age (0 = no bound), i64 most bytes of a partition (0 = no bound), u8 1 when
-/// consumed entries go.
+/// A retention change: u32 first partition id, i64 maximum age in ms, i64 maximum bytes, u8 delete-consumed flag. Zero means unlimited.
 /// </summary>
-/// <param name="FirstPartition">The id of the topic's partition 0.</param>
-/// <param name="Retention">What it keeps from now on.</param>
 internal readonly record struct TopicConfiguredBody(PartitionId FirstPartition, RetentionPolicy Retention) : IRecordBody<TopicConfiguredBody>
 {
-    /// <summary>Bytes of every such body.</summary>
     public const int FixedBytes = sizeof(uint) + sizeof(long) + sizeof(long) + sizeof(byte);
 
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => FixedBytes;
 
     /// <inheritdoc/>

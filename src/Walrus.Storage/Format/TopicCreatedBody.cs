@@ -1,15 +1,11 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A topic came to be: u8 length and ASCII of its name, u32 first partition id, i32 partitions (their ids follow one another), i64 start.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="FirstPartition">The id of partition 0; never none.</param>
-/// <param name="Partitions">1 to <see cref="Limits.TopicPartitionsMax"/>.</param>
-/// <param name="Start">
-/// The offset of the first entry of each partition, at most <see cref="Limits.StartOffsetMax"/>. 0 in a checkpoint, whose partitions say it themselves.
-/// </param>
+/// <summary>
+/// A topic creation: u8 length and ASCII name, u32 first partition id, i32 partition count, i64 start offset. Partition ids are
+/// consecutive. In a checkpoint, the start is 0 and partition items carry the offsets.
+/// </summary>
 internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId FirstPartition, int Partitions, Offset Start = default) : IRecordBody<TopicCreatedBody>
 {
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(byte) + Name.Value.Length + sizeof(uint) + sizeof(int) + sizeof(long);
 
     /// <summary>The id of the topic's partition <paramref name="number"/>, from 0.</summary>

@@ -1,10 +1,8 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A partition's older entries were given up: i64 start. The partition is in the record's frame.</summary>
-/// <param name="Start">The first offset that can still be read.</param>
+/// <summary>A new log start offset (i64). The frame header identifies the partition.</summary>
 internal readonly record struct TrimmedBody(Offset Start) : IRecordBody<TrimmedBody>
 {
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(long);
 
     /// <inheritdoc/>

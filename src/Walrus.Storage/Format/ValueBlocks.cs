@@ -1,19 +1,15 @@
 namespace Walrus.Storage;
 
-/// <summary>
-/// Copies values that are read together and used together into few arrays: a thousand small ones cost the collector more than their copies cost. Keeping one
-/// value alive keeps its whole block.
-/// </summary>
-/// <param name="bytesExpected">Bytes of all values, about: a block is no larger.</param>
+/// <summary>Copies small values into shared arrays to reduce GC work. A live value keeps its whole array alive.</summary>
 internal struct ValueBlocks(int bytesExpected)
 {
-    private const int BlockBytes = 32 * 1024; // Far below what the collector takes for large, and treats as old.
+    private const int BlockBytes = 32 * 1024; // Below the large object heap threshold.
 
     private int _bytesExpected = bytesExpected;
     private byte[] _block = [];
     private int _used;
 
-    /// <summary>A copy of a value, in the present block or a new one; a large value has one of its own.</summary>
+    /// <summary>Copies a value. Large values get their own array.</summary>
     public ReadOnlyMemory<byte> Copy(ReadOnlySpan<byte> value)
     {
         if (value.Length > BlockBytes / 4)

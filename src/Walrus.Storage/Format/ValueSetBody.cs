@@ -1,14 +1,10 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A durable value was set: u8 length and ASCII of its name, i32 length and bytes of the value; none when it was removed.</summary>
-/// <param name="Name">Which value.</param>
-/// <param name="Value">0 to <see cref="Limits.ValueBytesMax"/> bytes; empty means that there is no such value any more.</param>
+/// <summary>A durable value update: u8 length and ASCII name, i32 length and value bytes. An empty value deletes the name.</summary>
 internal readonly record struct ValueSetBody(ValueName Name, ReadOnlyMemory<byte> Value) : IRecordBody<ValueSetBody>
 {
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(byte) + Name.Value.Length + sizeof(int) + Value.Length;
 
-    /// <summary>Same name, same bytes.</summary>
     public bool Equals(ValueSetBody other) => Name == other.Name && Value.Span.SequenceEqual(other.Value.Span);
 
     /// <inheritdoc/>

@@ -45,7 +45,7 @@ internal static class VarInt
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryRead(ReadOnlySpan<byte> from, out long value, out int consumed)
     {
-        // One byte or two, as nearly all are, without a call.
+        // Fast path for one- and two-byte encodings.
         if (from.Length > 1)
         {
             int bits = from[0];

@@ -4,7 +4,7 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Lists the whole batches of a store, file by file, in the memory of one batch.</summary>
+/// <summary>Streams a store's valid batches, file by file.</summary>
 internal sealed class BatchListing(IFileSystem files, StoreFolders folders, TopicName? only)
 {
     /// <summary>Walks packs by number and then the journal.</summary>

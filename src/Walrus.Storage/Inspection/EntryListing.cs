@@ -6,10 +6,10 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Reads the entries of a store that is not open, past whatever is damaged, in the memory of one batch.</summary>
+/// <summary>Streams the entries of a closed store, skipping corrupt data.</summary>
 internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IReadOnlyList<TopicName>? only)
 {
-    /// <summary>Topic after topic, in the order in which they were asked for or by name; partition after partition, in order of offsets.</summary>
+    /// <summary>Yields entries by topic (in the requested order, or by name), partition and offset.</summary>
     public IEnumerable<FoundEntries> Run(CancellationToken cancellation)
     {
         StoreSurvey survey = StoreSurvey.Run(files, folders, deep: true, keepsTorn: true, cancellation);

@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
-/// <summary>Entries of one batch, found without opening the store.</summary>
-/// <param name="Topic">Whose they are.</param>
-/// <param name="Partition">The partition within the topic, from 0.</param>
-/// <param name="Entries">One after another; each owns its memory.</param>
+/// <summary>The entries of one batch, read offline.</summary>
+/// <param name="Topic">The topic.</param>
+/// <param name="Partition">The partition number.</param>
+/// <param name="Entries">The entries in offset order. Each owns its memory.</param>
 public sealed record FoundEntries(TopicName Topic, int Partition, IReadOnlyList<Entry> Entries);

@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>What to look at, and how closely.</summary>
+/// <summary>Options for inspecting a store offline.</summary>
 public sealed record InspectionOptions
 {
     /// <summary>The store's directory. Nothing in it is changed.</summary>

@@ -1,33 +1,33 @@
 namespace Walrus.Storage;
 
-/// <summary>One file of the journal ring.</summary>
+/// <summary>The inspection result for a journal file.</summary>
 public sealed record JournalFileInspection
 {
     /// <summary>The file.</summary>
     public required string Path { get; init; }
 
-    /// <summary>Its length.</summary>
+    /// <summary>The file size.</summary>
     public required long Bytes { get; init; }
 
-    /// <summary>What it is at the moment.</summary>
+    /// <summary>The file's role in the store.</summary>
     public required JournalFileState State { get; init; }
 
-    /// <summary>Place in the journal, 0 for the oldest file; null outside of it.</summary>
+    /// <summary>The file's index in the active journal, oldest first. Null if the file is not part of it.</summary>
     public int? ChainPlace { get; init; }
 
-    /// <summary>What the check of its header gave: <c>Good</c>, or what is wrong.</summary>
+    /// <summary>The header validation result: <c>Good</c> or the error.</summary>
     public required string Header { get; init; }
 
-    /// <summary>The number of this use of the file.</summary>
+    /// <summary>The generation number, which increases at every journal roll.</summary>
     public ulong? Generation { get; init; }
 
-    /// <summary>The oldest generation that was not in packs when this one began.</summary>
+    /// <summary>The oldest unarchived generation when this generation started.</summary>
     public ulong? OldestLive { get; init; }
 
-    /// <summary>Where the journal before this file ended: <c>generation:byte</c>; null when nothing was before.</summary>
+    /// <summary>The end of the preceding journal file as <c>generation:byte</c>, or null.</summary>
     public string? Previous { get; init; }
 
-    /// <summary>When this use began.</summary>
+    /// <summary>When this generation started.</summary>
     public EntryTimestamp? Created { get; init; }
 
     /// <summary>Valid records by kind; empty when the file was not walked.</summary>
@@ -39,49 +39,49 @@ public sealed record JournalFileInspection
     /// <summary>Entries in valid batches.</summary>
     public long Entries { get; init; }
 
-    /// <summary>Where the walk met the first record that is none, or the end.</summary>
+    /// <summary>The byte position of the first invalid record, or the end of the records.</summary>
     public long? StopsAt { get; init; }
 
-    /// <summary>What stands there.</summary>
+    /// <summary>Why the scan stopped.</summary>
     public string? StopReason { get; init; }
 
-    /// <summary>What follows from that.</summary>
+    /// <summary>Whether the file is clean, torn or corrupt.</summary>
     public JournalVerdict? Verdict { get; init; }
 
-    /// <summary>Why: what later records say about this place; null for a clean end.</summary>
+    /// <summary>The reason for the verdict. Null for a clean file.</summary>
     public string? Evidence { get; init; }
 
-    /// <summary>Bytes from <see cref="StopsAt"/> to the last valid record behind it.</summary>
+    /// <summary>Bytes from <see cref="StopsAt"/> to the end of the last valid record.</summary>
     public long BytesBehind { get; init; }
 }
 
-/// <summary>What a file of the journal ring is at the moment.</summary>
+/// <summary>The role of a journal file.</summary>
 public enum JournalFileState
 {
-    /// <summary>Part of the journal: its records count.</summary>
+    /// <summary>Part of the active journal.</summary>
     InUse,
 
-    /// <summary>Waits to be used again; what stands in it is in packs.</summary>
+    /// <summary>Archived and available for reuse.</summary>
     Free,
 
     /// <summary>Its header is blank: never used, or prepared for the next use.</summary>
     Blank,
 
-    /// <summary>A use that never became part of the journal: what stands in it was never acknowledged as durable.</summary>
+    /// <summary>An abandoned generation. Its records were never acknowledged as durable.</summary>
     CutOff,
 
-    /// <summary>Its header can not be believed; the records behind it say that it belongs to the journal.</summary>
+    /// <summary>The header is corrupt, but the records belong to the active journal.</summary>
     HeaderLost,
 
-    /// <summary>Nothing in it can be believed.</summary>
+    /// <summary>The header is invalid and no active records were found.</summary>
     Unreadable,
 
     /// <summary>It belongs to another store.</summary>
     Foreign,
 
-    /// <summary>It claims a use that another file has.</summary>
+    /// <summary>Another file has the same generation.</summary>
     Duplicate,
 
-    /// <summary>History as it is: a pack names it and has the indexes of its entries.</summary>
+    /// <summary>Retained as long-term storage and indexed by a pack.</summary>
     Kept,
 }

@@ -3,13 +3,12 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>
-/// Says of every file of the ring what it is, from headers (and from records where headers are lost). Pure. The rules are those of opening, made
-/// to work with whatever headers there are: the newest good one says how far back the journal goes, and each says where the file before it
-/// ended and that no generation between the two ever counted.
+/// Classifies journal files by recovery's rules, tolerating corrupt headers. The newest valid header gives the oldest live generation. Each
+/// header gives the end of its predecessor.
 /// </summary>
 internal static class JournalRoles
 {
-    /// <summary>Sets state, place and end of each file, and returns those that are walked, oldest first.</summary>
+    /// <summary>Classifies the files and returns those to scan, oldest first.</summary>
     public static IReadOnlyList<SurveyedJournal> Assign(IReadOnlyList<SurveyedJournal> files, Guid? store)
     {
         SurveyedJournal[] headed = [.. files.Where(file => file.Check == HeaderCheck.Good && (store is null || file.Header.Store.Id == store))];
@@ -17,7 +16,7 @@ internal static class JournalRoles
         HashSet<Generation> taken = [];
         List<SurveyedJournal> walked = [];
 
-        // Good headers first: they have the better claim on a generation.
+        // If two files have the same generation, prefer the one with a valid header.
         foreach (SurveyedJournal file in files.OrderBy(file => file.Check == HeaderCheck.Good ? 0 : 1))
         {
             file.State = StateOf(file, store, oldest, headed);

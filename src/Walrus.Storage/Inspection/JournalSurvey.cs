@@ -5,16 +5,10 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>
-/// Walks the journal files that count, oldest first: once to judge how each ends, as opening would, and once to gather what they say in a
-/// <see cref="TolerantReplay"/>. What is damaged is added to <paramref name="damages"/>.
-/// </summary>
+/// <summary>Scans the active journal twice: to classify each file's tail, then to replay it into a <see cref="TolerantReplay"/>.</summary>
 internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List<FoundDamage> damages, FrameSalt salt, EntryCheck? entries, CancellationToken cancellation)
 {
-    /// <summary>
-    /// Walks <paramref name="walked"/>. What lies behind a torn end is taken over only with <paramref name="keepsTorn"/>: it was never confirmed as
-    /// durable, and opening cuts it.
-    /// </summary>
+    /// <summary>Scans the files. Valid records after a torn write are replayed only if <paramref name="keepsTorn"/> is true.</summary>
     public void Run(IReadOnlyList<SurveyedJournal> walked, bool keepsTorn)
     {
         foreach (SurveyedJournal file in walked)
@@ -58,7 +52,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List
                 continue;
             }
 
-            // The end is a failure too, unless it is where the next file takes over, or that position is no longer known.
+            // An early end is suspicious unless the next file's header confirms it or that header is lost.
             bool isWhole = step == ScanStep.End
                 && (scan.Position >= window.End ? file.IsEndKnown || isLast : !file.IsEndKnown && !isLast && !scan.WasBegun);
             if (!isFailed)
@@ -99,7 +93,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List
         }
     }
 
-    /// <summary>The rule of <see cref="TailPolicy"/>, with the evidence put into words.</summary>
+    /// <summary>Applies <see cref="TailPolicy"/> and records the reason for the verdict.</summary>
     private void Judge(SurveyedJournal file, bool isLast, JournalPosition flushedLater)
     {
         JournalWalk walk = file.Walk!;
@@ -115,7 +109,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List
         };
         if (walk.Verdict == JournalVerdict.Corrupt)
         {
-            // Data that no record shows to have been flushed is where the journal ends, whole or torn, however much is damaged before it.
+            // Only invalid data before the known flushed position counts as corruption.
             damages.AddRange(walk.Suspicions.Where(found => new JournalPosition(stop.Generation, (int)Math.Min(found.Position, int.MaxValue)) < flushed));
         }
 
@@ -130,7 +124,9 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List
         }
     }
 
-    /// <summary>A batch that was on the disk is damaged, but for the frame that says where it began: also the last one of a partition is missed then.</summary>
+    /// <summary>
+    /// Advances the log end past a corrupt batch's base offset, so that the loss of a partition's last batch is reported.
+    /// </summary>
     private void Reach(SurveyedJournal file, RecordScan scan)
     {
         if (scan is { IsFrameGood: true, Base: { } first } && damages.Exists(damage => damage.Path == file.Path && damage.Position == scan.Position))
@@ -139,7 +135,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List
         }
     }
 
-    /// <summary>Takes over the records before <paramref name="end"/>; false once something is missing in front of what follows.</summary>
+    /// <summary>Replays the records before <paramref name="end"/>. Returns false once any record has been skipped.</summary>
     private bool Fold(SurveyedJournal file, long end, bool isWhole)
     {
         using IFile opened = files.Open(file.Path, FileOpening.ExistingReadOnly);
@@ -160,7 +156,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List
                 ? fold.AddBatch(file, scan.Position, scan.Frame, batch)
                 : fold.Apply(scan.Frame, scan.Body);
 
-            // Behind a gap it is only what follows from the gap.
+            // Do not report inconsistencies that follow from an earlier gap.
             if (contradiction is not null && isWhole)
             {
                 damages.Add(new FoundDamage(file.Path, scan.Position, contradiction, scan.Frame.Partition));

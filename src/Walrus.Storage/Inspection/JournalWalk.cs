@@ -2,7 +2,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>What the walk over one journal file found.</summary>
+/// <summary>The result of scanning one journal file.</summary>
 internal sealed class JournalWalk
 {
     public Dictionary<RecordKind, long> Kinds { get; } = [];
@@ -11,28 +11,28 @@ internal sealed class JournalWalk
 
     public long Entries { get; set; }
 
-    /// <summary>Where the first record stands that fails, or where the records end.</summary>
+    /// <summary>The position of the first invalid record, or the end of the records.</summary>
     public long StopsAt { get; set; } = HeaderBlock.Bytes;
 
     public string StopReason { get; set; } = string.Empty;
 
-    /// <summary>A record was begun at <see cref="StopsAt"/>, or valid ones follow.</summary>
+    /// <summary>True if there is a partial record at <see cref="StopsAt"/> or valid records follow.</summary>
     public bool HasTrace { get; set; }
 
-    /// <summary>The highest place that valid records behind <see cref="StopsAt"/> say was flushed.</summary>
+    /// <summary>The highest flushed position stored in a valid record after <see cref="StopsAt"/>.</summary>
     public JournalPosition FlushedBehind { get; set; }
 
-    /// <summary>The highest place that any valid record of this file says was flushed.</summary>
+    /// <summary>The highest flushed position stored in any valid record.</summary>
     public JournalPosition FlushedAnywhere { get; set; }
 
-    /// <summary>Past the last valid record.</summary>
+    /// <summary>The end of the last valid record.</summary>
     public long TraceEnd { get; set; } = HeaderBlock.Bytes;
 
     public JournalVerdict Verdict { get; set; }
 
-    /// <summary>What makes the verdict: null for a clean end.</summary>
+    /// <summary>The reason for the verdict. Null for a clean file.</summary>
     public string? Evidence { get; set; }
 
-    /// <summary>What is damage once the verdict says that it was durable.</summary>
+    /// <summary>Invalid ranges, reported as corruption if they are known to have been flushed.</summary>
     public List<FoundDamage> Suspicions { get; } = [];
 }

@@ -4,10 +4,7 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>
-/// What the header of a file said, told from the records behind it when the header itself is damaged: which use of the file it is, and the
-/// store's salt when no other file has it. Pure but for the reading.
-/// </summary>
+/// <summary>Reconstructs a file's generation and checksum seed from its records when its header is corrupt.</summary>
 internal static class LostHeader
 {
     private const int CrcAt = 12;
@@ -15,13 +12,10 @@ internal static class LostHeader
     /// <summary>The polynomial of CRC-32C, lowest power first.</summary>
     private const uint Polynomial = 0x82F63B78;
 
-    /// <summary>Candidates looked at: enough to pass over a damaged stretch, few enough to take no time.</summary>
+    /// <summary>The maximum number of candidate frames to examine.</summary>
     private const int CandidatesMax = 4_096;
 
-    /// <summary>
-    /// The newest generation of which a valid record stands in the file; null when there is none. A recycled file still has records of its
-    /// earlier uses behind those of the last, so the newest is the one that counts.
-    /// </summary>
+    /// <summary>Returns the newest generation with a valid record, or null. Recycled files also contain stale records.</summary>
     public static Generation? FindGeneration(ByteWindow window, RecordSalt salt)
     {
         Generation newest = default;
@@ -40,8 +34,7 @@ internal static class LostHeader
     }
 
     /// <summary>
-    /// The salt from which the checksums of the file's records start. A checksum is a one-to-one function of what it starts from, so every
-    /// whole record gives one salt, and the right one is the one that two records give: a chance agreement of two is one in four thousand million.
+    /// Recovers the checksum seed by inverting record CRCs until two agree. A given pair matches by chance with probability 2^-32.
     /// </summary>
     public static FrameSalt? FindSalt(ByteWindow window, bool isJournal)
     {
@@ -64,7 +57,7 @@ internal static class LostHeader
             }
 
             var start = new FrameSalt(Solve(bytes[..covered]));
-            FrameSalt salt = isJournal ? start.At((int)position) : start; // The same step leads back.
+            FrameSalt salt = isJournal ? start.At((int)position) : start; // XOR with the position is its own inverse.
             if (!given.Add(salt))
             {
                 return salt;
@@ -78,7 +71,7 @@ internal static class LostHeader
     {
         generation = bytes.Length >= RecordFrame.Bytes ? RecordFrame.GenerationOf(bytes) : default;
 
-        // Everything but the checksum, which tells itself by being the only thing wrong.
+        // The seed is unknown, so accept frames that fail only the CRC check.
         return generation.Value is > 0 and <= uint.MaxValue
             && RecordFrame.TryPeek(bytes, generation, default, RecordFrame.RecordBytesMax, out _) is FrameCheck.Good or FrameCheck.BadCrc or FrameCheck.Truncated;
     }
@@ -89,7 +82,7 @@ internal static class LostHeader
         return record.IsGood ? record.Frame.PaddedBytes : 0;
     }
 
-    /// <summary>The start that gives the checksum which the frame has: the checksum is run backwards over the bytes that it covers.</summary>
+    /// <summary>Derives the seed by running the CRC backwards over the record.</summary>
     private static uint Solve(ReadOnlySpan<byte> record)
     {
         uint checksum = BinaryPrimitives.ReadUInt32LittleEndian(record[CrcAt..]);

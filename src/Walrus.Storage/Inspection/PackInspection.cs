@@ -1,22 +1,22 @@
 namespace Walrus.Storage;
 
-/// <summary>What a pack file is to its store.</summary>
+/// <summary>The status of a pack file.</summary>
 public enum PackState
 {
-    /// <summary>The journal names it: it counts.</summary>
+    /// <summary>The journal references the pack.</summary>
     Published,
 
-    /// <summary>No readable record names it. The next open deletes it, if the store is whole without it.</summary>
+    /// <summary>No readable record references the pack. The next successful open deletes it.</summary>
     Unpublished,
 
-    /// <summary>The journal names it, and there is no file.</summary>
+    /// <summary>The journal references the pack, but the file is missing.</summary>
     Missing,
 
     /// <summary>It belongs to another store.</summary>
     Foreign,
 }
 
-/// <summary>One pack.</summary>
+/// <summary>The inspection result for a pack file.</summary>
 public sealed record PackInspection
 {
     /// <summary>The file.</summary>
@@ -28,68 +28,68 @@ public sealed record PackInspection
     /// <summary>The file's length; null when there is none.</summary>
     public long? Bytes { get; init; }
 
-    /// <summary>The length that the journal says it was published with.</summary>
+    /// <summary>The file size recorded in the journal.</summary>
     public long? PublishedBytes { get; init; }
 
-    /// <summary>What it is to the store.</summary>
+    /// <summary>The pack's status.</summary>
     public required PackState State { get; init; }
 
-    /// <summary>What the check of its header gave: <c>Good</c>, or what is wrong.</summary>
+    /// <summary>The header validation result: <c>Good</c> or the error.</summary>
     public required string Header { get; init; }
 
-    /// <summary>The journal generation that it stands for.</summary>
+    /// <summary>The journal generation that the pack was created from.</summary>
     public ulong? Source { get; init; }
 
     /// <summary>Header, footer and trailer are as they were published.</summary>
     public bool IsFrameIntact { get; init; }
 
-    /// <summary>Every batch was read: <see cref="ValidBatches"/> and <see cref="ValidEntries"/> count.</summary>
+    /// <summary>True if all batches were read, so <see cref="ValidBatches"/> and <see cref="ValidEntries"/> are set.</summary>
     public bool IsScanned { get; init; }
 
-    /// <summary>Batches that are whole, when they were read.</summary>
+    /// <summary>The number of valid batches found by the scan.</summary>
     public long ValidBatches { get; init; }
 
-    /// <summary>Entries in them.</summary>
+    /// <summary>The number of entries in valid batches.</summary>
     public long ValidEntries { get; init; }
 
-    /// <summary>Entries by the footer's rows.</summary>
+    /// <summary>The entry count according to the footer.</summary>
     public long Entries { get; init; }
 
-    /// <summary>The footer's rows, of the topic asked for or of all; empty when the footer is damaged.</summary>
+    /// <summary>The partition ranges in the footer, filtered by topic. Empty if the footer is corrupt.</summary>
     public IReadOnlyList<PackRunInspection> Runs { get; init; } = [];
 }
 
 /// <summary>One partition's batches in a pack.</summary>
 public sealed record PackRunInspection
 {
-    /// <summary>Whose they are; null when no readable record says.</summary>
+    /// <summary>The topic, or null if unknown.</summary>
     public TopicName? Topic { get; init; }
 
     /// <summary>The partition within the topic, from 0; null with <see cref="Topic"/>.</summary>
     public int? Partition { get; init; }
 
-    /// <summary>The partition's number in the store.</summary>
+    /// <summary>The store-wide partition id.</summary>
     public required uint PartitionId { get; init; }
 
     /// <summary>The offsets.</summary>
     public required OffsetRange Offsets { get; init; }
 
-    /// <summary>Where in the file the first one stands.</summary>
+    /// <summary>The byte position of the first batch.</summary>
     public required long Position { get; init; }
 
-    /// <summary>Bytes of all.</summary>
+    /// <summary>The total stored size.</summary>
     public required long Bytes { get; init; }
 
     /// <summary>What <see cref="Bytes"/> would be without compression.</summary>
     public required long PlainBytes { get; init; }
 
-    /// <summary>How many.</summary>
+    /// <summary>The batch count.</summary>
     public required long Batches { get; init; }
 
-    /// <summary>Entries in them.</summary>
+    /// <summary>The entry count.</summary>
     public required long Entries { get; init; }
 
-    /// <summary>The earliest time among the entries, of batches that were compressed when packs were merged: of their first entries.</summary>
+    /// <summary>The minimum timestamp. For batches that were already compressed, only the first entry is considered.</summary>
     public required EntryTimestamp MinTimestamp { get; init; }
 
     /// <summary>The latest time among the entries.</summary>

@@ -6,17 +6,14 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>
-/// Looks at one pack: its frame (header, footer, trailer) as opening does, and, when asked or when the footer is of no use, every batch. Where
-/// the batches lie goes into the <see cref="TolerantReplay"/>, and what is wrong into <paramref name="damages"/>.
-/// </summary>
+/// <summary>Validates a pack's header, footer and trailer. Also scans its batches on request or if the footer is corrupt.</summary>
 internal sealed class PackSurvey(
     SurveyedPack pack, ReadOnlyFiles files, TolerantReplay fold, List<FoundDamage> damages, StoreIdentity identity, EntryCheck entries,
     CancellationToken cancellation)
 {
     private PieceRank Rank => pack.Published is null ? PieceRank.Unpublished : PieceRank.Published;
 
-    /// <summary>Looks at the pack, of which there is a file, or the journal file that it kept; reads all batches when <paramref name="deep"/>.</summary>
+    /// <summary>Inspects the pack and any journal file that it retains. Reads every batch if <paramref name="deep"/> is true.</summary>
     public void Look(bool deep)
     {
         using IFile? file = pack.Length is null ? null : files.TryOpen(pack.Path, damages);
@@ -42,7 +39,7 @@ internal sealed class PackSurvey(
             Offset limit = fold.LimitOf(run.Partition, reader.Source);
             if (run.First >= limit)
             {
-                continue; // Cut as a whole.
+                continue; // The whole run was truncated.
             }
 
             fold.PiecesOf(run.Partition).Add(new Piece(reader.BatchesPath, Rank, reader.Source, run.First, run.Position, Slots: null)
@@ -57,7 +54,7 @@ internal sealed class PackSurvey(
         }
     }
 
-    /// <summary>The pack as opening checks it; null, with the damage noted, when it would be refused.</summary>
+    /// <summary>Opens the pack. On failure, records the corruption and returns null.</summary>
     private PackReader? TryOpen(IFile file)
     {
         try
@@ -88,8 +85,7 @@ internal sealed class PackSurvey(
     }
 
     /// <summary>
-    /// Reads the batches in the pack itself or in its kept journal file. Without a footer, every place where a record may stand; with it, each run as far as it
-    /// is still readable. Where <paramref name="generation"/> is unknown, the records tell it.
+    /// Scans each run listed in the footer, or the whole file if there is no valid footer. Infers an unknown generation from the records.
     /// </summary>
     private void Scan(IFile file, string path, PackReader? reader, Generation? generation)
     {
@@ -111,7 +107,7 @@ internal sealed class PackSurvey(
         {
             if (FirstNeeded(run) is not { } needed)
             {
-                continue; // Trimmed or deleted: perhaps given back to the disk already.
+                continue; // Trimmed or deleted. The blocks may already be deallocated.
             }
 
             Offset? first = needed;
@@ -130,7 +126,7 @@ internal sealed class PackSurvey(
         }
     }
 
-    /// <summary>Scans the journal file that the pack keeps. Nothing in it was ever cut, so all batches of a partition count in their order.</summary>
+    /// <summary>Scans a retained journal file. Such files never contain truncated batches.</summary>
     private void ScanKept(string path, PackReader? reader)
     {
         using IFile? file = files.TryOpen(path, damages);
@@ -140,11 +136,11 @@ internal sealed class PackSurvey(
         }
     }
 
-    /// <summary>Where the run's batches stand together; from its first to its last when the index that says so is damaged, which is noted.</summary>
+    /// <summary>Returns the run's byte ranges, or its full extent if the index is corrupt.</summary>
     private List<(long From, long To)> RangesOf(PackReader reader, PackRun run) =>
         AskIndex(run, () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(), [(run.Position, run.End)]);
 
-    /// <summary>The first offset of the run that its partition still has; null when it has none.</summary>
+    /// <summary>Returns the run's first untrimmed offset, or null.</summary>
     private Offset? FirstNeeded(in PackRun run)
     {
         if (fold.IsOrphan(run.Partition))
@@ -155,8 +151,7 @@ internal sealed class PackSurvey(
         return fold.Store.Find(run.Partition) is { } partition && partition.Start < run.Next ? Offset.Max(partition.Start, run.First) : null;
     }
 
-    /// <summary>Takes over what can be read. Nothing is missing from <paramref name="first"/> to the first batch, unless there is damage between.</summary>
-    /// <returns>The offset after the last batch, when nothing was damaged behind that.</returns>
+    /// <summary>Collects valid batches. Returns the next expected offset, or null after corruption.</summary>
     private Offset? ScanRange(string path, RecordScan scan, long? end, Offset? first)
     {
         PartitionId partition = PartitionId.None;
@@ -184,7 +179,7 @@ internal sealed class PackSurvey(
         return first;
     }
 
-    /// <summary>Takes over a batch; gives the offset after it, null when it is no batch.</summary>
+    /// <summary>Collects a batch and returns its end offset. Returns null for an unexpected record.</summary>
     private Offset? TakeRecord(string path, RecordScan scan, Offset? from)
     {
         FrameHeader frame = scan.Frame;
@@ -220,7 +215,7 @@ internal sealed class PackSurvey(
         return batch.NextOffset;
     }
 
-    /// <summary>What the run's index says; <paramref name="otherwise"/> when that is damaged, which is noted.</summary>
+    /// <summary>Queries the run's index. If the index is corrupt, records that and returns <paramref name="otherwise"/>.</summary>
     private T AskIndex<T>(PackRun run, Func<T> ask, T otherwise)
     {
         try
@@ -235,7 +230,7 @@ internal sealed class PackSurvey(
         }
     }
 
-    /// <summary>A pack that was never published may be half written: no damage.</summary>
+    /// <summary>An unpublished pack may be partly written, which is not corruption.</summary>
     private void NoteIfPublished(FoundDamage damage)
     {
         if (pack.Published is not null)

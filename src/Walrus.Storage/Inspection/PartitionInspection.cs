@@ -1,30 +1,30 @@
 namespace Walrus.Storage;
 
-/// <summary>One partition.</summary>
+/// <summary>The inspection result for a partition.</summary>
 public sealed record PartitionInspection
 {
-    /// <summary>Its place in the topic, from 0.</summary>
+    /// <summary>The zero-based partition number.</summary>
     public required int Number { get; init; }
 
-    /// <summary>Its number in the store.</summary>
+    /// <summary>The store-wide partition id.</summary>
     public required uint Id { get; init; }
 
     /// <summary>The first offset that can be read.</summary>
     public required Offset Start { get; init; }
 
-    /// <summary>The next offset to be written, as far as anything tells.</summary>
+    /// <summary>The highest known log end offset.</summary>
     public required Offset End { get; init; }
 
-    /// <summary>Entries that are there, from the start on.</summary>
+    /// <summary>The number of readable entries.</summary>
     public required long Entries { get; init; }
 
-    /// <summary>Those of them that lie in packs.</summary>
+    /// <summary>The number of readable entries stored in packs.</summary>
     public required long EntriesInPacks { get; init; }
 
-    /// <summary>Bytes of the batches that hold them, as they lie on the disk.</summary>
+    /// <summary>The size on disk.</summary>
     public required long Bytes { get; init; }
 
-    /// <summary>Offsets between start and end that are nowhere.</summary>
+    /// <summary>Offset ranges that were not found in any file.</summary>
     public required IReadOnlyList<OffsetRange> Missing { get; init; }
 
     /// <summary>The segments, the open one last.</summary>
@@ -34,7 +34,7 @@ public sealed record PartitionInspection
     public required IReadOnlyList<CursorInspection> Cursors { get; init; }
 }
 
-/// <summary>A cursor's place.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Position">The next offset it reads.</param>
+/// <summary>A cursor's persisted position.</summary>
+/// <param name="Name">The cursor name.</param>
+/// <param name="Position">The next offset to read.</param>
 public sealed record CursorInspection(CursorName Name, Offset Position);

@@ -2,7 +2,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>All places where entries of one partition were found, and the one sequence that is made of them. Not thread-safe.</summary>
+/// <summary>Collects a partition's fragments from all files and resolves overlaps. Not thread-safe.</summary>
 internal sealed class PartitionPieces(PartitionId id)
 {
     private readonly List<Piece> _pieces = [];
@@ -10,8 +10,8 @@ internal sealed class PartitionPieces(PartitionId id)
     public PartitionId Id { get; } = id;
 
     /// <summary>
-    /// Adds a batch behind the ones of the same file, or as the beginning of a new piece, as far as it lies below <paramref name="limit"/>; false when it is
-    /// out of order there. Nothing is missing from <paramref name="from"/> on, where that is known.
+    /// Adds the part of a batch below <paramref name="limit"/>. Returns false if it is out of order. <paramref name="from"/> marks a
+    /// preceding offset gap as intentional.
     /// </summary>
     public bool Add(string path, PieceRank rank, in BatchHeader batch, long position, in FrameHeader frame, Offset limit, Offset? from = null, bool isKept = false)
     {
@@ -37,12 +37,9 @@ internal sealed class PartitionPieces(PartitionId id)
         return true;
     }
 
-    /// <summary>Adds a whole piece.</summary>
     public void Add(Piece piece) => _pieces.Add(piece);
 
-    /// <summary>
-    /// Forgets entries at and past <paramref name="end"/>: they were cut, or a later checkpoint says that they never counted. Packs are not known yet.
-    /// </summary>
+    /// <summary>Applies a truncation to the journal fragments. Packs are added later.</summary>
     public void CutTo(Offset end)
     {
         for (int i = _pieces.Count - 1; i >= 0; i--)
@@ -71,8 +68,7 @@ internal sealed class PartitionPieces(PartitionId id)
     }
 
     /// <summary>
-    /// The sequence from <paramref name="start"/> on, as far as there is anything: at each offset the piece of the newest generation, of the better rank
-    /// among equals. Where one take ends and the next begins later, entries are missing.
+    /// Selects the best fragment for each offset from <paramref name="start"/> on. Gaps between the returned ranges are lost entries.
     /// </summary>
     public IReadOnlyList<Take> Choose(Offset start)
     {
@@ -103,17 +99,14 @@ internal sealed class PartitionPieces(PartitionId id)
 
             Piece best = open.Aggregate(static (better, piece) => IsBetter(piece, better) ? piece : better);
 
-            // A piece with a better claim that begins meanwhile takes over.
+            // Stop where a higher-priority fragment starts.
             Offset to = byFirst.Skip(upcoming).TakeWhile(later => later.First < best.Next).FirstOrDefault(later => IsBetter(later, best))?.First ?? best.Next;
             takes.Add(new Take(best, at, to));
             at = to;
         }
     }
 
-    /// <summary>
-    /// What was appended later has taken the place of what was cut; of one generation, a pack stands for its journal file. A pack that no record
-    /// names comes last, whatever it says of itself.
-    /// </summary>
+    /// <summary>Prefers newer generations, then packs over journal files. Unpublished packs always rank last.</summary>
     private static bool IsBetter(Piece left, Piece right) =>
         (left.Rank == PieceRank.Unpublished) != (right.Rank == PieceRank.Unpublished) ? right.Rank == PieceRank.Unpublished
         : left.Generation != right.Generation ? left.Generation > right.Generation

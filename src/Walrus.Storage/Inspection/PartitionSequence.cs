@@ -1,17 +1,11 @@
 namespace Walrus.Storage.Inspection;
 
-/// <summary>
-/// One partition put together from all its pieces: takes in order of offset, gathered into stretches without a hole, and what is missing between
-/// start and end. Pure.
-/// </summary>
-/// <param name="Stretches">What is there, in order; between two of them entries are missing.</param>
-/// <param name="Missing">What is not there, in order.</param>
-/// <param name="End">Where the partition ended, as far as anything tells.</param>
+/// <summary>A reconstructed partition: its contiguous recovered ranges, its missing ranges and its highest known end offset.</summary>
 internal sealed record PartitionSequence(IReadOnlyList<Stretch> Stretches, IReadOnlyList<OffsetRange> Missing, Offset End)
 {
     /// <summary>
-    /// Puts together what lies from <paramref name="start"/> on; it should go to <paramref name="end"/>. Where a take begins or ends inside of its
-    /// piece, <paramref name="tighten"/> may shorten it to whole batches, given the partition's start.
+    /// Reconstructs the offsets from <paramref name="start"/> to <paramref name="end"/>. <paramref name="tighten"/> may shrink a range to
+    /// batch boundaries.
     /// </summary>
     public static PartitionSequence Of(PartitionPieces? pieces, Offset start, Offset end, Func<Take, Offset, Take>? tighten = null)
     {
@@ -49,7 +43,7 @@ internal sealed record PartitionSequence(IReadOnlyList<Stretch> Stretches, IRead
     }
 }
 
-/// <summary>Takes that follow one another without a hole; never empty once built.</summary>
+/// <summary>A non-empty list of adjacent recovered ranges.</summary>
 internal sealed record Stretch(List<Take> Takes)
 {
     public OffsetRange Offsets => new(Takes[0].From, Takes[^1].To);

@@ -3,22 +3,22 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Where a piece of a partition lies; the better claim first.</summary>
+/// <summary>The source of a partition fragment, in priority order.</summary>
 internal enum PieceRank
 {
-    /// <summary>In a pack that the journal names.</summary>
+    /// <summary>A pack that the journal references.</summary>
     Published,
 
     /// <summary>In a journal file.</summary>
     Journal,
 
-    /// <summary>In a pack that no readable record names.</summary>
+    /// <summary>A pack that no readable record references.</summary>
     Unpublished,
 }
 
 /// <summary>
-/// Batches of one partition between which nothing is missing, in one file. <paramref name="Slots"/> says where each lies in a journal
-/// file; in a pack they stand together, from <paramref name="Position"/> to the piece's end.
+/// A fragment of a partition: consecutive batches in one file. <paramref name="Slots"/> locates batches in a journal file and is null for
+/// packs.
 /// </summary>
 internal sealed record Piece(string Path, PieceRank Rank, Generation Generation, Offset First, long Position, List<BatchSlot>? Slots)
 {
@@ -28,16 +28,16 @@ internal sealed record Piece(string Path, PieceRank Rank, Generation Generation,
     /// <summary>The byte after the last batch.</summary>
     public long End { get; set; } = Position;
 
-    /// <summary>Of a kept journal file: where its batches stand together, from byte to byte. Null for all others.</summary>
+    /// <summary>The byte ranges in a retained journal file, otherwise null.</summary>
     public List<(long From, long To)>? Ranges { get; init; }
 
-    /// <summary>Whole bytes, frames included.</summary>
+    /// <summary>The size including frame headers.</summary>
     public long Bytes { get; set; }
 
     /// <summary>Offsets from <see cref="First"/> to <see cref="Next"/> that never had an entry.</summary>
     public long Holes { get; set; }
 
-    /// <summary>Adds a batch that begins at <see cref="Next"/> or behind a hole.</summary>
+    /// <summary>Adds a batch that starts at or after <see cref="Next"/>.</summary>
     public void Add(in BatchHeader batch, long position, in FrameHeader frame)
     {
         Slots?.Add(new BatchSlot(batch.BaseOffset, batch.Span, (int)position, frame.Length, batch.MaxTimestamp));
@@ -57,9 +57,9 @@ internal sealed record Piece(string Path, PieceRank Rank, Generation Generation,
     }
 }
 
-/// <summary>A range of offsets of a piece.</summary>
+/// <summary>The offset range selected from a fragment.</summary>
 internal readonly record struct Take(Piece Piece, Offset From, Offset To)
 {
-    /// <summary>Entries in it; about, when it is part of a piece that has holes.</summary>
+    /// <summary>The entry count. Approximate if the fragment has offset gaps.</summary>
     public long Entries => Math.Max(To - From - Piece.Holes, 0);
 }

@@ -7,25 +7,23 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>
-/// A whole batch, of which the entries below <paramref name="Next"/> count; <paramref name="Bytes"/> are good until the next one is asked for. Its record
-/// begins at <paramref name="Position"/> of the file.
+/// A batch whose entries below <paramref name="Next"/> are valid. <paramref name="Bytes"/> is valid until the next batch is read.
 /// </summary>
 internal readonly record struct FoundBatch(BatchHeader Header, ReadOnlyMemory<byte> Bytes, long Position, Offset Next);
 
-/// <summary>Reads batches from where the survey found them, one after another. Keeps the last file open until disposed.</summary>
+/// <summary>Reads the batches of partition fragments. Keeps the last file open until disposed.</summary>
 internal sealed class PieceReader(IFileSystem files, FrameSalt salt, BatchDecompressor decompressor, CancellationToken cancellation) : IDisposable
 {
     private IFile? _file;
     private byte[] _record = [];
 
-    /// <summary>The batches of <paramref name="take"/>, one enumeration at a time; the first may begin before it, the last end behind it.</summary>
+    /// <summary>Yields the batches that overlap the range. Supports one enumeration at a time.</summary>
     public IEnumerable<FoundBatch> Read(Take take) =>
         Walk(take.Piece).Where(batch => batch.Next > take.From && batch.Header.BaseOffset < take.To).Select(batch => batch with { Next = Offset.Min(batch.Next, take.To) });
 
     /// <summary>
-    /// The part of <paramref name="take"/> that can be taken. Of a journal file, only whole batches: two histories of the same offsets never mix
-    /// within a batch. A pack has entries of one history only, and in larger batches than the journal, so part of a batch is taken, too, unless it
-    /// is compressed and its library is not installed. At the partition's <paramref name="start"/> the first batch may have been trimmed in its middle.
+    /// Shrinks a journal range to whole batches, so that entries from before and after a truncation are never mixed. Pack batches may be
+    /// split, as may the batch at the log <paramref name="start"/>.
     /// </summary>
     public Take Tighten(Take take, Offset start)
     {

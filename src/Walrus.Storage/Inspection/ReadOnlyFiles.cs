@@ -4,9 +4,7 @@ using Walrus.Storage.Files.Backends;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>
-/// A file system on which nothing can be changed, for looking at a store with the engine's own code. What only prepares (directories,
-/// flushes) does nothing, what removes leftovers does nothing either, and a folder that is not there is empty. What recovery writes to a file
-/// is kept in memory and seen by later reads here.
+/// A read-only view of a file system for dry-run recovery. Writes go to an in-memory overlay. Deletes and flushes do nothing.
 /// </summary>
 internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
 {
@@ -29,7 +27,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
         ? throw new InvalidOperationException($"'{path}' cannot be created: the store is opened for inspection only.")
         : new ReadOnlyFile(inner.Open(path, FileOpening.ExistingReadOnly), _written.GetValueOrDefault(path) ?? (_written[path] = []));
 
-    /// <summary>Null, with the damage noted, for a file that is gone: an engine that has the store open merges packs while they are looked at.</summary>
+    /// <summary>Opens a file, or records the error and returns null. A running engine may delete packs during inspection.</summary>
     public IFile? TryOpen(string path, List<FoundDamage> damages)
     {
         try
@@ -67,7 +65,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     /// <inheritdoc/>
     public IJournalFile OpenJournalFile(string path, long length) => new PositionedJournalFile(Open(path, FileOpening.ExistingReadOnly), length);
 
-    /// <summary>A file that stays as it is. Its flushes do nothing: on a file that was opened for reading a flush may be refused.</summary>
+    /// <summary>A read-only file with an in-memory write overlay.</summary>
     private sealed class ReadOnlyFile(IFile file, List<(long Position, byte[] Bytes)> written) : IFile
     {
         public string Path => file.Path;

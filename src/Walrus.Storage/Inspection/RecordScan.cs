@@ -5,53 +5,48 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>What <see cref="RecordScan.Step"/> came to.</summary>
 internal enum ScanStep
 {
     /// <summary>A record whose checksums are right.</summary>
     Record,
 
-    /// <summary>Bytes that are no valid record, with valid ones, or a known length, behind them.</summary>
+    /// <summary>Invalid bytes that the scan can skip.</summary>
     Damage,
 
     /// <summary>No valid record from here on.</summary>
     End,
 }
 
-/// <summary>
-/// Walks the records of one generation, in a journal file or a pack, and goes on behind what is damaged: where the frame can be believed at the
-/// record's end, else at the next place where a valid frame stands. Total: any bytes lead to <see cref="ScanStep.End"/>. With a check of entries a
-/// batch must also parse to its last entry.
-/// </summary>
+/// <summary>Scans one generation's records and resynchronizes at the next valid frame after corruption. Terminates on any input.</summary>
 internal sealed class RecordScan(ByteWindow window, long from, Generation generation, RecordSalt salt, EntryCheck? entries = null)
 {
     private readonly RecordReader _reader = new(window, generation, salt, entries);
 
-    /// <summary>Where the present record, damage or end begins.</summary>
+    /// <summary>The byte position of the current result.</summary>
     public long Position { get; private set; } = from;
 
-    /// <summary>Where the scan goes on.</summary>
+    /// <summary>The byte position at which the scan continues.</summary>
     public long Next { get; private set; } = from;
 
-    /// <summary>The present record's frame; of damage only when <see cref="IsFrameGood"/>.</summary>
+    /// <summary>The current frame header. After corruption, valid only if <see cref="IsFrameGood"/>.</summary>
     public FrameHeader Frame { get; private set; }
 
-    /// <summary>Of damage and of the end: the frame is believable, what it frames is not.</summary>
+    /// <summary>True if the frame header is valid but the body is corrupt.</summary>
     public bool IsFrameGood { get; private set; }
 
-    /// <summary>Of damage and of the end: the partition that the bytes name, believable only with <see cref="IsFrameGood"/>.</summary>
+    /// <summary>The partition id in an invalid record. Reliable only if <see cref="IsFrameGood"/>.</summary>
     public PartitionId Owner { get; private set; }
 
-    /// <summary>Of damage with a believable frame of a batch: its first offset.</summary>
+    /// <summary>The base offset of a corrupt batch with a valid frame header.</summary>
     public Offset? Base { get; private set; }
 
-    /// <summary>Of damage and of the end: what is wrong.</summary>
+    /// <summary>Why the current record is invalid.</summary>
     public string Reason { get; private set; } = string.Empty;
 
-    /// <summary>At the end: a record of this generation was begun here.</summary>
+    /// <summary>True if a partial record of this generation starts here.</summary>
     public bool WasBegun { get; private set; }
 
-    /// <summary>What the frame frames. Valid until the next step.</summary>
+    /// <summary>The record body. Valid until the next step.</summary>
     public ReadOnlySpan<byte> Body => window.From(Position, Frame.Length)[RecordFrame.Bytes..Frame.Length];
 
     /// <summary>False when bytes between the present record and the next are not zero, as they should be.</summary>
@@ -64,7 +59,7 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
         }
     }
 
-    /// <summary>Goes to the end, past whatever else there is; the scan stands at each whole batch while its header is looked at.</summary>
+    /// <summary>Yields each valid batch header, with the scan positioned on that batch.</summary>
     public IEnumerable<BatchHeader> Batches()
     {
         for (ScanStep step = Step(); step != ScanStep.End; step = Step())
@@ -76,7 +71,6 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
         }
     }
 
-    /// <summary>Goes on.</summary>
     public ScanStep Step()
     {
         Position = Next;
@@ -90,14 +84,14 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
 
         Reason = Position >= window.End ? "the records end here" : record.Reason;
 
-        // Nothing is written behind the record of an orderly close: a number of an older use may be the same by chance.
+        // Nothing follows a Closed record. Stale bytes may match the generation by chance.
         WasBegun = Frame.Kind != RecordKind.Closed && RecordFrame.Names(record.Bytes, generation);
         Owner = record.Bytes.Length >= RecordFrame.Bytes ? RecordFrame.PartitionOf(record.Bytes) : default;
         Next = _reader.FindFrame(Position + RecordFrame.Alignment, out _);
         return Next < window.End ? ScanStep.Damage : ScanStep.End;
     }
 
-    /// <summary>A frame that can be believed: whatever it frames, the next record begins at its end.</summary>
+    /// <summary>Handles a valid frame header, whose length locates the next record even if the body is corrupt.</summary>
     private ScanStep Framed(in FoundRecord record)
     {
         Frame = record.Frame;
@@ -117,5 +111,5 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
     }
 }
 
-/// <summary>Damage as the survey meets it, before it is known whose the data is. The same fields as <see cref="StoreDamage"/>.</summary>
+/// <summary>A <see cref="StoreDamage"/> whose partition id is not yet resolved to a topic.</summary>
 internal sealed record FoundDamage(string Path, long Position, string Reason, PartitionId? Owner = null, Offset? Offset = null);

@@ -4,12 +4,10 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>
-/// The newest records of a killed process may stand in the stage only (<see cref="StagedTail"/>): shows them where opening would put them.
-/// </summary>
+/// <summary>Includes records that a crashed process left only in the write buffer file (<see cref="StagedTail"/>).</summary>
 internal static class StagedEnd
 {
-    /// <summary>Lays over <paramref name="last"/>, the newest file of the journal, what it lacks and the stage has.</summary>
+    /// <summary>Overlays the buffered records on the newest journal file, in memory.</summary>
     public static void Lay(ReadOnlyFiles files, string stagePath, SurveyedJournal last, FrameSalt salt, CancellationToken cancellation)
     {
         if (last.Generation is not { } generation

@@ -1,27 +1,27 @@
 namespace Walrus.Storage;
 
-/// <summary>What an inspection found. A snapshot; of a store that is in use, one of a moving target.</summary>
+/// <summary>The result of inspecting a store. May be inconsistent if the store is in use.</summary>
 public sealed record StoreInspection
 {
     /// <summary>The store's directory.</summary>
     public required string Directory { get; init; }
 
-    /// <summary>The store's own number; null when no header of it can be read.</summary>
+    /// <summary>The store id, or null if no file header is readable.</summary>
     public Guid? StoreId { get; init; }
 
     /// <summary>An engine has the store open: files change while they are read.</summary>
     public bool IsInUse { get; init; }
 
-    /// <summary>Whose engine it is, where that can be read.</summary>
+    /// <summary>The id of the process that has the store open, if known.</summary>
     public int? HolderProcessId { get; init; }
 
     /// <summary>Every batch of every pack was read.</summary>
     public bool IsVerified { get; init; }
 
-    /// <summary>What opening the store would make of it.</summary>
+    /// <summary>The result of a recovery dry run.</summary>
     public required OpeningInspection Opening { get; init; }
 
-    /// <summary>The files of the journal ring, the journal's own in order first.</summary>
+    /// <summary>The journal files. Active files come first, oldest to newest.</summary>
     public required IReadOnlyList<JournalFileInspection> Journal { get; init; }
 
     /// <summary>The packs by number, a published one that is missing included.</summary>
@@ -39,25 +39,22 @@ public sealed record StoreInspection
     /// <summary>Files that are not the engine's.</summary>
     public required IReadOnlyList<string> ForeignFiles { get; init; }
 
-    /// <summary>Nothing is damaged as far as was looked.</summary>
+    /// <summary>True if the inspection found no corruption.</summary>
     public bool IsIntact => Damages.Count == 0;
 }
 
-/// <summary>What opening the store would do, determined by running the engine's recovery on read-only files.</summary>
-/// <param name="Opens">The engine would open it.</param>
-/// <param name="Refusal">Why it would not; null when it would.</param>
-/// <param name="Report">
-/// What recovery would report: what was scanned, what is valid, what would be cut; null when it would refuse, and when a store in use was written too fast to
-/// tell.
-/// </param>
+/// <summary>The result of a recovery dry run.</summary>
+/// <param name="Opens">True if the store would open.</param>
+/// <param name="Refusal">The error that opening would throw, or null.</param>
+/// <param name="Report">The recovery report. Null if opening would fail or the store changed during inspection.</param>
 public sealed record OpeningInspection(bool Opens, string? Refusal, RecoveryReport? Report);
 
-/// <summary>A topic as the store's files tell of it.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Partitions">Its partitions in order.</param>
+/// <summary>The inspection result for a topic.</summary>
+/// <param name="Name">The topic name.</param>
+/// <param name="Partitions">The partitions in order.</param>
 public sealed record TopicInspection(TopicName Name, IReadOnlyList<PartitionInspection> Partitions);
 
-/// <summary>A durable value of the store.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Value">Its bytes; never none.</param>
+/// <summary>A durable key-value pair.</summary>
+/// <param name="Name">The name.</param>
+/// <param name="Value">The value. Never empty.</param>
 public sealed record ValueInspection(ValueName Name, ReadOnlyMemory<byte> Value);

@@ -25,8 +25,7 @@ public static class StoreInspections
     }
 
     /// <summary>
-    /// Every whole batch of the store, one at a time: packs by number, then the journal. What is damaged is left out; <see cref="Inspect"/> names
-    /// it. A batch that lies in a pack and still in the journal comes twice.
+    /// Enumerates all valid batches: packs first, then the journal. Skips corrupt data. A batch stored in both is returned twice.
     /// </summary>
     /// <exception cref="StorageException">As of <see cref="Inspect"/>.</exception>
     public static IEnumerable<BatchInspection> Batches(InspectionOptions options, CancellationToken cancellationToken = default)

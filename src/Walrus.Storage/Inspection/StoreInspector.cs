@@ -4,15 +4,15 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Looks at a store twice: as opening would, and file by file past whatever opening refuses. Writes nothing.</summary>
+/// <summary>Combines a recovery dry run with a corruption-tolerant scan. Writes nothing.</summary>
 internal sealed class StoreInspector(IFileSystem files, InspectionOptions options)
 {
-    /// <summary>Looks at a store that is in use have to agree: damage that is only seen once was a file that was just being written.</summary>
+    /// <summary>An open store is scanned up to this many times, because concurrent writes can look like corruption.</summary>
     private const int LooksAtMovingStore = 3;
 
     private readonly StoreFolders _folders = new(Path.GetFullPath(options.Directory));
 
-    /// <summary>Looks, and when <paramref name="isInUse"/> looks again until two looks agree on what is damaged.</summary>
+    /// <summary>Inspects the store. If it is in use, reports only corruption that every scan found.</summary>
     public StoreInspection Run(bool isInUse, int? holder, CancellationToken cancellation)
     {
         StoreInspection found = Look(cancellation);
@@ -25,7 +25,7 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
         return (isInUse && found.IsIntact ? Believed(found) : found) with { IsInUse = isInUse, HolderProcessId = holder };
     }
 
-    /// <summary>Without what rests on damage that was seen once only: a refusal, and a journal file's verdict.</summary>
+    /// <summary>Clears verdicts that were based on transient errors.</summary>
     private static StoreInspection Believed(StoreInspection found) => found with
     {
         Opening = found.Opening.Opens ? found.Opening : new OpeningInspection(Opens: true, null, null),
@@ -58,7 +58,7 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
         };
     }
 
-    /// <summary>The engine's own opinion, from the same code that opens a store.</summary>
+    /// <summary>Runs the engine's recovery as a dry run.</summary>
     private OpeningInspection TryOpen(StoreSurvey survey, out StoreDamage? refusal)
     {
         refusal = null;

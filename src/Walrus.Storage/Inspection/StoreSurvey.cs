@@ -8,8 +8,7 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage.Inspection;
 
 /// <summary>
-/// Everything that can be found out about a store, whatever state it is in, without changing it: what opening refuses at the first wrong byte is
-/// noted here and passed over. Bounded by the number of files, partitions and batches in the journal, not by the store's size.
+/// Scans a store read-only, recording and skipping corruption. Memory use depends on the number of files, partitions and journal batches.
 /// </summary>
 internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, CancellationToken cancellation)
 {
@@ -18,10 +17,10 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
     private readonly List<FoundDamage> _damages = [];
     private readonly List<string> _foreign = [];
 
-    /// <summary>The store's identity; its id is empty when no header tells it. Null when nothing does.</summary>
+    /// <summary>The store identity, or null if unknown. The id is empty if only the checksum seed was recovered.</summary>
     public StoreIdentity? Identity { get; private set; }
 
-    /// <summary>The store as it was looked at: with what opening would take over from the stage.</summary>
+    /// <summary>The store's files, overlaid with records from the write buffer.</summary>
     public ReadOnlyFiles Files { get; } = new(files);
 
     public IReadOnlyList<SurveyedJournal> Journals => _journals;
@@ -30,7 +29,7 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
 
     public TolerantReplay State { get; } = new();
 
-    /// <summary>What is damaged, with the name of its owner where a readable record creates that.</summary>
+    /// <summary>The corruption found, with topic names where known.</summary>
     public IEnumerable<StoreDamage> Damages =>
         from damage in _damages
         let owner = State.Store.Find(damage.Owner ?? PartitionId.None)
@@ -40,8 +39,8 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
     public IReadOnlyList<string> Foreign => _foreign;
 
     /// <summary>
-    /// Looks at the store; with <paramref name="deep"/> at every batch in its packs too, and with <paramref name="keepsTorn"/> at what is whole behind
-    /// a torn end.
+    /// Scans the store. <paramref name="deep"/> verifies every pack batch. <paramref name="keepsTorn"/> includes valid records after a torn
+    /// write.
     /// </summary>
     /// <exception cref="NotAStoreException">There is no store, or one of a later version.</exception>
     public static StoreSurvey Run(IFileSystem files, StoreFolders folders, bool deep, bool keepsTorn, CancellationToken cancellation)
@@ -153,7 +152,7 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
         }
     }
 
-    /// <summary>The identity that most files have; when no header can be believed, what the records tell of it.</summary>
+    /// <summary>Returns the most common identity in valid headers, or derives the seed from records.</summary>
     private StoreIdentity? ChooseIdentity()
     {
         IEnumerable<StoreIdentity> ofJournals = _journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.Store);
@@ -208,7 +207,7 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
         return walked;
     }
 
-    /// <summary>Puts what the journal says of packs beside the files that there are.</summary>
+    /// <summary>Matches the packs listed in the journal to the files on disk.</summary>
     private void MatchPacks()
     {
         var byId = _packs.ToDictionary(pack => pack.Id);
@@ -237,7 +236,7 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
         }
     }
 
-    /// <summary>Finds the journal file that a pack keeps; where the pack's own header is lost, the one that was in the use for which the pack stands.</summary>
+    /// <summary>Finds the journal file that a pack retains. Matches by generation alone if the pack header is corrupt.</summary>
     private static void FindKept(SurveyedPack pack, ILookup<Generation, SurveyedJournal> byUse)
     {
         bool isGood = pack.Check == HeaderCheck.Good;

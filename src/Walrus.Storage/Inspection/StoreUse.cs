@@ -3,16 +3,10 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>
-/// Whether an engine has the store open, found out without writing: a shared lock on the lock file can be had exactly when no engine holds the exclusive one.
-/// While it is held no engine can open the store.
-/// </summary>
-/// <param name="Held">The shared lock; null when an engine has the store open, or there is no lock file.</param>
-/// <param name="IsInUse">True when an engine has the store open.</param>
-/// <param name="HolderProcessId">Whose engine it is, where that can be read.</param>
+/// <summary>A shared lock on a store's lock file. Detects a running engine, and prevents one from opening the store while held.</summary>
 internal sealed record StoreUse(SafeFileHandle? Held, bool IsInUse, int? HolderProcessId) : IDisposable
 {
-    /// <summary>Looks at, and holds until disposed, the lock file at <paramref name="path"/>. A store without one is not in use.</summary>
+    /// <summary>Tries to take the shared lock. A store without a lock file is not in use.</summary>
     public static StoreUse Take(string path)
     {
         if (!File.Exists(path))
@@ -27,14 +21,13 @@ internal sealed record StoreUse(SafeFileHandle? Held, bool IsInUse, int? HolderP
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
-            // Not allowed to look at it, or gone meanwhile: as good as none, the files themselves will tell.
+            // Treat an unreadable or deleted lock file as unlocked.
             bool isInUse = FileFaults.Classify(e).Kind == FileFaultKind.InUse;
             return new StoreUse(null, isInUse, isInUse ? OsLockFile.ReadHolder(path) : null);
         }
     }
 
-    /// <summary>As <see cref="Take"/>, of a store that must not change meanwhile.</summary>
-    /// <exception cref="DirectoryInUseException">An engine has it open.</exception>
+    /// <summary>Takes the shared lock, or throws <see cref="DirectoryInUseException"/>.</summary>
     public static StoreUse TakeUnused(string path)
     {
         StoreUse use = Take(path);

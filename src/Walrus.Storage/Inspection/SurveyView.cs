@@ -4,7 +4,7 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Puts what a survey found into the form that is shown. Pure.</summary>
+/// <summary>Converts scan results to the public inspection types.</summary>
 internal sealed class SurveyView(StoreSurvey survey, TopicName? only)
 {
     public IReadOnlyList<JournalFileInspection> Journal() =>
@@ -23,7 +23,7 @@ internal sealed class SurveyView(StoreSurvey survey, TopicName? only)
             .OrderBy(pair => pair.Key.Value, StringComparer.Ordinal)
             .Select(pair => new ValueInspection(pair.Key, pair.Value))];
 
-    /// <summary>Entries that should be there and are nowhere, and entries whose topic is unknown; of all topics, whatever is shown.</summary>
+    /// <summary>Reports lost entries and entries of unknown topics. Ignores the topic filter.</summary>
     public IEnumerable<StoreDamage> MissingEntries(string root)
     {
         IEnumerable<StoreDamage> missing =
@@ -135,7 +135,7 @@ internal sealed class SurveyView(StoreSurvey survey, TopicName? only)
         };
     }
 
-    /// <summary>Each begins where the one before it ends; the last is open.</summary>
+    /// <summary>Builds the segment list from the sealed end offsets. The last segment is open.</summary>
     private static IEnumerable<SegmentSpan> SegmentsOf(RecoveredPartition partition) => partition.SealedEnds.Prepend(partition.FirstBase).Select(
         (first, i) => new SegmentSpan(new SegmentNumber(partition.FirstSegment.Value + i), first, i < partition.SealedEnds.Count ? partition.SealedEnds[i] : null));
 }

@@ -2,7 +2,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>One file of the ring as the survey found it.</summary>
+/// <summary>The scan state of a journal file.</summary>
 internal sealed class SurveyedJournal(string path, long length, HeaderCheck check, JournalFileHeader header)
 {
     public string Path { get; } = path;
@@ -14,20 +14,19 @@ internal sealed class SurveyedJournal(string path, long length, HeaderCheck chec
     /// <summary>Set when <see cref="Check"/> is good.</summary>
     public JournalFileHeader Header { get; } = header;
 
-    /// <summary>The header's, or what the records say when the header is lost.</summary>
+    /// <summary>From the header, or inferred from the records if the header is corrupt.</summary>
     public Generation? Generation { get; set; } = check == HeaderCheck.Good ? header.Generation : null;
 
     public JournalFileState State { get; set; }
 
-    /// <summary>The place in the journal, from 0 for the oldest; null outside of it.</summary>
+    /// <summary>The index in the active journal, oldest first, or null.</summary>
     public int? ChainPlace { get; set; }
 
-    /// <summary>Where the journal goes on in the next file, at most the file's end: what lies behind is dead.</summary>
+    /// <summary>The end of the file's valid data. Later bytes are stale.</summary>
     public long RecordsEnd { get; set; } = length;
 
     /// <summary>True when a later header says that the journal ended in this file at <see cref="RecordsEnd"/>.</summary>
     public bool IsEndKnown { get; set; }
 
-    /// <summary>What walking it gave; null when it was not walked.</summary>
     public JournalWalk? Walk { get; set; }
 }

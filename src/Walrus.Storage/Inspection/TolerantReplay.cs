@@ -3,10 +3,7 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>
-/// What a damaged store holds, as far as its journal can be believed: the newest whole checkpoint, and every valid record behind it. Built
-/// on the engine's own <see cref="RecoveredStore"/>; where a gap made a record impossible, what it implies is believed instead of refused.
-/// </summary>
+/// <summary>Replays a corrupt journal from its newest complete checkpoint. Infers the effect of lost records from later records.</summary>
 internal sealed class TolerantReplay
 {
     private readonly Dictionary<PartitionId, PartitionPieces> _pieces = [];
@@ -20,35 +17,33 @@ internal sealed class TolerantReplay
 
     public RecoveredStore Store { get; private set; } = new();
 
-    /// <summary>The partitions whose entries count and whose name is lost (<see cref="IsOrphan"/>), by number.</summary>
+    /// <summary>Partitions with entries but no known topic, ordered by id.</summary>
     public IEnumerable<PartitionPieces> Orphans => _pieces.Values.Where(pieces => IsOrphan(pieces.Id)).OrderBy(pieces => pieces.Id.Value);
 
-    /// <summary>Puts a partition together from all places where its entries were found.</summary>
+    /// <summary>Reconstructs a partition from its fragments.</summary>
     public PartitionSequence SequenceOf(RecoveredPartition partition, Func<Take, Offset, Take>? tighten = null) =>
         PartitionSequence.Of(_pieces.GetValueOrDefault(partition.Id), partition.Start, partition.End, tighten);
 
     public PartitionPieces PiecesOf(PartitionId id) => _pieces.GetValueOrDefault(id) ?? (_pieces[id] = new PartitionPieces(id));
 
-    /// <summary>True for a partition that no readable record created and none can have deleted: its entries count, its name is lost.</summary>
+    /// <summary>True if the partition's creation record is lost and it is not known to be deleted.</summary>
     public bool IsOrphan(PartitionId id) => Store.Find(id) is null && id >= _unknownFrom && !_known.Contains(id);
 
     /// <summary>
-    /// Where what a pack of <paramref name="source"/> holds of the partition ends at the latest: a cut in a later generation took what lies beyond, and
-    /// a later checkpoint tells of all cuts before it. Cuts of its own generation and before were made when it was written.
+    /// Returns the valid end offset of a pack's run, given truncations and checkpoints after generation <paramref name="source"/>.
     /// </summary>
     public Offset LimitOf(PartitionId id, Generation source) =>
         _ends.GetValueOrDefault(id)?.Where(limit => limit.Since > source).Min(limit => (Offset?)limit.End) ?? new Offset(long.MaxValue);
 
-    /// <summary>Something of the journal cannot be read here: where offsets are left out across this place, entries may be missing.</summary>
+    /// <summary>Records a corrupt position. Offset gaps that span it may be lost entries.</summary>
     public void Damaged(JournalPosition at) => _damagedAt = at;
 
-    /// <summary>The records of the next generation follow.</summary>
+    /// <summary>Resets checkpoint parsing for the next journal file.</summary>
     public void BeginGeneration() => _checkpoint = new CheckpointReader();
 
     /// <summary>
-    /// Takes over a valid record that is no batch. First makes true what the record implies and a gap may have taken; then applies it as recovery does.
+    /// Applies a control record, first advancing the log end to any offset that it implies. Returns an error description or null.
     /// </summary>
-    /// <returns>Null, or why it does not fit what came before.</returns>
     public string? Apply(in FrameHeader frame, ReadOnlySpan<byte> body)
     {
         switch (frame.Kind)
@@ -75,19 +70,19 @@ internal sealed class TolerantReplay
         return Store.Apply(frame, body);
     }
 
-    /// <summary>Takes over a valid batch of a journal file.</summary>
+    /// <summary>Adds a valid journal batch. Returns an error description or null.</summary>
     public string? AddBatch(SurveyedJournal file, long position, in FrameHeader frame, in BatchHeader batch)
     {
         string? contradiction = null;
         if (Store.Find(frame.Partition) is { } partition && batch.BaseOffset < partition.End)
         {
-            // The record of a cut is lost, if anything can be believed: what was appended later is what the partition held last.
+            // Assume that a truncate record was lost. The later batch wins.
             contradiction = $"a batch begins at offset {batch.BaseOffset}, which an earlier one holds";
             TakeBack(frame, batch.BaseOffset);
             partition.CutTo(Offset.Max(batch.BaseOffset, partition.Start));
         }
 
-        // Where nothing was damaged since the partition's last batch, the offsets between the two never had an entry.
+        // If there was no corruption since the partition's last batch, the offset gap is intentional.
         bool isHole = _damagedAt <= _seen.GetValueOrDefault(frame.Partition, _restoredAt);
         Offset? from = isHole ? Store.Find(frame.Partition)?.End : null;
         _seen[frame.Partition] = new JournalPosition(frame.Generation, (int)position);
@@ -100,7 +95,7 @@ internal sealed class TolerantReplay
         return contradiction;
     }
 
-    /// <summary>An entry before <paramref name="end"/> existed.</summary>
+    /// <summary>Advances the partition's known end offset to at least <paramref name="end"/>.</summary>
     public void Reach(PartitionId id, Offset end)
     {
         if (Store.Find(id) is { } partition && partition.End < end)
@@ -114,7 +109,7 @@ internal sealed class TolerantReplay
         TopicName name = created.Name;
         if (Store.Topics.FirstOrDefault(topic => topic.Name == name) is { Partitions: > 0 } old && old.FirstPartition != created.FirstPartition)
         {
-            // A name is given again only after its topic was deleted: that record is lost.
+            // The name is being reused, so the old topic's delete record was lost.
             _ = Store.Apply(new TopicDeletedBody(old.Name, old.FirstPartition));
         }
 
@@ -151,7 +146,7 @@ internal sealed class TolerantReplay
         _seen.Clear();
         _restoredAt = new JournalPosition(frame.Generation, 0);
 
-        // A whole checkpoint is all that counts of what came before it, and says which entries never did.
+        // A complete checkpoint replaces all earlier state and gives each partition's valid end.
         Store = restored;
         _unknownFrom = restored.NextPartition;
         foreach (PartitionPieces pieces in _pieces.Values)

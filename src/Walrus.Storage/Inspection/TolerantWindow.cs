@@ -3,13 +3,10 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>
-/// Inspection's window on the bytes below <paramref name="end"/>, or the file's end if that comes first. Bytes that the disk can not read are zeroes here and
-/// are counted: a scan goes on behind them. Moving the window throws once <paramref name="cancellation"/> is cancelled.
-/// </summary>
+/// <summary>A buffered file reader that substitutes zeros for unreadable pages and counts them.</summary>
 internal sealed class TolerantWindow(IFile file, long end, CancellationToken cancellation) : ByteWindow(Math.Min(end, file.Length))
 {
-    /// <summary>Bytes that the disk did not give.</summary>
+    /// <summary>The number of bytes that failed with I/O errors.</summary>
     public long UnreadableBytes { get; private set; }
 
     /// <inheritdoc/>

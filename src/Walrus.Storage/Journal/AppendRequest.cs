@@ -2,10 +2,7 @@ using System.Threading.Tasks.Sources;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>
-/// One caller's wait for its append. Pooled: it goes back to its pool when the awaiter takes the result, so a result is taken once.
-/// Continuations never run on the committer's thread.
-/// </summary>
+/// <summary>A pooled completion source for one append. Await it only once. Continuations never run on the commit thread.</summary>
 internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
 {
     private const int Fresh = 0;
@@ -19,13 +16,11 @@ internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
 
     private AppendRequest(Pool pool) => _pool = pool;
 
-    /// <summary>Which entry of its batch the first entry of this append is.</summary>
+    /// <summary>The index of this append's first entry in its batch.</summary>
     public int IndexInBatch { get; private set; }
 
-    /// <summary>Entries of this append.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The task of this use of the request.</summary>
     public ValueTask<AppendResult> Task => new(this, _core.Version);
 
     /// <summary>Completes the append. A caller that already awaits it is resumed on the thread pool.</summary>
@@ -35,7 +30,6 @@ internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
         Finish();
     }
 
-    /// <summary>The append failed; as for <see cref="SetResult"/>.</summary>
     public void SetException(Exception fault)
     {
         _fault = fault;
@@ -99,7 +93,7 @@ internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
     {
         private readonly FreeList<AppendRequest> _free = new(Limits.PooledRequestsMax);
 
-        /// <summary>Where the engine's finished requests wait for a thread.</summary>
+        /// <summary>Runs the continuations of completed requests.</summary>
         public AwakeningQueue Awakening { get; } = new();
 
         public AppendRequest Rent(int indexInBatch, int count)

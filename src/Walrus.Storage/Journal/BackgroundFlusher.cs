@@ -3,8 +3,7 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Flushes beside the appends: by the clock, and whenever <see cref="Flusher.IsDue"/>. It has a thread of its own, because during a burst it nearly always
-/// waits for the disk.
+/// Flushes the journal on a timer and whenever <see cref="Flusher.IsDue"/>. Uses a dedicated thread because it blocks on the disk.
 /// </summary>
 internal sealed class BackgroundFlusher : IDisposable
 {
@@ -16,7 +15,7 @@ internal sealed class BackgroundFlusher : IDisposable
     private bool _hasTicked;
     private volatile bool _stopping;
 
-    /// <summary>With a null <paramref name="interval"/> the clock asks for no flush.</summary>
+    /// <summary>A null <paramref name="interval"/> disables timed flushes.</summary>
     public BackgroundFlusher(Flusher flusher, JournalWriter writer, Committer committer, EngineWorkers workers, TimeSpan? interval, TimeProvider time)
     {
         _flusher = flusher;
@@ -35,7 +34,7 @@ internal sealed class BackgroundFlusher : IDisposable
         _worker.Start();
     }
 
-    /// <summary>Returns once no flush of this object runs or will run.</summary>
+    /// <summary>Stops the thread and waits for any running flush.</summary>
     public void Stop()
     {
         _stopping = true;
@@ -86,7 +85,7 @@ internal sealed class BackgroundFlusher : IDisposable
     {
         try
         {
-            // Only when entries were covered: a mark is a record too, and would ask for the next flush for ever.
+            // Write a flush marker only after flushing entries. Otherwise each marker would trigger another flush.
             bool coversEntries = _flusher.UnflushedBytes > 0;
             _flusher.Flush();
             if (coversEntries)

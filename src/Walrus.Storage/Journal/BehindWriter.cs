@@ -3,27 +3,20 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Keeps little of the current journal file on its way to the disk, so that a flush never has much to write. Threads of the pool have the kernel write the
-/// file piece by piece while appends go on. The holder of the committer's role waits for the oldest piece when it is a whole window ahead.
+/// Paces write-behind, so that an fsync has little left to write. Pool threads start writeback in chunks. The committer waits when it is a
+/// full window ahead of the disk. Pool threads never wait, because that would stall Raft and client requests.
 /// </summary>
-/// <remarks>
-/// <code>
-/// 0 ........... awaited ........... begun ........... the next record
-///   on the disk         on its way        in the page cache or the stage
-/// </code>
-/// Only the role waits for the disk: with the pool's threads asleep here, a node would answer neither Raft nor its clients.
-/// </remarks>
 internal sealed class BehindWriter(TimeProvider time) : PoolJob
 {
     private const int PiecesOfWindow = 5;
 
-    /// <summary>Pieces are whole pages on every system.</summary>
+    /// <summary>Chunks are page-aligned for every supported page size.</summary>
     private const int PageBytesMax = 64 * 1024;
 
-    /// <summary>A piece that has arrived already is confirmed in microseconds.</summary>
+    /// <summary>Shorter waits mean that writeback had already completed.</summary>
     private static readonly TimeSpan NoticeableWait = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>A caller behind a burst waits for up to three flushes, and for new blocks the file system makes two of each.</summary>
+    /// <summary>The latency below which a disk counts as fast. A caller may wait for three flushes after a burst.</summary>
     private static readonly TimeSpan QuickFlush = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _beginGate = new();
@@ -35,22 +28,23 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
     private volatile bool _isDiskLate;
     private volatile bool _canFlushQuickly;
 
-    /// <summary>True when the role had to wait for the last piece, so the next write will probably wait, too.</summary>
+    /// <summary>True if the committer had to wait for the last chunk, so the next write will probably block.</summary>
     public bool IsDiskLate => _isDiskLate;
 
-    /// <summary>Bytes that may wait for the committer before a server stops taking appends.</summary>
+    /// <summary>The append queue size at which backpressure starts.</summary>
     public int QueueBytes => _pace.Bytes;
 
-    /// <summary>Bytes of the journal that may be missing on the disk before appends wait.</summary>
+    /// <summary>The writeback backlog at which appends wait.</summary>
     public int WindowBytes => Math.Min(_pace.Bytes, Limits.JournalBehindBytesMax);
 
-    /// <summary>Bytes that may be written and not durable before appends wait. The disk may hold them in its cache, which the next flush has to empty.</summary>
-    /// <remarks>Where even the smallest flush is slow, no bound makes a caller's wait short, and a low one would only cost the appends their rate.</remarks>
+    /// <summary>
+    /// The unflushed size at which appends wait. Not reduced on disks where every flush is slow, because that would only lower throughput.
+    /// </summary>
     public long UnflushedBytesMax => _canFlushQuickly ? Math.Clamp(2L * _pace.Bytes, Limits.UnflushedBytesMin, Limits.UnflushedBytesMax) : Limits.UnflushedBytesMax;
 
     private int PieceBytes => (WindowBytes / PiecesOfWindow) & -PageBytesMax;
 
-    /// <summary><paramref name="file"/> becomes the current one. The rest of the one before is left to its flush. Under the committer's role.</summary>
+    /// <summary>Switches to a new active file. Requires the committer role.</summary>
     public void Follow(JournalFile file)
     {
         lock (_beginGate)
@@ -59,7 +53,7 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
         }
     }
 
-    /// <summary>The file holds the bytes below <paramref name="written"/> now. Never waits, and allocates nothing.</summary>
+    /// <summary>Schedules writeback if a full chunk is ready. Never blocks or allocates.</summary>
     public void Notice(int written)
     {
         if (written - Volatile.Read(ref _begun) >= PieceBytes)
@@ -68,7 +62,7 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
         }
     }
 
-    /// <summary>Has the kernel begin to write every whole piece that the file holds.</summary>
+    /// <summary>Starts writeback of every complete chunk.</summary>
     public void BeginPieces()
     {
         lock (_beginGate)
@@ -81,10 +75,7 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
         }
     }
 
-    /// <summary>
-    /// Waits until at most a window of the finished records below <paramref name="end"/> is missing on the disk. A second call with the same end does not wait.
-    /// Under the committer's role.
-    /// </summary>
+    /// <summary>Waits until the writeback backlog before <paramref name="end"/> fits in the window. Requires the committer role.</summary>
     /// <exception cref="StorageException">The file cannot be written.</exception>
     public void AwaitWindow(int end)
     {
@@ -94,7 +85,7 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
             int piece = PieceBytes;
             if (Volatile.Read(ref _begun) - _awaited < 2 * piece)
             {
-                // The pool is late, and the disk would have nothing to do behind this piece.
+                // The background job is lagging. Start writeback here to keep the disk busy.
                 _file!.Publish(end);
                 _file.DrainPages();
             }
@@ -107,10 +98,12 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
         }
     }
 
-    /// <summary>Appends have waited for a flush. That time belongs to the disk's rate, which would otherwise be that of its cache. Under the committer's role.</summary>
+    /// <summary>
+    /// Includes flush waits in the throughput estimate, which would otherwise measure the disk cache. Requires the committer role.
+    /// </summary>
     public void CountWait(TimeSpan waited) => _pace.Observe(bytes: 0, waited, time.GetElapsedTime(_started));
 
-    /// <summary>A flush that had something to write is done. In the flusher's turn.</summary>
+    /// <summary>Records the duration of a non-empty flush. Called by the flushing thread.</summary>
     public void CountFlush(TimeSpan took) => _canFlushQuickly |= took <= QuickFlush;
 
     /// <inheritdoc/>
@@ -122,7 +115,7 @@ internal sealed class BehindWriter(TimeProvider time) : PoolJob
         }
         catch (ObjectDisposedException)
         {
-            // The file became history, or the engine was closed: it was flushed before.
+            // The file was archived or the engine closed. It has already been flushed.
         }
     }
 }

@@ -1,9 +1,8 @@
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Decides how long the committer waits for the callers it has just answered before it begins the next group. Callers that append again at once would otherwise
-/// split into two halves, each waiting for the other's flush: twice as many flushes for the same entries. The idea is PostgreSQL's commit_delay, without a time
-/// to configure: waiting ends when no more callers arrive, or when another flush would have taken no longer, as with callers that arrive at their own pace.
+/// An adaptive group commit delay, like PostgreSQL's commit_delay. Gives writers that were just acknowledged time to join the next flush.
+/// Ends when writers stop arriving, or after the duration of the previous commit.
 /// </summary>
 internal sealed class CommitDelay
 {
@@ -15,11 +14,7 @@ internal sealed class CommitDelay
     private int _skipNext = 1;
     private bool _hasGrown;
 
-    /// <summary>
-    /// After a group of <paramref name="waiters"/> callers, <paramref name="groupBytes"/> of it flushed for them, which took
-    /// <paramref name="groupTime"/>, while <paramref name="stagedBytes"/> are staged for the next: true when it is worth waiting, with
-    /// <see cref="ShouldWait"/> before each look.
-    /// </summary>
+    /// <summary>Decides from the previous group whether to delay the next commit. If true, poll <see cref="ShouldWait"/>.</summary>
     public bool Begin(int waiters, long groupBytes, TimeSpan groupTime, long stagedBytes)
     {
         if (waiters < Limits.GatherWaitersMin || groupBytes == 0)
@@ -33,7 +28,7 @@ internal sealed class CommitDelay
             return false;
         }
 
-        // Half of all there are: while they are flushed the other half comes back, and neither the disk nor the processors wait for long.
+        // Wait for half of the load, so that one half is flushed while the other half prepares its next appends.
         _target = (stagedBytes + groupBytes) / 2;
         _seen = stagedBytes;
         _patience = groupTime;
@@ -42,10 +37,7 @@ internal sealed class CommitDelay
         return true;
     }
 
-    /// <summary>
-    /// Whether another look at the staged bytes is worth it, after having <paramref name="waited"/>. When it was in vain altogether, the next groups go
-    /// without.
-    /// </summary>
+    /// <summary>True to keep waiting. If no writers arrived, the delay is skipped for the next groups.</summary>
     public bool ShouldWait(long stagedBytes, TimeSpan waited)
     {
         if (stagedBytes >= _target)

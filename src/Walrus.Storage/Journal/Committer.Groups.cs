@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Walrus.Storage.Journal;
 
-/// <content>One group: what is taken, written, flushed together and completed, under the role.</content>
+/// <content>Writing, flushing and completing one commit group.</content>
 internal sealed partial class Committer
 {
     private void RunGroup()
@@ -29,7 +29,7 @@ internal sealed partial class Committer
         AfterGroup?.Invoke(_isStarved);
     }
 
-    /// <summary>Waits briefly before the next group, so that callers that were just answered can join it.</summary>
+    /// <summary>Applies the commit delay, so that more writers can join the next group.</summary>
     private void Gather()
     {
         long since = Stopwatch.GetTimestamp();
@@ -66,7 +66,7 @@ internal sealed partial class Committer
         }
     }
 
-    /// <summary>Writes urgent work, then as much of the rest as there is room for, up to the group's bound. True when a flush is due.</summary>
+    /// <summary>Writes urgent work, then queued work up to the group size limit. Returns true if a flush is required.</summary>
     private bool WriteGroup()
     {
         _health.ThrowIfFailed();
@@ -101,8 +101,8 @@ internal sealed partial class Committer
     }
 
     /// <summary>
-    /// When the ring cannot make room (a full disk), what waits fails now instead of hanging. It left nothing in the journal. But what frees
-    /// space is written, in the reserve that it has: else a trim that stands behind an append would never make room for it.
+    /// Fails queued work when the disk is full. Trims and deletes are still written to the reserve, so that blocked appends cannot prevent
+    /// freeing space.
     /// </summary>
     private bool TryFailStarved(ref bool needsFlush)
     {
@@ -170,7 +170,7 @@ internal sealed partial class Committer
         }
     }
 
-    /// <summary>A write failed, under the role: the engine fails, and all that waits. Returns what the callers get.</summary>
+    /// <summary>Fails the engine and all pending work, and returns the exception for callers. Requires the committer role.</summary>
     public StorageException Fail(Exception fault)
     {
         StorageException cause = fault as StorageException ?? new InternalFaultException(fault);

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Journal;
 
-/// <content>Lends the role to a caller that writes directly, without the queue.</content>
+/// <content>The committer role is the journal's write lock. Callers can take it to bypass the queue.</content>
 internal sealed partial class Committer
 {
     private static readonly TimeSpan RolePatience = TimeSpan.FromMilliseconds(5);
@@ -8,20 +8,17 @@ internal sealed partial class Committer
 
     private Action? _closeBatch;
 
-    /// <summary>Counts how often a batch was left open and how often one was closed, so it is odd while one is open.</summary>
+    /// <summary>Incremented when a batch is opened or closed. Odd while one is open.</summary>
     private volatile int _batchTurns;
 
-    /// <summary>False for good once the engine has stopped or failed.</summary>
+    /// <summary>Permanently false once the engine has stopped or failed.</summary>
     public bool MayWrite => !_isStopped && _health.Failure is null;
 
     /// <summary>
-    /// Takes the role for a write without a queue; <see cref="ReturnRole"/> follows. False when another thread holds it for longer than a moment, or anything
-    /// waits: a caller's earlier appends may be among it, and nothing may overtake them. False for good once the engine has stopped or failed.
+    /// Takes the journal write lock for a direct write; release it with <see cref="ReturnRole"/>. Fails if work is queued (to preserve
+    /// order), a group is running, or the engine has stopped.
     /// </summary>
-    /// <remarks>
-    /// The caller sleeps for that moment, because with more threads than cores the holder is often not running. Once one caller queues, all do until the queue
-    /// runs empty, and each pays two changes of threads. A group may take long, so no caller waits for one.
-    /// </remarks>
+    /// <remarks>Waits briefly for the lock, because one caller that falls back to the queue forces all others onto it.</remarks>
     public bool TryTakeRole()
     {
         if (_hasQueued || _isGroupRunning || !_role.TryEnter(RolePatience))
@@ -38,10 +35,9 @@ internal sealed partial class Committer
         return true;
     }
 
-    /// <summary>Gives back what <see cref="TryTakeRole"/> took.</summary>
     public void ReturnRole() => _role.Exit();
 
-    /// <summary>The role is given back with a batch open at the journal's end. <paramref name="close"/> is called before anything else is written.</summary>
+    /// <summary>Leaves a batch open after the write lock is released. <paramref name="close"/> runs before the next write.</summary>
     public void LeaveOpen(Action close)
     {
         _closeBatch = close;
@@ -70,8 +66,7 @@ internal sealed partial class Committer
     }
 
     /// <summary>
-    /// On return the batch that was open at the call is closed. Never waits for a group or for the disk: every holder of the role closes the batch before it
-    /// does either, and then the role is not needed any more.
+    /// Ensures that the currently open batch is closed. Never waits for disk I/O, because lock holders close the batch first.
     /// </summary>
     public void AwaitClosedBatch()
     {

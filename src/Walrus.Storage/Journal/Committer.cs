@@ -3,14 +3,10 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// The one writer of the journal: takes all work that waits, writes it, flushes once for the whole group, completes it (group commit). A thread of its own does
-/// so under load. A caller that finds it idle may take the role for one group, which saves a lone caller the change of threads (measured on 2 cores: 10.7 k
-/// instead of 8.5 k durable appends/s).
+/// The journal's single writer. Writes all queued work, flushes once and completes it (group commit). The "committer role" is its write
+/// lock. A dedicated thread holds it under load. When idle, a caller may commit inline to avoid a thread switch.
 /// </summary>
-/// <remarks>
-/// When the ring has no file for the next record, work stays queued and only urgent work, which makes room, goes on in the reserve of the
-/// current file. A broken invariant or a failed write ends all writing (<see cref="EngineHealth"/>).
-/// </remarks>
+/// <remarks>While the journal is full, only urgent work proceeds, using reserved space. A failed write fails the engine.</remarks>
 internal sealed partial class Committer : IDisposable
 {
     private readonly JournalWriter _writer;
@@ -49,25 +45,25 @@ internal sealed partial class Committer : IDisposable
         _worker = workers.Create("walrus-commit", Round);
     }
 
-    /// <summary>Bounds what waits here.</summary>
+    /// <summary>Limits the queued bytes.</summary>
     public StagingBudget Budget { get; }
 
-    /// <summary>Called under the role, after each group, with whether work had to stay for want of a file. Must not block.</summary>
+    /// <summary>Called under the write lock after each group, with true if work is blocked on journal space. Must not block.</summary>
     public Action<bool>? AfterGroup { get; set; }
 
-    /// <summary>True while the ring cannot make room, as on a full disk: what takes room is refused.</summary>
+    /// <summary>True if no journal file can be allocated, so writes that need one are rejected.</summary>
     public bool IsOutOfRoom => _noRoomBecause is not null;
 
-    /// <summary>True while work waits for room in the ring.</summary>
+    /// <summary>True while work is blocked on journal space.</summary>
     public bool IsStarved => _isStarved;
 
-    /// <summary>True while appends should wait for the ring's next file. False when none will come: they fail then.</summary>
+    /// <summary>True if appends should wait for the next journal file. False if they would fail anyway.</summary>
     public bool IsRingShort => _writer.IsRingShort(Budget.Bytes) && !IsOutOfRoom && MayWrite;
 
-    /// <summary>The number of the next flush, while work waits for it and for nothing but the disk; else null.</summary>
+    /// <summary>The sequence number of the flush that callers are waiting for, or null.</summary>
     public int? AwaitedFlush => (_isFlushQueued || _isFlushTaken) && !_isStarved ? _flushes : null;
 
-    /// <summary>Counts the works handed over that are a barrier (<see cref="StagedWork.IsBarrier"/>).</summary>
+    /// <summary>The number of barriers submitted (<see cref="StagedWork.IsBarrier"/>).</summary>
     public int Barriers => Volatile.Read(ref _barriers);
 
     /// <summary>
@@ -79,8 +75,8 @@ internal sealed partial class Committer : IDisposable
     public void Start() => _worker.Start();
 
     /// <summary>
-    /// Queues work; the order of calls is the order in the journal. Nothing happens to it before <see cref="Kick"/> or another's group.
-    /// After <see cref="Stop"/> the work fails at once. With <paramref name="isUrgent"/> it goes before all other work (<see cref="EnqueueUrgent"/>).
+    /// Queues work in journal order without waking the committer. Urgent work goes first. After <see cref="Stop"/>, the work fails
+    /// immediately.
     /// </summary>
     public void Add(StagedWork work, bool isUrgent = false)
     {
@@ -101,14 +97,16 @@ internal sealed partial class Committer : IDisposable
         Budget.SignalRoom();
     }
 
-    /// <summary>Gets queued work done: by the committer's thread or, if <paramref name="mayRunHere"/> and the role is free, one group by this one.</summary>
+    /// <summary>
+    /// Wakes the commit thread, or commits one group inline if <paramref name="mayRunHere"/> is true and the committer is idle.
+    /// </summary>
     public void Kick(bool mayRunHere)
     {
         if (mayRunHere && _lastWaiters <= 1 && !_isStarved && !Together.IsHeldByCurrentThread && _role.TryEnter())
         {
             try
             {
-                // After the commit thread has exited, the thread that closes the engine keeps the role for good.
+                // After the commit thread exits, only the closing thread may write.
                 if (!_isStopped)
                 {
                     RunGroup();
@@ -119,7 +117,7 @@ internal sealed partial class Committer : IDisposable
                 _role.Exit();
             }
 
-            // A stopping thread may have seen this work before it was done here, and waits to be told to look again.
+            // During shutdown, wake the commit thread so that it sees the empty queue.
             if (!HasWork() && !_stopping)
             {
                 return;
@@ -129,7 +127,6 @@ internal sealed partial class Committer : IDisposable
         _worker.Wake(isAwaited: mayRunHere);
     }
 
-    /// <summary><see cref="Add"/>, then <see cref="Kick"/>.</summary>
     public void Submit(StagedWork work, bool mayRunHere)
     {
         Add(work);
@@ -150,14 +147,14 @@ internal sealed partial class Committer : IDisposable
         return work.Done.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Queues work that makes room in the ring: it goes before all other and may use the reserve of the current file.</summary>
+    /// <summary>Queues priority work that frees journal space. It may use the active file's reserve.</summary>
     public void EnqueueUrgent(StagedWork work)
     {
         Add(work, isUrgent: true);
         _worker.Wake();
     }
 
-    /// <summary>The ring has a file ready (null), or cannot make one for the given reason: then what waits for room fails with it.</summary>
+    /// <summary>Signals that a journal file is ready (null), or passes the error with which blocked work must fail.</summary>
     public void RoomChanged(StorageException? noRoomBecause)
     {
         _noRoomBecause = noRoomBecause;
@@ -172,10 +169,9 @@ internal sealed partial class Committer : IDisposable
         _worker.Join();
     }
 
-    /// <summary>After <see cref="Stop"/>.</summary>
     public void Dispose() => _worker.Dispose();
 
-    /// <summary>Works while there is work that can be done. False when it was the last time.</summary>
+    /// <summary>Commits groups until idle or blocked. Returns false when the thread should exit.</summary>
     private bool Round()
     {
         lock (_role)

@@ -2,31 +2,28 @@ using System.Collections.Immutable;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>The journal's files that may hold unflushed records, oldest first; the last is the current one. Thread-safe; flushes run beside appends.</summary>
-/// <remarks>
-/// One flush at a time, and none after one that failed: the kernel reports a lost page to one caller only, and the other's flush of the same file would seem to
-/// have succeeded.
-/// </remarks>
+/// <summary>
+/// Tracks journal files with unflushed data, oldest first. Thread-safe. Flushes are serialized and never retried, because the kernel
+/// reports a writeback error only once.
+/// </summary>
 internal sealed class DirtyFiles
 {
     private readonly Lock _flushGate = new();
     private Exception? _failedFlush;
     private ImmutableList<JournalFile> _files = [];
 
-    /// <summary>How many, the current one included.</summary>
+    /// <summary>The number of files, including the active file.</summary>
     public int Count => Volatile.Read(ref _files).Count;
 
-    /// <summary>A file has become the current one.</summary>
     public void Add(JournalFile current) => ImmutableInterlocked.Update(ref _files, static (files, file) => files.Add(file), current);
 
-    /// <summary>Flushes them all, oldest first. In the flusher's turn.</summary>
-    /// <exception cref="StorageException">Final.</exception>
+    /// <summary>Flushes all files, oldest first. A failure is fatal.</summary>
     public void FlushAll()
     {
         ImmutableList<JournalFile> files = Volatile.Read(ref _files);
         for (int i = 0; i < files.Count - 1; i++)
         {
-            // It takes no more records, so it never needs another flush.
+            // This file is full, so it never needs another flush.
             Flush(files[i]);
             _ = ImmutableInterlocked.Update(ref _files, static (all, full) => all.Remove(full), files[i]);
         }
@@ -34,8 +31,7 @@ internal sealed class DirtyFiles
         Flush(files[^1]);
     }
 
-    /// <summary>Flushes one file. With <paramref name="records"/> they are written in the same step.</summary>
-    /// <exception cref="StorageException">Final.</exception>
+    /// <summary>Flushes one file, writing <paramref name="records"/> in the same operation. A failure is fatal.</summary>
     public void Flush(JournalFile file, ReadOnlySpan<byte> records = default)
     {
         lock (_flushGate)

@@ -1,22 +1,18 @@
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Estimates how many bytes the disk takes in <see cref="Limits.JournalBehindTime"/>. The engine lets that much be on its way to the disk, and as much wait for
-/// the journal, so a flush behind a burst takes about as long on a slow disk as on a fast one. Pure; one caller at a time, but any thread may read.
+/// Estimates the bytes that the disk writes in <see cref="Limits.JournalBehindTime"/>. Single writer, concurrent readers.
 /// </summary>
 /// <remarks>
-/// A stretch of writes bounds the disk's rate from both sides: at least its bytes over all of its time, and at most its bytes over the time that the engine
-/// waited for the disk. The estimate moves only as far as those bounds demand, so a light load or an idle hour leaves it as it is.
+/// Each sample gives a lower bound (bytes / elapsed time) and an upper bound (bytes / wait time). The estimate changes only if it is
+/// outside these bounds, so idle periods do not affect it.
 /// </remarks>
 internal sealed class DiskPace
 {
-    /// <summary>A stretch is so many times the bytes or the time of the estimate: a disk completes its requests in bunches, and a single wait says little.</summary>
+    /// <summary>The sample length as a multiple of the window. Smooths bursty I/O completions.</summary>
     private const int StretchFactor = 4;
 
-    /// <summary>
-    /// The most that one stretch raises the estimate. A stretch can be far faster than the disk: its bytes went into the disk's cache, or arrived during the
-    /// wait before it.
-    /// </summary>
+    /// <summary>The maximum growth per sample. The disk cache can make a sample look too fast.</summary>
     private const double RiseMax = 1.5;
 
     private int _bytes = Limits.JournalBehindBytesAtFirst;
@@ -27,9 +23,7 @@ internal sealed class DiskPace
     /// <summary>The estimate, from <see cref="Limits.JournalBehindBytesMin"/> to <see cref="Limits.StagedBytesMax"/>.</summary>
     public int Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>
-    /// The engine has <paramref name="waited"/> for the disk until <paramref name="now"/>, and knows that <paramref name="bytes"/> more have arrived there.
-    /// </summary>
+    /// <summary>Records <paramref name="bytes"/> of completed writeback and the time spent waiting for it.</summary>
     public void Observe(int bytes, TimeSpan waited, TimeSpan now)
     {
         _stretchBytes += bytes;
@@ -45,6 +39,6 @@ internal sealed class DiskPace
         (_stretchBytes, _stretchWaited, _stretchBegan) = (0, TimeSpan.Zero, now);
     }
 
-    /// <summary>The estimate for a disk that needs <paramref name="time"/> for the stretch; infinite for no time.</summary>
+    /// <summary>Scales the sample's throughput over <paramref name="time"/> to a window size.</summary>
     private double BytesAt(TimeSpan time) => time > TimeSpan.Zero ? _stretchBytes * (Limits.JournalBehindTime / time) : double.PositiveInfinity;
 }

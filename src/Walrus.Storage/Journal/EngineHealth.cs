@@ -3,11 +3,8 @@ using Walrus.Storage.Files;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Whether the engine may still write. The first failure wins and is final: after a failed flush the disk's contents are unknown, so only reopening, with its
-/// recovery, ends that state.
+/// Tracks whether the engine is open, failed or closed. The first failure is permanent, because the disk contents are then unknown.
 /// </summary>
-/// <param name="engine">Named when it is used after its end.</param>
-/// <param name="place">The store's directory; null where its removal cannot be noticed.</param>
 internal sealed class EngineHealth(Type engine, IHeldPlace? place)
 {
     private readonly TaskCompletionSource<StorageException> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,7 +23,7 @@ internal sealed class EngineHealth(Type engine, IHeldPlace? place)
     public EngineState State => _isClosed ? EngineState.Closed
         : Failure is null ? EngineState.Open : EngineState.Failed;
 
-    /// <summary>A busy engine misses a file of a directory that is gone before <see cref="PlaceWatch"/> looks. The cause is the directory then.</summary>
+    /// <summary>Records the first failure. Reports file errors as <see cref="StoreGoneException"/> if the directory was removed.</summary>
     public void Fail(StorageException fault)
     {
         StorageException cause = fault is FileAccessException && place is { IsGone: true } ? new StoreGoneException(place.Directory) : fault;
@@ -40,17 +37,14 @@ internal sealed class EngineHealth(Type engine, IHeldPlace? place)
     /// <summary>From here on every write and wait throws <see cref="ObjectDisposedException"/>.</summary>
     public void Close() => _isClosed = true;
 
-    /// <summary>Nothing while the engine takes writes.</summary>
-    /// <exception cref="EngineFailedException">A write or flush failed before.</exception>
-    /// <exception cref="ObjectDisposedException">The engine was disposed.</exception>
+    /// <summary>Throws if the engine has failed or was disposed.</summary>
     public void ThrowIfNotWritable()
     {
         ObjectDisposedException.ThrowIf(_isClosed, engine);
         ThrowIfFailed();
     }
 
-    /// <summary>Nothing while no write or flush has failed.</summary>
-    /// <exception cref="EngineFailedException">One has.</exception>
+    /// <summary>Throws <see cref="EngineFailedException"/> if a write or flush has failed.</summary>
     public void ThrowIfFailed()
     {
         if (Failure is { } cause)

@@ -1,9 +1,6 @@
 namespace Walrus.Storage.Journal;
 
-/// <summary>
-/// Lets one flush run at a time, and has all threads that wait for it share the next. So no thread waits for more than two flushes; under a plain lock, one
-/// that flushes again and again would keep the others out.
-/// </summary>
+/// <summary>Serializes and coalesces flushes. All waiting threads share the next flush, so none waits for more than two.</summary>
 internal sealed class FlushTurns
 {
     private readonly object _gate = new();
@@ -12,7 +9,9 @@ internal sealed class FlushTurns
     private int _waiters;
     private bool _isRunning;
 
-    /// <summary>True when the caller is to flush now; <see cref="End"/> follows. False when a flush that began after this call has succeeded.</summary>
+    /// <summary>
+    /// Returns true if the caller must flush and then call <see cref="End"/>. Returns false if another thread's flush covered this call.
+    /// </summary>
     public bool TryBegin()
     {
         lock (_gate)
@@ -34,7 +33,7 @@ internal sealed class FlushTurns
         }
     }
 
-    /// <summary>Ends the turn that <see cref="TryBegin"/> gave. After a failure each waiting thread gets a turn of its own.</summary>
+    /// <summary>Completes a flush. After a failure, <see cref="TryBegin"/> returns true to each waiter in turn.</summary>
     public void End(bool hasSucceeded)
     {
         lock (_gate)
@@ -42,7 +41,7 @@ internal sealed class FlushTurns
             _isRunning = false;
             _succeeded = hasSucceeded ? _begun : _succeeded;
 
-            // A pulse calls into the runtime, and a lone durable append would wait for that.
+            // Skip the cost of PulseAll when there are no waiters.
             if (_waiters > 0)
             {
                 Monitor.PulseAll(_gate);

@@ -1,20 +1,20 @@
 namespace Walrus.Storage.Journal;
 
-/// <summary>A partition's log as the flusher knows it: its durable end follows the flushes of the journal.</summary>
+/// <summary>A log whose durable end offset the flusher advances.</summary>
 internal abstract class FlushedLog
 {
     private bool _isTouched;
 
-    /// <summary>Whether the flusher has it on its list. Changed under the flusher's gate; may be read by the component that moves the end.</summary>
+    /// <summary>True if the log is on the flusher's dirty list. Written under the flusher's lock.</summary>
     public bool IsTouched
     {
         get => Volatile.Read(ref _isTouched);
         set => Volatile.Write(ref _isTouched, value);
     }
 
-    /// <summary>Remembers how far the partition went when a flush began.</summary>
+    /// <summary>Captures the log end offset before a flush.</summary>
     public abstract void CaptureEnd();
 
-    /// <summary>The flush that followed <see cref="CaptureEnd"/> succeeded.</summary>
+    /// <summary>Publishes the captured offset as durable after a successful flush.</summary>
     public abstract void PublishDurable();
 }

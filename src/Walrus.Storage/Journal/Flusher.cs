@@ -5,8 +5,7 @@ using Walrus.Storage.Telemetry;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Makes the journal durable and tells the partitions how far. One flush at a time; appends go on beside it. A failed flush is final:
-/// it is recorded in <see cref="EngineHealth"/> and never retried.
+/// Flushes the journal, concurrently with appends, and advances each partition's durable end. A failed flush fails the engine.
 /// </summary>
 internal sealed class Flusher(JournalWriter writer, EngineHealth health, StorageMeter meter, TimeProvider time, EngineEvents events)
 {
@@ -21,7 +20,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     /// <summary>Bytes appended since the last flush began.</summary>
     public long UnflushedBytes => Volatile.Read(ref _appendedBytes) - Volatile.Read(ref _appendedBytesAtFlush);
 
-    /// <summary>True when a flush should begin: at half of the bound, so that appends go on in the other half while it runs.</summary>
+    /// <summary>True at half of the unflushed-bytes limit, so that appends can continue during the flush.</summary>
     public bool IsDue => UnflushedBytes > writer.UnflushedBytesMax / 2;
 
     /// <summary>True while more than <see cref="JournalWriter.UnflushedBytesMax"/> is not durable.</summary>
@@ -34,8 +33,8 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     private long VolatileBytes => Volatile.Read(ref _appendedBytes) - Volatile.Read(ref _durableBytes);
 
     /// <summary>
-    /// Notes that <paramref name="index"/>, whose end has just been published, got entries that no flush has covered yet. An index that is on
-    /// the list already needs no lock: the flusher takes it off before it looks at the end, with a full fence on both sides.
+    /// Adds a log to the dirty list after its end offset was published. The lock-free check is safe: the flusher clears the flag before
+    /// reading the offset, and both sides use a full fence.
     /// </summary>
     public void Touch(FlushedLog index)
     {
@@ -54,7 +53,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         }
     }
 
-    /// <summary>Counts appended bytes, for the bound on what a flush has to write. Under the committer's role.</summary>
+    /// <summary>Counts bytes toward the unflushed limit. Requires the committer role.</summary>
     public void CountBytes(int bytes)
     {
         Volatile.Write(ref _appendedBytes, _appendedBytes + bytes);
@@ -84,10 +83,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         writer.Current.WritesBehind?.CountWait(time.GetElapsedTime(since));
     }
 
-    /// <summary>
-    /// <see cref="Flush"/> under the committer's role, so appends wait meanwhile. The time counts for the disk's rate unless there was little to flush.
-    /// </summary>
-    /// <inheritdoc cref="Flush" path="/exception"/>
+    /// <summary>Flushes while holding the committer role. Large flushes update the disk throughput estimate.</summary>
     public void FlushGroup()
     {
         BehindWriter? paced = VolatileBytes >= Limits.JournalBehindBytesMin ? writer.Current.WritesBehind : null;
@@ -112,7 +108,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
             health.ThrowIfFailed();
             CaptureEnds();
 
-            // Read after the ends: whatever they cover lies before this place.
+            // Read after capturing the end offsets, so that this position covers them.
             JournalPosition target = writer.End;
             long started = time.GetTimestamp();
             long bytes = UnflushedBytes;
@@ -141,10 +137,9 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     }
 
     /// <summary>
-    /// Writes out a group and makes it durable in one step, then publishes it; false when that is not one step here: nothing has happened then. Under the
-    /// committer's role. Readers that ask for no durability see the group one flush later than if it were written first.
+    /// Writes and flushes a group in one operation, then publishes it. Returns false without side effects if that is not possible. Requires
+    /// the committer role. A failure is fatal.
     /// </summary>
-    /// <exception cref="StorageException">The write or the flush failed, which is final.</exception>
     public bool TryWriteOutAndFlush(List<StagedWork> group)
     {
         if (!writer.CanWriteOutAndFlush || !_turns.TryBegin())
@@ -203,7 +198,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
                 index.IsTouched = false;
             }
 
-            // A writer that still saw its index on the list had published an end that is read here.
+            // Pairs with Touch: if a writer saw the flag set, its end offset is visible below.
             Interlocked.MemoryBarrier();
             foreach (FlushedLog index in _publishing)
             {
@@ -226,7 +221,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         }
     }
 
-    /// <summary>Whatever goes wrong with a flush is the engine's end.</summary>
+    /// <summary>Any exception from a flush fails the engine.</summary>
     private void FlushFiles(Activity? activity)
     {
         try

@@ -13,7 +13,7 @@ internal abstract class JournalCommand<T> : StagedWork
     /// <summary>The outcome, once written and (if asked) flushed.</summary>
     public Task<T> Done => _done.Task;
 
-    /// <summary>A command is flushed before it completes, whatever the fsync schedule, unless it says otherwise.</summary>
+    /// <summary>By default, commands are flushed regardless of the fsync schedule.</summary>
     public override bool NeedsFlush => true;
 
     /// <inheritdoc/>
@@ -22,7 +22,7 @@ internal abstract class JournalCommand<T> : StagedWork
     /// <summary>What <see cref="Done"/> completes with.</summary>
     protected abstract T Outcome { get; }
 
-    /// <summary>Whether the command's record stands in the journal.</summary>
+    /// <summary>True once the command's record is written.</summary>
     protected bool IsWritten { get; private set; }
 
     /// <inheritdoc/>
@@ -39,25 +39,23 @@ internal abstract class JournalCommand<T> : StagedWork
     /// <inheritdoc/>
     public override void Fail(StorageException cause) => _ = _done.TrySetException(cause);
 
-    /// <summary>The record is as durable as it has to be, and the caller does not know yet. Not called when no record was written.</summary>
+    /// <summary>Runs after the record is committed and before the caller is notified. Skipped if no record was written.</summary>
     protected virtual void AfterCommit()
     {
     }
 
-    /// <summary>
-    /// Ends the command without a record, for a mistake of its caller that shows when its turn comes. True, as the result of <see cref="StagedWork.TryWrite"/>.
-    /// </summary>
+    /// <summary>Rejects the command without writing a record. Returns true so that the committer dequeues it.</summary>
     protected bool Refuse(StorageException reason)
     {
         _refusal = reason;
         return true;
     }
 
-    /// <summary>Makes room for the command's record; false when the journal has none now. A command that frees space may use the reserve for that.</summary>
+    /// <summary>Reserves journal space, or returns false if the journal is full. Commands that free space may use the reserve.</summary>
     protected bool TryReserve(JournalWriter writer, int bodyBytes) =>
         writer.TryReserve(RecordFrame.Bytes + bodyBytes, FreesSpace ? JournalReserve.Freeing : JournalReserve.None);
 
-    /// <summary>Writes the command's record; false when the journal has no room now, which cannot be after <see cref="TryReserve"/>.</summary>
+    /// <summary>Writes the record, or returns false if the journal is full. Always succeeds after <see cref="TryReserve"/>.</summary>
     protected bool TryAppend<TBody>(JournalWriter writer, RecordKind kind, PartitionId partition, in TBody body)
         where TBody : struct, IRecordBody<TBody>
     {
@@ -71,7 +69,7 @@ internal abstract class JournalCommand<T> : StagedWork
     }
 }
 
-/// <summary>A command that is only its write, which is false while the journal has no room.</summary>
+/// <summary>A command defined by a write delegate, which returns false while the journal is full.</summary>
 internal sealed class JournalCommand(Func<JournalWriter, bool> write, bool isAwaited = true) : JournalCommand<bool>
 {
     /// <inheritdoc/>
@@ -83,10 +81,10 @@ internal sealed class JournalCommand(Func<JournalWriter, bool> write, bool isAwa
     /// <inheritdoc/>
     protected override bool Outcome => true;
 
-    /// <summary>Writes nothing: all that was staged before it is durable when it completes.</summary>
+    /// <summary>A barrier that completes when all earlier work is durable.</summary>
     public static JournalCommand Flush() => new(static _ => true);
 
-    /// <summary>Records how far a flush beside the appends got, as evidence for recovery. Itself not flushed.</summary>
+    /// <summary>Records the flushed position for recovery. The marker itself is not flushed.</summary>
     public static JournalCommand FlushMark() => new(
         static writer =>
         {
@@ -95,7 +93,7 @@ internal sealed class JournalCommand(Func<JournalWriter, bool> write, bool isAwa
         },
         isAwaited: false);
 
-    /// <summary>Raises the store's format level, which takes the next file of the ring.</summary>
+    /// <summary>Raises the format level, which requires a journal roll.</summary>
     public static JournalCommand RaiseLevel(FormatLevel level) => new(writer => writer.TryRaise(level));
 
     /// <inheritdoc/>

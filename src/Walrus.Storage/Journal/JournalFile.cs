@@ -3,16 +3,10 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>
-/// One file of the ring in one of its uses (a generation). Written by the committer only; read by any thread. A recycled file becomes a new
-/// <see cref="JournalFile"/> over the same <see cref="IJournalFile"/>, so a reader that still holds the old one notices.
-/// </summary>
+/// <summary>One generation of a journal file. Single writer, concurrent readers. A recycled file gets a new instance.</summary>
 /// <remarks>
-/// <code>
-/// 0 ............ Written ............ End ........ (the role's next record)
-///   in the file          in the stage     being built in the stage
-/// </code>
-/// Draining moves <see cref="Written"/>; the role moves <see cref="End"/>, never more than a stage ahead.
+/// Bytes below <see cref="Written"/> are in the file. Bytes from there to <see cref="End"/> are in the write buffer
+/// (<see cref="JournalStage"/>).
 /// </remarks>
 internal sealed class JournalFile(IJournalFile file, Generation generation, int end, JournalStage? stage = null, PatientWrites? writes = null)
 {
@@ -23,47 +17,42 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
     private bool _isClosed;
     private bool _wasCut;
 
-    /// <summary>The file itself. Holds the bytes below <see cref="Written"/>.</summary>
     public IJournalFile File { get; } = file;
 
-    /// <summary>Which use of the file this is.</summary>
     public Generation Generation { get; } = generation;
 
-    /// <summary>Past the last record that was written, a byte position in the file.</summary>
+    /// <summary>The byte position after the last record.</summary>
     public int End => Volatile.Read(ref _end);
 
-    /// <summary>Past the last byte that has left the stage for the file.</summary>
+    /// <summary>The end of the bytes copied from the write buffer to the file.</summary>
     public int Written => Volatile.Read(ref _written);
 
-    /// <summary><see cref="End"/> as a place in the whole journal.</summary>
+    /// <summary><see cref="End"/> qualified with the generation.</summary>
     public JournalPosition EndPosition => new(Generation, End);
 
-    /// <summary>Is told of each write. Null leaves writing back to the kernel and to flushes.</summary>
+    /// <summary>Paces writeback. If null, the kernel decides when to write.</summary>
     public BehindWriter? WritesBehind { get; init; }
 
-    /// <summary>Whether entries in it were taken back: it holds batches then that do not count.</summary>
+    /// <summary>True if the file contains truncated entries.</summary>
     public bool WasCut
     {
         get => Volatile.Read(ref _wasCut);
         set => Volatile.Write(ref _wasCut, value);
     }
 
-    /// <summary>The records in the file itself end here, and none stand in the stage. Under the drain's gate, or before the file is shared.</summary>
+    /// <summary>Sets the end position with an empty write buffer. Requires the drain lock once the file is shared.</summary>
     public void EndAt(int position)
     {
         Volatile.Write(ref _written, position);
         Volatile.Write(ref _end, position);
     }
 
-    /// <summary>Finished records stand in the stage up to <paramref name="end"/>. Under the committer's role.</summary>
+    /// <summary>Publishes buffered records up to <paramref name="end"/>. Requires the committer role.</summary>
     public void Publish(int end) => Volatile.Write(ref _end, end);
 
     /// <summary>
-    /// Writes a finished record at the end, past the stage, and pads it; the caller has checked that it fits. On return the kernel has it. No reader sees a
-    /// part of it as the journal's end.
+    /// Appends a record, given in up to two parts, directly to the file and pads it. The caller must have checked that it fits.
     /// </summary>
-    /// <param name="head">The record, or its beginning.</param>
-    /// <param name="rest">What follows, when that lies elsewhere.</param>
     public void Append(ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest = default)
     {
         Drain();
@@ -81,7 +70,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         }
     }
 
-    /// <summary>Writes to the file what stands in the stage. On return all that was published before the call is in the file. Thread-safe.</summary>
+    /// <summary>Writes all published records from the write buffer to the file. Thread-safe.</summary>
     /// <exception cref="StorageException">The file cannot be written.</exception>
     public void Drain()
     {
@@ -92,8 +81,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         }
     }
 
-    /// <summary>The same, except for the last partial page: for callers that only need room. A page that is written twice goes to the disk twice.</summary>
-    /// <remarks>It also sends the pages on their way to the disk. A second thread for that would wait for a core behind the appender and this one.</remarks>
+    /// <summary>Drains whole pages only, to avoid writing a page twice, and starts their writeback.</summary>
     /// <exception cref="StorageException">The file cannot be written.</exception>
     public void DrainPages()
     {
@@ -114,13 +102,13 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
                 at += piece.Length;
                 Volatile.Write(ref _written, at);
 
-                // Before the room is used again: a reader that finds other bytes there must find this, too.
+                // Readers must see the new position before the buffer space is reused.
                 Interlocked.MemoryBarrier();
             }
         }
     }
 
-    /// <summary>Waits for a drain under way; later ones do nothing.</summary>
+    /// <summary>Waits for a running drain and disables later drains.</summary>
     public void Close()
     {
         lock (_drainGate)
@@ -129,7 +117,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
         }
     }
 
-    /// <summary>Copies bytes below <see cref="End"/>, wherever they are.</summary>
+    /// <summary>Reads bytes below <see cref="End"/> from the file or the write buffer.</summary>
     /// <exception cref="ObjectDisposedException">The engine was closed, or the file removed from the ring.</exception>
     public void Read(int position, Span<byte> into)
     {
@@ -157,8 +145,7 @@ internal sealed class JournalFile(IJournalFile file, Generation generation, int 
     }
 
     /// <summary>
-    /// Writes the finished, padded records that follow the last one, and on return the whole file is durable. Nothing may be published that was
-    /// not drained. A failure of the flush is final.
+    /// Appends padded records and flushes the file. All published records must already be drained. A flush failure is fatal.
     /// </summary>
     public void AppendAndFlush(ReadOnlySpan<byte> records)
     {

@@ -2,13 +2,10 @@ using System.Globalization;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>Names of the ring's files: <c>journal-0007.wal</c>. The number is a place in the directory, not an order; the header has that.</summary>
+/// <summary>Journal file names, such as <c>journal-0007.wal</c>. The generation in the header determines the order, not the name.</summary>
 internal static class JournalFileName
 {
-    /// <summary>
-    /// What is appended to the name while a file is being made, and to that of the spare one (<see cref="JournalRing.KeepSpare"/>); earlier builds delete both
-    /// at open.
-    /// </summary>
+    /// <summary>The suffix of the spare file and of files being created. Earlier builds delete such files at open.</summary>
     public const string UnfinishedSuffix = ".new";
 
     private const string Prefix = "journal-";

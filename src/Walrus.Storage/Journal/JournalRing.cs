@@ -7,20 +7,13 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// The ring's files and what each is used for: one current, perhaps one prepared to follow it, full ones waiting to be packed, and free
-/// ones. Knows no records, and blocks on nothing but the disk. The committer takes prepared files and adds full ones; any thread may look. Everything else is
-/// for one thread at a time: the opener, then the keeper, then the closer.
+/// Manages the recycled journal files: active, prepared, full and free. The committer takes prepared files and adds full ones. All other
+/// changes must come from one thread at a time.
 /// </summary>
 /// <remarks>
-/// A free file is made ready by blanking its header durably BEFORE any of its old bytes are overwritten. Otherwise a power cut could leave
-/// the header of an old generation above the bytes of a new one, which would look like damage to acknowledged data.
+/// A file's header is durably zeroed before the file is reused. Otherwise power loss could leave an old header above new records, which
+/// would look like corruption.
 /// </remarks>
-/// <param name="files">The disk.</param>
-/// <param name="directory">The journal's.</param>
-/// <param name="fileBytes">Bytes of each new file.</param>
-/// <param name="filesMax">Files that the ring may have.</param>
-/// <param name="found">The files that are there; <see cref="AddFull"/> and <see cref="AddFree"/> say what they are used for.</param>
-/// <param name="nextNumber">New files get numbers from here on, above those of kept files.</param>
 internal sealed class JournalRing(IFileSystem files, string directory, long fileBytes, int filesMax, IReadOnlyList<IJournalFile> found, int nextNumber) : IDisposable
 {
     private readonly ConcurrentQueue<JournalFile> _full = new();
@@ -30,24 +23,19 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
     private volatile string? _spare;
     private int _nextSlot = nextNumber;
 
-    /// <summary>The most files that there may ever be: one more than were found may be needed to begin.</summary>
+    /// <summary>The maximum file count, including the extra file that opening may need.</summary>
     public int FilesEverMax { get; } = Math.Max(filesMax, found.Count + 1);
 
-    /// <summary>Bytes of each new file.</summary>
     public long FileBytes => fileBytes;
 
-    /// <summary>
-    /// What the ring will still take of the disk until it has all its files. What the spare file has is as good as free: it is there for when nothing else is.
-    /// </summary>
+    /// <summary>The disk space needed by journal files not yet created. The spare file counts as free space.</summary>
     public long BytesToCome => (Math.Max(0, filesMax - _all.Count) - (_spare is null ? 0 : 1)) * fileBytes;
 
     /// <summary>
-    /// False for files that are mostly written once: then their room is only reserved. Where a flush follows each append, blocks that were written before take
-    /// three times as many.
+    /// Whether new files are zero-filled instead of only preallocated. Zero-filling triples the rate of per-append flushes.
     /// </summary>
     public bool FillsFiles { get; init; } = true;
 
-    /// <summary>How files are opened now.</summary>
     public JournalBackendInUse Backend => files.Backend;
 
     /// <summary>True when a file is ready to become the current one.</summary>
@@ -59,7 +47,7 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
     /// <summary>Full files that wait for packing.</summary>
     public int FullCount => _full.Count;
 
-    /// <summary>Whether every file of the ring is in use, so that appends wait for packing, or are about to.</summary>
+    /// <summary>True if all journal files are in use, so appends may block on archiving.</summary>
     public bool IsLate => FullCount + (IsNextReady ? 1 : 0) >= filesMax - 1;
 
     /// <summary>Whether <see cref="IsLate"/> would hold with a next file ready.</summary>
@@ -75,8 +63,8 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
     public void AddFree(IJournalFile file) => _free.Enqueue(file);
 
     /// <summary>
-    /// Removes the oldest full file, which must be <paramref name="file"/>, and makes it free; deletes it when the ring has grown beyond its
-    /// bound. A deleted file that a power cut brings back is one whose entries are in packs: it does no harm.
+    /// Recycles the oldest full file, or deletes it if there are too many files. The deletion need not be durable, because the data is
+    /// archived.
     /// </summary>
     public void Release(JournalFile file)
     {
@@ -91,10 +79,7 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
         files.Delete(file.File.Path);
     }
 
-    /// <summary>
-    /// Removes the oldest full file, which must be <paramref name="file"/>: it is history from here on, and is never written again. A new file takes its place
-    /// when one is needed.
-    /// </summary>
+    /// <summary>Removes the oldest full file from rotation, to retain it as long-term storage.</summary>
     public void Keep(JournalFile file)
     {
         Invariant.Holds(_full.TryDequeue(out JournalFile? oldest) && ReferenceEquals(oldest, file), "journal files are kept in order");
@@ -102,9 +87,8 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
     }
 
     /// <summary>
-    /// Makes a file ready for <see cref="TakePrepared"/>: a free one blanked, or a new one while the ring may grow. False when all files are
-    /// in use. One caller at a time. <paramref name="beyondMax"/> lets the ring grow by one, which only opening a store with a full ring needs
-    /// (again and again, when each process is killed before it has packed anything); <see cref="Release"/> shrinks it again.
+    /// Prepares the next file by recycling or creating one. Returns false if all files are in use. <paramref name="beyondMax"/> allows an
+    /// extra file, which opening a full journal needs.
     /// </summary>
     /// <exception cref="StorageException">The disk is full or failed; the ring is as before.</exception>
     public bool TryPrepare(bool beyondMax = false)
@@ -123,25 +107,21 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
         return true;
     }
 
-    /// <summary>
-    /// Makes a file that only the next opening takes, which always needs one: so a store opens on a volume that others have filled. Where there is one already,
-    /// or no room, nothing happens. The caller of <see cref="TryPrepare"/> calls it.
-    /// </summary>
+    /// <summary>Preallocates a spare file if space permits, so that the store can later be opened on a full disk.</summary>
     /// <exception cref="StorageException">The disk has failed.</exception>
     public void KeepSpare()
     {
         try
         {
-            _spare ??= Make(fills: false); // Zeroes now would delay the first flushes of every start.
+            _spare ??= Make(fills: false); // Zero-filling would delay the first flushes after startup.
         }
         catch (StorageException fault) when (fault.IsTransient)
         {
-            // There is none, then.
+            // The spare file is optional.
         }
     }
 
-    /// <summary>What was being made when the store was last open: one that has its full length is the spare, the others are deleted.</summary>
-    /// <exception cref="StorageException">One cannot be looked at or deleted.</exception>
+    /// <summary>Adopts one full-length temporary file as the spare and deletes the others.</summary>
     public void AddUnfinished(IEnumerable<string> paths)
     {
         foreach (string path in paths)
@@ -195,7 +175,7 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
         return file.Length;
     }
 
-    /// <summary>A new file, in the place of one whose size is not the configured one any more.</summary>
+    /// <summary>Creates a journal file. First deletes <paramref name="old"/>, whose size differs from the configured size.</summary>
     private IJournalFile Replace(IJournalFile? old, bool mayTakeSpare)
     {
         if (old is not null)
@@ -222,7 +202,7 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
         }
     }
 
-    /// <summary>The spare file, filled where files are filled and the volume allows it; null when there is none.</summary>
+    /// <summary>Takes the spare file and zero-fills it if required. Returns null if there is none.</summary>
     private string? TakeSpare()
     {
         string? spare = _spare;
@@ -238,14 +218,14 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
         }
         catch (StorageException full) when (full is DiskFullException or FlushFailedException)
         {
-            // A volume that copies on write wants room even for this. The file serves as it is, with slower flushes.
+            // Zero-filling needs free space on copy-on-write volumes. The file still works, with slower flushes.
         }
 
         return spare;
     }
 
     /// <summary>
-    /// Makes a file under a name of its own, which it gives: a file of the ring's name always has its full length, so a shorter one was damaged.
+    /// Creates a file under a temporary name and returns its path. A short file with a final name therefore indicates corruption.
     /// </summary>
     private string Make(bool fills)
     {
@@ -268,7 +248,7 @@ internal sealed class JournalRing(IFileSystem files, string directory, long file
         }
         catch (StorageException)
         {
-            // Or each retry would leave one more file behind.
+            // Otherwise each retry would leak a file.
             files.DeleteLeftover(unfinished);
             throw;
         }

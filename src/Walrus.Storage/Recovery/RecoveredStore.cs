@@ -4,8 +4,7 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// What a store held, rebuilt by applying the journal's records in order to its first checkpoint. A record that does not fit what came
-/// before it is refused with a reason.
+/// The store state rebuilt from a checkpoint and later journal records. Apply methods return an error description, or null on success.
 /// </summary>
 internal sealed class RecoveredStore
 {
@@ -15,10 +14,9 @@ internal sealed class RecoveredStore
     private readonly List<PackPublishedBody> _packs = [];
     private readonly Dictionary<ValueName, ReadOnlyMemory<byte>> _values = [];
 
-    /// <summary>What the clocks said when that was written down last; null when it never was.</summary>
+    /// <summary>The last persisted clock readings, or null.</summary>
     public StoreInstant? Clock { get; private set; }
 
-    /// <summary>The durable values.</summary>
     public IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> Values => _values;
 
     public IReadOnlyCollection<TopicCreatedBody> Topics => _topics.Values;
@@ -38,11 +36,9 @@ internal sealed class RecoveredStore
     /// <summary>The topic's partitions in order.</summary>
     public IEnumerable<RecoveredPartition> PartitionsOf(TopicCreatedBody topic) => Enumerable.Range(0, topic.Partitions).Select(number => this[topic.IdOf(number)]);
 
-    /// <summary>What the topic keeps.</summary>
     public RetentionPolicy RetentionOf(in TopicCreatedBody topic) => _retention.GetValueOrDefault(topic.FirstPartition, RetentionPolicy.Keep);
 
-    /// <summary>Takes over the first checkpoint of the chain.</summary>
-    /// <returns>Null, or why it cannot be.</returns>
+    /// <summary>Loads a checkpoint. Returns an error description or null.</summary>
     public string? Restore(IReadOnlyList<CheckpointItem> items)
     {
         foreach (CheckpointItem item in items)
@@ -70,8 +66,7 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    /// <summary>Applies a record that is no batch. A part of a checkpoint is refused: a whole checkpoint goes to <see cref="Restore"/>.</summary>
-    /// <returns>Null, or why the record does not fit what came before.</returns>
+    /// <summary>Applies a control record other than a checkpoint part. Returns an error description or null.</summary>
     public string? Apply(in FrameHeader frame, ReadOnlySpan<byte> body) => frame.Kind switch
     {
         RecordKind.Trimmed or RecordKind.Cut or RecordKind.CursorDeleted or RecordKind.Stored when Find(frame.Partition) is null => Missing(frame.Partition),
@@ -92,7 +87,7 @@ internal sealed class RecoveredStore
         _ => Unreadable(frame.Kind),
     };
 
-    /// <summary>The reason to refuse a record whose body does not parse.</summary>
+    /// <summary>The error description for an unparsable record.</summary>
     public static string Unreadable(RecordKind kind) => $"a record of kind {kind} can not be read";
 
     public string? Apply(in TopicCreatedBody created)
@@ -193,7 +188,7 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    /// <summary>What the clocks said. When the store's was set back, nothing was stored later than that.</summary>
+    /// <summary>Applies clock readings. If the store clock moved back, clamps all append times to it.</summary>
     public string? Apply(StoreInstant now)
     {
         if (Clock is { } before && now.Store < before.Store)

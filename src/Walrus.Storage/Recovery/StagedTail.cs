@@ -5,12 +5,11 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// What a killed process left in the stage (<see cref="JournalStage"/>): perhaps the newest records of the journal, perhaps bytes of any age. The caller must
-/// check each record against the position that it is to fill.
+/// The write buffer file left by a crashed process. May hold the newest journal records or stale bytes, so every record must be validated.
 /// </summary>
 internal sealed class StagedTail(byte[] bytes)
 {
-    /// <summary>The content of the stage's file; null when there is none, or one that was never finished.</summary>
+    /// <summary>Loads the write buffer file. Returns null if it is incomplete.</summary>
     public static StagedTail? Read(IFileSystem files, string path)
     {
         using IFile file = files.Open(path, FileOpening.ExistingReadOnly);
@@ -24,14 +23,9 @@ internal sealed class StagedTail(byte[] bytes)
     }
 
     /// <summary>
-    /// The record that was made for this position of the journal file in this generation, or else the one that the note of an open batch there
-    /// stands for; false when neither is here. Both are checked for their place.
+    /// Finds the valid buffered record, or open batch, for a journal position and generation. The record must fit before
+    /// <paramref name="end"/>. The result includes padding and refers to this object's memory.
     /// </summary>
-    /// <param name="position">Where in the journal file it belongs.</param>
-    /// <param name="end">Past the last byte of the file that it may take.</param>
-    /// <param name="generation">The use of the file.</param>
-    /// <param name="salt">The store's.</param>
-    /// <param name="record">Its bytes include its padding, and are lent for as long as this object lives.</param>
     public bool TryTake(int position, int end, Generation generation, FrameSalt salt, out FoundRecord record)
     {
         ReadOnlySpan<byte> place = bytes.AsSpan(position & (Limits.JournalStageBytes - 1), Limits.JournalStagedRecordBytesMax);

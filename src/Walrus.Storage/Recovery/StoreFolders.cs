@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Recovery;
 
-/// <summary>Where things lie in a store's directory.</summary>
+/// <summary>The directory layout of a store.</summary>
 internal sealed record StoreFolders(string Root)
 {
     private const string JournalName = "journal";
@@ -10,17 +10,17 @@ internal sealed record StoreFolders(string Root)
 
     public string Journal { get; } = Path.Combine(Root, JournalName);
 
-    /// <summary>The stage's file, which a store has once it was opened under a schedule that does not flush each append.</summary>
+    /// <summary>The write buffer file. Not used when every append is flushed.</summary>
     public string Stage { get; } = Path.Combine(Root, JournalName, StageName);
 
     public string Packs { get; } = Path.Combine(Root, PacksName);
 
     public string Lock { get; } = Path.Combine(Root, LockName);
 
-    /// <summary>Whether a name in the root is ours. <c>lost+found</c> is the file system's own at the root of a volume.</summary>
+    /// <summary>True for the store's own entries and for <c>lost+found</c>.</summary>
     public static bool IsKnown(string name) =>
         name is JournalName or PacksName or "lost+found" || name.StartsWith(LockName, StringComparison.Ordinal);
 
-    /// <summary>The paths of those <paramref name="names"/> in the root that are not ours.</summary>
+    /// <summary>Returns the paths of entries that do not belong to the store.</summary>
     public IEnumerable<string> Foreign(IEnumerable<string> names) => names.Where(name => !IsKnown(name)).Select(name => Path.Combine(Root, name));
 }

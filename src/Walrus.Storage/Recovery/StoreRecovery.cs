@@ -5,13 +5,12 @@ using Walrus.Storage.Packs;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// Turns what lies in a directory into the state to go on from: scan, link, replay, check, and make durable what was read before it is vouched for
-/// (<see cref="UnflushedTail"/>: it may so far have been in the page cache only). Changes nothing but
-/// the end of the journal where the stage of a killed process has more of it.
+/// Runs crash recovery: scans the directory, orders and replays the journal, and flushes what it read. The only content change is appending
+/// records recovered from the write buffer.
 /// </summary>
 internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Func<StoreIdentity> newIdentity)
 {
-    /// <summary>The state to go on from.</summary>
+    /// <summary>Returns the recovered state.</summary>
     /// <exception cref="StoreCorruptException">Acknowledged data is damaged or missing.</exception>
     /// <exception cref="NotAStoreException">The files are of another store or format.</exception>
     public RecoveryOutcome Run()
@@ -48,9 +47,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         return new RecoveryOutcome(identity, replay, next, scan) { Unpublished = unpublished, GivenUp = givenUp, Level = chain[^1].Scanned.Header.Level, Begun = chain[^1].Scanned.Header.Created };
     }
 
-    /// <summary>
-    /// No journal yet, if no file was in use and there are no packs. That all headers are blank does not say so: damage may read as zeroes, too.
-    /// </summary>
+    /// <summary>Starts a new store after checking that no data exists. Zeroed headers alone could also be corruption.</summary>
     private RecoveryOutcome BeginEmpty(StoreScan scan)
     {
         foreach (ScannedFile file in scan.JournalFiles)
@@ -71,12 +68,12 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     }
 
     /// <summary>
-    /// The generation to begin, <paramref name="next"/> or a later one: a generation whose header a power cut took may have left records, and
-    /// were its number used again, those could stand behind new records as if they continued them.
+    /// Returns an unused generation of at least <paramref name="next"/>. A generation whose header was lost may have left records that
+    /// would look valid if its number were reused.
     /// </summary>
     internal static Generation CheckSuspects(IReadOnlyList<ScannedFile> files, Generation next, FrameSalt salt)
     {
-        // The newest counts: interrupted openings may have written over the traces of those before it.
+        // Use the highest generation found. Interrupted opens may have overwritten earlier ones.
         ScannedFile[] suspects = [.. files.Where(file => file.Check != HeaderCheck.Good)];
         ulong newest = suspects.Select(file => SuspectFile.FindNewest(file, next, salt).Value).DefaultIfEmpty().Max();
         for (; next.Value <= newest; next = next.Next)
@@ -95,15 +92,15 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     }
 
     /// <summary>
-    /// Takes kept files out of what the ring gets, and those that were kept once and whose pack was given up: there may be holes in them. Gives the paths of
-    /// these.
+    /// Excludes retained journal files from recycling, because they hold data or punched holes. Returns the paths of those whose pack was
+    /// deleted.
     /// </summary>
     private string[] SetKeptApart(StoreScan scan, ref ReplayResult replay, PackId[] unpublished)
     {
         var kept = new KeptFiles(files, folders, scan.JournalFiles);
         ScannedFile[] history = [.. replay.Store.Packs.Select(pack => kept.Find(pack.Pack, pack.Generation)).OfType<ScannedFile>()];
 
-        // A file that still was journal when its index was written is so again: what it holds is in no pack.
+        // If a file's index was never published, the file is still part of the journal.
         var walked = replay.Files.Select(file => file.File).ToHashSet();
         ScannedFile[] givenUp = [.. unpublished.Select(id => kept.Find(id)).OfType<ScannedFile>().Where(file => !walked.Contains(file.File))];
         var apart = history.Select(file => file.File).ToHashSet();
@@ -125,26 +122,24 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     }
 }
 
-/// <summary>The state to go on from.</summary>
-/// <param name="Identity">The store's, or a new one's.</param>
-/// <param name="Replay">What the journal told; null for a new store.</param>
-/// <param name="Next">The generation that begins now.</param>
-/// <param name="Scan">What lies in the directory.</param>
+/// <summary>
+/// The result of recovery. <paramref name="Replay"/> is null for a new store. <paramref name="Next"/> is the generation to start.
+/// </summary>
 internal sealed record RecoveryOutcome(StoreIdentity Identity, ReplayResult? Replay, Generation Next, StoreScan Scan)
 {
-    /// <summary>Packs that no record names: leftovers, to be deleted once the store has proved whole without them.</summary>
+    /// <summary>Unreferenced packs, to delete after recovery succeeds.</summary>
     public IReadOnlyList<PackId> Unpublished { get; init; } = [];
 
-    /// <summary>Journal files that were kept until their packs were given up: to be deleted with those, and before them.</summary>
+    /// <summary>Retained journal files of unreferenced packs. Must be deleted before those packs.</summary>
     public IReadOnlyList<string> GivenUp { get; init; } = [];
 
-    /// <summary>The level of formats that the store is at; null for a new one.</summary>
+    /// <summary>The stored format level, or null for a new store.</summary>
     public FormatLevel? Level { get; init; }
 
     /// <summary>When the newest journal file was begun, by the machine's clock; null for a new store.</summary>
     public EntryTimestamp? Begun { get; init; }
 
-    /// <summary>What the clocks said when the store was last open, as far as it says.</summary>
+    /// <summary>The last known clock readings.</summary>
     public StoreInstant? Clock => Store.Clock ?? (Begun is { } begun ? new StoreInstant(begun.UnixMilliseconds, begun.UnixMilliseconds) : null);
 
     public RecoveredStore Store { get; } = Replay?.Store ?? new RecoveredStore();

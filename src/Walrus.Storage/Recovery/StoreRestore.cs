@@ -5,8 +5,7 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// Builds the live topics of a recovered store and checks that each partition's runs, in packs and in the journal, join into one sequence
-/// from its start to its end: a missing pack or journal file shows here, whatever became of it.
+/// Builds topics from the recovered state. Detects missing files by checking that each partition's offsets are fully covered.
 /// </summary>
 internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, EngineContext context)
 {
@@ -75,19 +74,18 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
     }
 
     /// <summary>
-    /// Joins the runs, from the newest to the oldest, which is the order in which their entries were appended: what a run begins with, a cut had
-    /// made the end of all before it, and the recorded end is that of the newest.
+    /// Joins runs from newest to oldest. A run's first offset is the valid end of all older runs, which accounts for truncations.
     /// <code>
-    ///   oldest   [0 ......... 30)                 counts to 20
-    ///            [30 .. 40)                       was cut as a whole
-    ///   newest              [20 .......... 55)    counts to the end
+    ///   oldest   [0 ......... 30)                 valid up to 20
+    ///            [30 .. 40)                       fully truncated
+    ///   newest              [20 .......... 55)    valid up to the log end
     /// </code>
     /// </summary>
     private PartitionLayout Layout(RecoveredPartition partition, PackedRun[] runs)
     {
         if (runs is [] && partition.Runs is [{ } only] && only.First == partition.Start && only.Next == partition.End)
         {
-            return new PartitionLayout([], [only]); // Most of a hundred thousand are like this.
+            return new PartitionLayout([], [only]); // Fast path for stores with many small partitions.
         }
 
         if (runs is [{ } whole] && partition.Runs.Count == 0 && whole.First == partition.Start && whole.Next == partition.End)
@@ -104,7 +102,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
         List<PackedRun> packed = [];
         List<JournalRun> journaled = [];
 
-        // What lies below the start was trimmed, and need not follow on anything; the run that the start is in the middle of stays whole.
+        // Ignore runs below the log start offset. Keep a partly trimmed run whole.
         foreach ((_, Offset first, Offset next, object run) in all.Where(run => run.Next > partition.Start).OrderByDescending(run => run.Generation.Value))
         {
             if (limit <= partition.Start)
@@ -114,7 +112,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
 
             if (first >= limit)
             {
-                continue; // Cut as a whole.
+                continue; // The whole run was truncated.
             }
 
             if (Offset.Min(next, limit) is var end && end != limit)

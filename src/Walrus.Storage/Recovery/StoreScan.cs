@@ -6,28 +6,27 @@ using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>What lies in a store's directory, before any record is read. The facts on which recovery decides.</summary>
+/// <summary>Lists a store's files and reads the journal headers before replay.</summary>
 internal sealed class StoreScan(IFileSystem files, StoreFolders folders) : IDisposable
 {
-    /// <summary>Every file of the ring with what its header says.</summary>
+    /// <summary>The journal files and their headers.</summary>
     public List<ScannedFile> JournalFiles { get; } = [];
 
-    /// <summary>Above the numbers of all journal files, kept ones too.</summary>
+    /// <summary>The next unused journal file number.</summary>
     public int NextNumber { get; private set; }
 
-    /// <summary>Paths of files of the ring that have no header yet: being made when the store was last open, or spare.</summary>
+    /// <summary>The paths of temporary and spare journal files.</summary>
     public List<string> Unfinished { get; } = [];
 
-    /// <summary>What the stage holds; null when there is none.</summary>
+    /// <summary>The contents of the write buffer file, or null.</summary>
     public StagedTail? Tail { get; private set; }
 
     /// <summary>Every file that has a pack's name, published or not.</summary>
     public HashSet<PackId> PackFiles { get; } = [];
 
-    /// <summary>What is not ours. Never touched.</summary>
     public List<string> ForeignFiles { get; } = [];
 
-    /// <summary>Looks at the directory, and makes what is missing. Once; to be disposed also when it throws.</summary>
+    /// <summary>Scans the store and creates missing directories. Call once, and dispose this object even on failure.</summary>
     public void Look()
     {
         files.CreateDirectory(folders.Journal);
@@ -37,7 +36,7 @@ internal sealed class StoreScan(IFileSystem files, StoreFolders folders) : IDisp
         ScanJournal();
     }
 
-    /// <summary>Kept files, and those that are to go, are none of the ring's.</summary>
+    /// <summary>Closes the files and excludes them from recycling.</summary>
     public void TakeOut(IReadOnlyCollection<ScannedFile> apart)
     {
         foreach (ScannedFile file in apart)
@@ -47,7 +46,7 @@ internal sealed class StoreScan(IFileSystem files, StoreFolders folders) : IDisp
         }
     }
 
-    /// <summary>Opens the files that are no part of the journal, for their next use.</summary>
+    /// <summary>Opens free journal files for reuse.</summary>
     public void OpenIdle()
     {
         for (int i = 0; i < JournalFiles.Count; i++)
@@ -109,7 +108,7 @@ internal sealed class StoreScan(IFileSystem files, StoreFolders folders) : IDisp
             }
         }
 
-        // What the newest header says to be in packs is not looked into any more.
+        // Files older than the oldest live generation are archived and need not be opened.
         Generation oldest = found.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header).OrderBy(header => header.Generation.Value).LastOrDefault().OldestLive;
         foreach (ScannedFile file in found)
         {

@@ -2,17 +2,12 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>
-/// A journal file whose header can not be believed. A crash while the file was taken into use leaves such a file, and nothing of it was
-/// durable then; damage to the header of a file in use leaves one too. The records inside tell the two apart.
-/// </summary>
+/// <summary>Examines a journal file with an invalid header, to distinguish a crash during a journal roll from corruption.</summary>
 internal static class SuspectFile
 {
     private const int BegunBytes = 512;
 
-    /// <summary>
-    /// Whether a record of <paramref name="generation"/>, which no good header names, knows of a flush of its own generation: the header was on disk then.
-    /// </summary>
+    /// <summary>True if a record proves that <paramref name="generation"/>, and therefore its header, was flushed.</summary>
     public static bool WasDurable(in ScannedFile suspect, Generation generation, FrameSalt salt)
     {
         using var window = new JournalWindow(suspect.File, (int)suspect.File.Length);
@@ -22,7 +17,7 @@ internal static class SuspectFile
     /// <summary>The newest generation from <paramref name="first"/> on that has left records in the file; default when none has.</summary>
     public static Generation FindNewest(in ScannedFile suspect, Generation first, FrameSalt salt)
     {
-        // All that a frame's checksum covers. No more: entries are full of small numbers, and each would have the window read again.
+        // Read only the bytes that a frame CRC can cover. False candidates are common, and larger reads would keep refilling the buffer.
         const int Covered = RecordFrame.Bytes + Limits.CheckpointPartBytesMax;
         using var window = new JournalWindow(suspect.File, (int)suspect.File.Length);
         Generation newest = default;
@@ -40,7 +35,7 @@ internal static class SuspectFile
         return newest;
     }
 
-    /// <summary>Whether anything but zeroes, or the checkpoint of a first generation, stands where records begin: then the store was in use.</summary>
+    /// <summary>True if the file contains more than zeros and a new store's initial checkpoint.</summary>
     public static bool WasInUse(in ScannedFile suspect)
     {
         Span<byte> begun = stackalloc byte[BegunBytes];
@@ -48,11 +43,11 @@ internal static class SuspectFile
         Span<byte> frame = begun[..RecordFrame.Bytes];
         if (!RecordFrame.Names(frame, Generation.First))
         {
-            // The very first write may have ended before it came to the generation; then nothing stands behind that place either.
+            // A torn first write may end before the generation field. The remaining bytes are then zero.
             return begun[RecordFrame.GenerationAt..].IndexOfAnyExcept((byte)0) >= 0;
         }
 
-        // A first generation: behind its checkpoint nothing may stand that was begun.
+        // In the first generation, any record after the checkpoint means that the store was used.
         int end = JournalFileHeader.Bytes + RecordFrame.PaddedBytes(Math.Max(RecordFrame.LengthOf(frame), RecordFrame.Bytes));
         if (end + frame.Length > suspect.File.Length)
         {

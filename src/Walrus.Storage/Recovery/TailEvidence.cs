@@ -2,15 +2,12 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>
-/// What lies behind the first record that fails: how far later records of the journal say that it was durable, and where the last trace of
-/// one ends. Tells a torn end (never acknowledged as durable) from damage.
-/// </summary>
-/// <param name="FlushedTo">The highest such statement, default when there is none.</param>
-/// <param name="TraceEnd">Past the last valid record found in the file of the failure; the failing position when there is none.</param>
+/// <summary>Evidence from valid records after an invalid one, used to distinguish a torn write from corruption.</summary>
+/// <param name="FlushedTo">The highest flushed position that they record.</param>
+/// <param name="TraceEnd">The end of the last valid record, or the search start if there is none.</param>
 internal readonly record struct TailEvidence(JournalPosition FlushedTo, int TraceEnd)
 {
-    /// <summary>Looks at every place in <paramref name="window"/> from <paramref name="position"/> on where a record could begin.</summary>
+    /// <summary>Searches every aligned position from <paramref name="position"/> on for valid frames.</summary>
     public static TailEvidence Search(JournalWindow window, int position, Generation generation, FrameSalt salt)
     {
         JournalPosition flushedTo = default;

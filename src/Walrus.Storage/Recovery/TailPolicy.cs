@@ -2,11 +2,12 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>The rule that tells a torn end from damage. Pure.</summary>
+/// <summary>Distinguishes a torn write from corruption.</summary>
 internal static class TailPolicy
 {
     /// <summary>
-    /// Judges a failure at <paramref name="failure"/>: <paramref name="hasTrace"/> tells whether a record was begun there or lies behind it.
+    /// An invalid record before the flushed position is corruption. Otherwise it is a torn write if any partial or later record exists
+    /// (<paramref name="hasTrace"/>).
     /// </summary>
     public static JournalVerdict Judge(JournalPosition failure, JournalPosition flushedTo, bool hasTrace) =>
         flushedTo > failure ? JournalVerdict.Corrupt

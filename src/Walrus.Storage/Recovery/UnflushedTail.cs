@@ -3,14 +3,12 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// Makes durable what was found, before the next generation records it as durable. A flush alone does not do that: after one that failed, Linux counts the
-/// pages that it could not write as written. They are read as if nothing had happened, no later flush writes them, and the next power cut takes them. So what
-/// no record says to have been flushed is written again, as it was read.
+/// Rewrites and flushes recovered data that is not known to be durable. An fsync alone is not enough: after a failed fsync, Linux marks
+/// unwritten pages as clean.
 /// </summary>
 internal static class UnflushedTail
 {
-    /// <summary>Writes and flushes; costs about as many bytes as may be unflushed at a time.</summary>
-    /// <exception cref="StorageException">The disk fails again.</exception>
+    /// <summary>Rewrites everything after the last recorded flush position, then flushes.</summary>
     public static void Save(ReplayResult replay)
     {
         foreach (JournalFile file in replay.Files)

@@ -3,23 +3,23 @@ namespace Walrus.Storage;
 /// <summary>Which part of a partition keeps the topic's name when entries are missing in its middle. The other parts get topics of their own.</summary>
 public enum RepairKeep
 {
-    /// <summary>The oldest entries, up to the first hole. New entries take the offsets from there on again.</summary>
+    /// <summary>The entries before the first gap. New entries reuse the offsets from the gap on.</summary>
     Oldest,
 
-    /// <summary>The newest entries, from the last hole on: the partition starts there, and its end stays where it was.</summary>
+    /// <summary>The entries after the last gap. The log start offset moves to the first of them.</summary>
     Newest,
 }
 
-/// <summary>What to repair, and where to.</summary>
+/// <summary>Options for salvaging a corrupt store.</summary>
 public sealed record RepairOptions
 {
     /// <summary>The damaged store. Opened for reading only and never changed.</summary>
     public required string Directory { get; init; }
 
-    /// <summary>Where the new store is made: a directory that is empty or does not exist, not inside of the damaged store.</summary>
+    /// <summary>The output directory. Must be empty or missing, and outside the corrupt store.</summary>
     public required string To { get; init; }
 
-    /// <summary>What keeps the name of a topic that has a hole.</summary>
+    /// <summary>Which range keeps the topic name if a partition has gaps.</summary>
     public RepairKeep Keep { get; init; } = RepairKeep.Oldest;
 
     /// <summary>

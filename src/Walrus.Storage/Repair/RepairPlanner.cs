@@ -5,17 +5,14 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage.Repair;
 
 /// <summary>
-/// Decides what the new store holds. Every entry that can be believed gets a place, at the offset that it has. A partition has no holes, so where
-/// entries are missing in the middle, one part keeps the topic's name and each other part becomes a topic of its own:
+/// Plans a repair. All valid entries keep their offsets. If entries are lost in the middle of a partition, one range keeps the topic name
+/// and the others become new topics:
 /// <code>
-///   before   logs     [0 ...... 80) hole [83 ...... 200)
+///   before   logs     [0 ...... 80) gap [83 ...... 200)
 ///   oldest   logs     [0 ...... 80)        logs.salvaged-83 [83 ...... 200)
 ///   newest   logs     [83 ..... 200)       logs.salvaged-0  [0 ...... 80)
 /// </code>
 /// </summary>
-/// <param name="state">What the survey found.</param>
-/// <param name="keep">Which part keeps the topic's name.</param>
-/// <param name="tighten">Shortens a take to whole batches, given the partition's start.</param>
 internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<Take, Offset, Take> tighten)
 {
     private readonly SalvageNames _names = new(state.Store.Topics.Select(topic => topic.Name));
@@ -43,7 +40,7 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
         PartitionSequence sequence = state.SequenceOf(old, tighten);
         Stretch? kept = sequence.Stretches.ElementAtOrDefault(keep == RepairKeep.Oldest ? 0 : ^1);
 
-        // With nothing left the partition goes on behind what it had: no offset is given twice.
+        // An emptied partition resumes at its old end, so offsets are not reused.
         OffsetRange offsets = kept?.Offsets ?? new OffsetRange(sequence.End, sequence.End);
         SavedRange[] saved = [.. sequence.Stretches
             .Where(stretch => stretch != kept)
@@ -55,7 +52,7 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
             Offset to = Offset.Min(Offset.Max(position, offsets.From), offsets.To);
             cursors.Add(new CursorMovedBody(name, to));
 
-            // One below the start was as good as at the start before, too.
+            // A cursor below the old log start was already effectively at the start.
             if (to != Offset.Max(position, old.Start))
             {
                 moved.Add(new MovedCursor(name, position, to));
@@ -88,7 +85,7 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
             Kept = saved.Count > 0 ? saved[0].Offsets : new OffsetRange(first, first),
             Saved = [.. saved.Skip(1)],
 
-            // What lies below the first entry may have been trimmed: that is unknown.
+            // Offsets before the first entry may have been trimmed, so do not report them as lost.
             Lost = [.. sequence.Missing.Where(range => range.From >= first)],
             CursorsMoved = [],
         }]);
@@ -102,7 +99,7 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
         return new SavedRange(name, stretch.Offsets);
     }
 
-    /// <summary>The old segments as far as they lie in what was kept.</summary>
+    /// <summary>Preserves the segment boundaries within the salvaged range.</summary>
     private static CheckpointPartition Segmented(CheckpointPartition planned, RecoveredPartition old)
     {
         Offset[] ends = [.. old.SealedEnds.Where(end => end <= planned.Offsets.To)];

@@ -9,60 +9,60 @@ public sealed record RepairReport
     /// <summary>The new store: written, flushed, and read back.</summary>
     public required string To { get; init; }
 
-    /// <summary>What kept the name of topics that have a hole.</summary>
+    /// <summary>Which range kept the topic name in partitions with gaps.</summary>
     public required RepairKeep Keep { get; init; }
 
     /// <summary>Every topic of the damaged store, and those whose name is lost.</summary>
     public required IReadOnlyList<RepairedTopic> Topics { get; init; }
 
-    /// <summary>Where the damaged store is damaged: the reasons of all losses.</summary>
+    /// <summary>The corruption found in the source store.</summary>
     public required IReadOnlyList<StoreDamage> Damages { get; init; }
 
-    /// <summary>Entries in the new store, under whatever name.</summary>
+    /// <summary>The total number of salvaged entries.</summary>
     public required long Entries { get; init; }
 
-    /// <summary>Bytes of the batches that hold them.</summary>
+    /// <summary>The total size of the salvaged batches.</summary>
     public required long Bytes { get; init; }
 
-    /// <summary>Offsets whose entries are in no file that can be believed.</summary>
+    /// <summary>The number of offsets that could not be recovered.</summary>
     public long EntriesLost => Topics.Sum(topic => topic.Partitions.Sum(partition => partition.Lost.Sum(range => range.Count)));
 }
 
-/// <summary>What became of a topic.</summary>
-/// <param name="Name">Its name in the new store.</param>
-/// <param name="IsNameLost">No readable record tells the name: it was made up.</param>
-/// <param name="Partitions">What became of its partitions.</param>
+/// <summary>The repair result for a topic.</summary>
+/// <param name="Name">The name in the new store.</param>
+/// <param name="IsNameLost">True if the name was generated because the original is unknown.</param>
+/// <param name="Partitions">The result for each partition.</param>
 public sealed record RepairedTopic(TopicName Name, bool IsNameLost, IReadOnlyList<RepairedPartition> Partitions);
 
-/// <summary>What became of a partition.</summary>
+/// <summary>The repair result for a partition.</summary>
 public sealed record RepairedPartition
 {
-    /// <summary>Its place in the topic, from 0.</summary>
+    /// <summary>The zero-based partition number.</summary>
     public required int Number { get; init; }
 
     /// <summary>The start and end of the partition in the damaged store, as far as they can be determined.</summary>
     public required OffsetRange Before { get; init; }
 
-    /// <summary>What is in the new store under the topic's name, at the same offsets; empty when from and to are equal.</summary>
+    /// <summary>The offsets salvaged under the original topic name. May be empty.</summary>
     public required OffsetRange Kept { get; init; }
 
-    /// <summary>What is in the new store under another name, at the same offsets.</summary>
+    /// <summary>The ranges salvaged into new topics.</summary>
     public required IReadOnlyList<SavedRange> Saved { get; init; }
 
-    /// <summary>What is lost.</summary>
+    /// <summary>The ranges that could not be recovered.</summary>
     public required IReadOnlyList<OffsetRange> Lost { get; init; }
 
-    /// <summary>Cursors that pointed outside of what was kept.</summary>
+    /// <summary>Cursors that were moved into the salvaged range.</summary>
     public required IReadOnlyList<MovedCursor> CursorsMoved { get; init; }
 }
 
-/// <summary>Entries that were saved in a topic of their own.</summary>
-/// <param name="Topic">Its name; it has one partition, which starts at the first of these offsets.</param>
-/// <param name="Offsets">The offsets, which are the same there.</param>
+/// <summary>Entries salvaged into a new single-partition topic.</summary>
+/// <param name="Topic">The new topic.</param>
+/// <param name="Offsets">The original offsets, which are preserved.</param>
 public sealed record SavedRange(TopicName Topic, OffsetRange Offsets);
 
-/// <summary>A cursor that had to move.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="From">Where it stood.</param>
-/// <param name="To">Where it stands in the new store.</param>
+/// <summary>A cursor that the repair moved.</summary>
+/// <param name="Name">The cursor name.</param>
+/// <param name="From">The old position.</param>
+/// <param name="To">The new position.</param>
 public sealed record MovedCursor(CursorName Name, Offset From, Offset To);

@@ -3,12 +3,14 @@ using Walrus.Storage.Inspection;
 
 namespace Walrus.Storage.Repair;
 
-/// <summary>Gives names to topics that a repair has to make up: each once, none that the store has. Pure.</summary>
+/// <summary>Generates unique names for salvaged topics.</summary>
 internal sealed class SalvageNames(IEnumerable<TopicName> taken)
 {
     private readonly HashSet<TopicName> _taken = [.. taken];
 
-    /// <summary>For entries of <paramref name="topic"/> from <paramref name="from"/> on; <paramref name="partition"/> only where it has several.</summary>
+    /// <summary>
+    /// Names a range that starts at <paramref name="from"/>. Pass <paramref name="partition"/> only for multi-partition topics.
+    /// </summary>
     public TopicName For(TopicName topic, int? partition, Offset from)
     {
         string of = partition is { } number ? string.Create(CultureInfo.InvariantCulture, $".p{number}") : string.Empty;
@@ -24,7 +26,7 @@ internal sealed class SalvageNames(IEnumerable<TopicName> taken)
         {
             string end = attempt == 1 ? suffix : string.Create(CultureInfo.InvariantCulture, $"{suffix}-{attempt}");
 
-            // A long name gives way, its ending does not: that is what tells the parts apart.
+            // Shorten the stem, because the suffix makes the name unique.
             var name = new TopicName(stem[..Math.Min(stem.Length, Limits.NameCharsMax - end.Length)] + end);
             if (_taken.Add(name))
             {

@@ -6,7 +6,7 @@ using Walrus.Storage.Recovery;
 
 namespace Walrus.Storage.Repair;
 
-/// <summary>Surveys the damaged store, plans, writes the new one, and reads it back. What fails leaves nothing that could be taken for a store.</summary>
+/// <summary>Scans a corrupt store, writes a new store and verifies it. Removes the output on failure.</summary>
 internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func<StoreIdentity> newIdentity, TimeProvider time)
 {
     private readonly StoreFolders _from = FoldersAt(options.Directory);
@@ -57,11 +57,11 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         };
     }
 
-    /// <summary>Another salt in any case: files of the two stores never pass for one another's.</summary>
+    /// <summary>Always uses a new checksum seed, so that files of the two stores cannot be mixed.</summary>
     private StoreIdentity IdentityAfter(StoreIdentity old, RepairPlan plan) =>
         old.Id != Guid.Empty && options.KeepsId(plan.Values) ? newIdentity() with { Id = old.Id } : newIdentity();
 
-    /// <summary>Without the separator that shells put behind a folder's name: paths are compared here.</summary>
+    /// <summary>Normalizes the path for comparison.</summary>
     private static StoreFolders FoldersAt(string directory) => new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory)));
 
     private static void Copy(RepairPlan plan, PieceReader reader, StoreWriter writer)
@@ -79,7 +79,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         }
     }
 
-    /// <summary>That of the damaged store: the build that wrote it reads the new one, too.</summary>
+    /// <summary>Returns the source's format level, so that the same build can read the repaired store.</summary>
     private static FormatLevel LevelOf(StoreSurvey survey) =>
         survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.Level).DefaultIfEmpty(FormatLevel.Newest).Max();
 
@@ -97,7 +97,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         CheckEmpty();
     }
 
-    /// <summary>Only the lock that is held may be there, and the folders that were made.</summary>
+    /// <summary>The target may contain only the lock file and empty store directories.</summary>
     private void CheckEmpty()
     {
         if (!files.DirectoryExists(_to.Root))
@@ -113,7 +113,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         }
     }
 
-    /// <summary>The new store must open, and hold exactly what was planned, every batch whole. Gives the number of its entries.</summary>
+    /// <summary>Verifies that the new store opens and matches the plan. Returns its entry count.</summary>
     private long ReadBack(RepairPlan plan, CancellationToken cancellation)
     {
         StoreInspection found = new StoreInspector(files, new InspectionOptions { Directory = _to.Root, Verify = true }).Run(isInUse: false, null, cancellation);

@@ -5,16 +5,16 @@ using Walrus.Storage.Repair;
 
 namespace Walrus.Storage;
 
-/// <summary>Saves what can be believed of a damaged store into a new one.</summary>
+/// <summary>Salvages the valid data of a corrupt store into a new store.</summary>
 public static class StoreRepairs
 {
     /// <summary>
-    /// Reads everything intact in <see cref="RepairOptions.Directory"/> and writes a new store with the entries at their original offsets, byte for byte.
-    /// Blocks while it copies. On return the new store is durable and has been verified. The damaged store is not changed, and cannot be opened meanwhile.
+    /// Copies all valid entries to a new store at their original offsets. Blocks until the new store is durable and verified. The source is
+    /// locked but not modified.
     /// </summary>
-    /// <param name="options">What and where to.</param>
-    /// <param name="time">The clock for the new files' headers.</param>
-    /// <param name="cancellationToken">Ends the repair; what was written is removed.</param>
+    /// <param name="options">The source and target directories.</param>
+    /// <param name="time">The clock for new file headers.</param>
+    /// <param name="cancellationToken">Aborts the repair and removes its output.</param>
     /// <exception cref="ArgumentException">The target is not empty, or lies inside of the damaged store.</exception>
     /// <exception cref="DirectoryInUseException">An engine has one of the two open.</exception>
     /// <exception cref="NotAStoreException">There is no store to repair.</exception>

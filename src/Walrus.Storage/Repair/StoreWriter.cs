@@ -8,9 +8,8 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage.Repair;
 
 /// <summary>
-/// Writes a whole new store: packs with the batches byte for byte as they were (but for one that overlaps another: it is divided), and one journal file whose
-/// checkpoint names everything, as if the store had just been closed. The journal comes last and under its name in one step: until then no engine takes the
-/// directory for a store.
+/// Writes a new store as packs plus one cleanly closed journal file. The journal is renamed into place last, so incomplete output cannot be
+/// opened.
 /// </summary>
 internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, StoreIdentity identity, FormatLevel level, BatchDecompressor decompressor) : IDisposable
 {
@@ -28,7 +27,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
     /// <summary>The number of the pack that is being written, or is begun next.</summary>
     private PackId NextPack => new((ulong)_packs.Count + 1);
 
-    /// <summary>The batches of the next partition follow, which is to start at <paramref name="start"/>.</summary>
+    /// <summary>Starts the next partition at offset <paramref name="start"/>.</summary>
     public void Begin(Offset start)
     {
         _next = start;
@@ -36,8 +35,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
     }
 
     /// <summary>
-    /// Adds the entries of a batch that lie behind those already added for the partition, and below <paramref name="to"/>; the batch as it is when
-    /// that is all of it. Partitions ascend, and within one the offsets.
+    /// Adds a batch, removing entries already added or at or after <paramref name="to"/>. Call in partition and offset order.
     /// </summary>
     public void Add(PartitionId partition, ReadOnlySpan<byte> batch, Offset to)
     {
@@ -55,7 +53,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
             batch = records.FirstBatch;
         }
 
-        // What does not parse is missing when the new store is read back, and the repair fails.
+        // An unparsable batch is skipped here, and verification then fails the repair.
         if (BatchSlicer.TrySlice(batch, goesOn ? _next : header.BaseOffset, to) is { } slice)
         {
             Add(partition, slice);
@@ -95,7 +93,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         WriteJournal(plan, journalFileBytes, now);
     }
 
-    /// <summary>Removes what was written, for a repair that fails. What can not be removed stays; it is no store without its journal.</summary>
+    /// <summary>Removes the output of a failed repair, on a best-effort basis.</summary>
     public void Undo()
     {
         Dispose();
@@ -132,7 +130,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         _packBytes = 0;
     }
 
-    /// <summary>Each pack stands for a generation of its own, the journal for the one after them all.</summary>
+    /// <summary>Each pack gets its own generation. The journal gets the next one.</summary>
     private static Generation GenerationOf(PackId pack) => new(pack.Value);
 
     private void WriteJournal(RepairPlan plan, long fileBytes, EntryTimestamp now)

@@ -4,10 +4,7 @@ using System.Threading.Channels;
 
 namespace Walrus.Storage.Telemetry;
 
-/// <summary>
-/// Hands an engine's events to its watchers. To add a kind: a record in <see cref="EngineEvent"/>, and where it happens <c>events.Watched?.Raise(new ...)</c>,
-/// which allocates no event without a watcher.
-/// </summary>
+/// <summary>Publishes engine events. Use <c>events.Watched?.Raise(new ...)</c> to avoid allocating when there are no subscribers.</summary>
 internal sealed class EngineEvents(TimeProvider time)
 {
     private readonly Lock _gate = new();
@@ -18,7 +15,7 @@ internal sealed class EngineEvents(TimeProvider time)
     /// <summary>This object while there is a watcher, else null.</summary>
     public EngineEvents? Watched => _watches.Length > 0 ? this : null;
 
-    /// <summary>Hands an event to every watcher that is there now. Never blocks, never throws, runs no callback.</summary>
+    /// <summary>Queues an event for all subscribers. Never blocks, throws or runs callbacks.</summary>
     public void Raise(EngineEvent happened)
     {
         happened.Time = time.GetUtcNow();
@@ -31,7 +28,7 @@ internal sealed class EngineEvents(TimeProvider time)
         }
     }
 
-    /// <summary>Sets what every watch begins with. Before the engine is handed out.</summary>
+    /// <summary>Sets the initial events of every subscription. Call before the engine is returned from Open.</summary>
     public void OpenedWith(RecoveryReport report)
     {
         EngineEvent.Opened opened = new(report) { Time = time.GetUtcNow() };
@@ -51,10 +48,7 @@ internal sealed class EngineEvents(TimeProvider time)
         }
     }
 
-    /// <summary>
-    /// Events from the first step of the enumeration on, until the engine is closed. At most <see cref="Limits.EventsPerWatcherMax"/> wait; the oldest go first
-    /// and are counted.
-    /// </summary>
+    /// <summary>Streams events until the engine closes. A full queue drops its oldest events and reports the count.</summary>
     public async IAsyncEnumerable<EngineEvent> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         long dropped = 0;
@@ -71,7 +65,7 @@ internal sealed class EngineEvents(TimeProvider time)
 
             while (await watch.Reader.WaitToReadAsync(cancellationToken) && watch.Reader.TryRead(out EngineEvent? next))
             {
-                // What was dropped lies before the event that was read.
+                // The dropped events precede the event just read.
                 if (Interlocked.Exchange(ref dropped, 0) is var missed and > 0)
                 {
                     yield return new EngineEvent.EventsDropped(missed) { Time = next.Time };

@@ -2,10 +2,7 @@ using System.Diagnostics;
 
 namespace Walrus.Storage;
 
-/// <summary>
-/// The engine's spans, of a source named <see cref="StorageMeter.Name"/>: opening, flushes and packs, never single appends. Without a listener each is null and
-/// costs one check.
-/// </summary>
+/// <summary>Tracing spans for open, flush and pack operations. Each method returns null without a listener.</summary>
 internal sealed class StorageActivities(string directory)
 {
     /// <summary>The tag, of spans and of the meter, that tells the engines of one process apart.</summary>
@@ -16,13 +13,13 @@ internal sealed class StorageActivities(string directory)
     /// <summary>Opening the store, recovery included.</summary>
     public Activity? Open() => Start("walrus.storage.open");
 
-    /// <summary>A flush of the journal, for which so many bytes of entries wait. A child of the caller's span when it runs on the caller's thread.</summary>
+    /// <summary>Starts a flush span. An inline flush is a child of the caller's span.</summary>
     public Activity? Flush(long bytes) => Start("walrus.storage.flush")?.SetTag("walrus.flush.bytes", bytes);
 
     /// <summary>Writing a full journal file's entries to a pack.</summary>
     public Activity? Pack() => Start("walrus.storage.pack");
 
-    /// <summary>What recovery found, as tags of the span of opening.</summary>
+    /// <summary>Adds recovery statistics to the open span.</summary>
     public static void Tag(Activity? open, RecoveryReport report) => _ = open?
         .SetTag("walrus.recovery.clean", report.WasClean)
         .SetTag("walrus.recovery.bytes", report.BytesScanned)

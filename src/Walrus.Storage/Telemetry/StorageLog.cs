@@ -4,7 +4,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage;
 
-/// <summary>What the engine logs. Never the bytes of an entry.</summary>
+/// <summary>The engine's log messages. They never contain entry data.</summary>
 internal sealed partial class StorageLog(ILogger logger)
 {
     [LoggerMessage(1, LogLevel.Information, "Opened {Directory}: {Topics} topics, {Records} journal records, {Packs} packs in {Milliseconds} ms (closed cleanly before: {WasClean})")]
@@ -34,7 +34,6 @@ internal sealed partial class StorageLog(ILogger logger)
     [LoggerMessage(20, LogLevel.Warning, "The journal is written with backend {Backend} instead of {Wanted}: {Reason}")]
     private partial void LogBackendReplaced(JournalBackend backend, JournalBackend wanted, string reason);
 
-    /// <summary>Once per opening, if at all.</summary>
     public void BackendReplaced(JournalBackendInUse backend)
     {
         if (backend is { Instead: { } wanted, Because: { } reason })

@@ -46,7 +46,7 @@ internal sealed class StorageMeter : IDisposable
         _mergedBytes = _meter.CreateCounter<long>("walrus.storage.merge.bytes", "By", "Bytes of packs that merging and rewriting wrote.");
     }
 
-    /// <summary>Packs gave way to a new one of so many bytes, or to none.</summary>
+    /// <summary>Records a merge: the number of input packs and the output size.</summary>
     public void Merged(int packs, long bytes)
     {
         _mergedPacks.Add(packs);
@@ -56,13 +56,11 @@ internal sealed class StorageMeter : IDisposable
     /// <summary>Whether <see cref="Acknowledged"/> has a listener; without one, callers need not read the clock.</summary>
     public bool WantsDurations => _appends.Enabled;
 
-    /// <summary>The spans that go with the measurements.</summary>
     public StorageActivities Activities { get; }
 
-    /// <summary>For gauges of what an engine consists of.</summary>
     public Meter Instruments => _meter;
 
-    /// <summary>Entries that are a batch, or join one. Under the committer's role: the counts are plain numbers that an observer reads.</summary>
+    /// <summary>Counts appended entries. Requires the committer role, because the updates are not atomic.</summary>
     public void Appended(int entries, int bytes, bool isNewBatch = true)
     {
         Volatile.Write(ref _entries, _entries + entries);

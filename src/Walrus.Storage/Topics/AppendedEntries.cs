@@ -9,7 +9,7 @@ internal readonly ref struct AppendedEntries
 
     public ReadOnlySpan<byte> Key { get; init; }
 
-    /// <summary>An empty key is a key, too.</summary>
+    /// <summary>Distinguishes an empty key from no key.</summary>
     public bool HasKey { get; init; }
 
     /// <summary>The entries of a batch, which has at least one; empty for a single value.</summary>
@@ -17,7 +17,7 @@ internal readonly ref struct AppendedEntries
 
     public int Count => Math.Max(Batch.Length, 1);
 
-    /// <summary>Encodes the entries. When one of a batch is refused, those before it stay in <paramref name="builder"/>.</summary>
+    /// <summary>Encodes the entries. If one is rejected, the earlier entries remain in <paramref name="builder"/>.</summary>
     public void AddTo(BatchBuilder builder, EntryTimestamp now)
     {
         if (Batch.IsEmpty)

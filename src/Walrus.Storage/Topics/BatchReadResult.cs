@@ -8,7 +8,7 @@ public sealed class BatchReadResult : IDisposable
 {
     private readonly ReadResult _read;
 
-    /// <summary>Takes over what was read, and turns its records into bare batches where they lie.</summary>
+    /// <summary>Takes ownership of <paramref name="read"/> and strips the frame headers in place.</summary>
     internal BatchReadResult(ReadResult read, int bytesMax)
     {
         _read = read;
@@ -17,7 +17,7 @@ public sealed class BatchReadResult : IDisposable
         Next = next;
     }
 
-    /// <summary>What happened.</summary>
+    /// <summary>The status of the read.</summary>
     public ReadOutcome Outcome => _read.Outcome;
 
     /// <summary>The first offset that could be read at the time.</summary>
@@ -26,24 +26,21 @@ public sealed class BatchReadResult : IDisposable
     /// <summary>The visible end at the time, exclusive.</summary>
     public Offset End => _read.End;
 
-    /// <summary>The offset asked for; the first batch begins with its entry, or with the next one if it has none.</summary>
+    /// <summary>The requested offset. The first batch starts at the first entry at or after it.</summary>
     public Offset From => _read.From;
 
-    /// <summary>The offset after the last batch, where the next read goes on; <see cref="From"/> when nothing was read.</summary>
+    /// <summary>The offset for the next read. Equals <see cref="From"/> if nothing was read.</summary>
     public Offset Next { get; }
 
-    /// <summary>
-    /// The batches one after another, each complete in Kafka's layout, plain unless asked for otherwise, and checked: what
-    /// <see cref="PartitionLog.AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/> of another node takes. Lent until <see cref="Dispose"/>.
-    /// </summary>
+    /// <summary>The verified Kafka record batches, concatenated. Valid until <see cref="Dispose"/>.</summary>
     public ReadOnlyMemory<byte> Batches { get; }
 
     /// <summary>Returns the buffer to its pool.</summary>
     public void Dispose() => _read.Dispose();
 
     /// <summary>
-    /// Moves the batches of whole records together to the beginning, as many as fit the budget; says how many bytes they are. Of a batch that reaches
-    /// beyond the bounds, only the entries within go, encoded anew: it was joined with others, or trimmed or cut in its middle.
+    /// Moves batches to the start of the buffer, up to <paramref name="bytesMax"/>, and returns their size. Re-encodes batches that are
+    /// partly out of range.
     /// </summary>
     private static int Gather(Span<byte> records, Offset from, int bytesMax, ref Offset next)
     {

@@ -3,7 +3,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>Makes a topic, or finds that it is there already. Always flushed: a topic that was acknowledged does not vanish.</summary>
+/// <summary>Durably creates a topic, or returns the existing topic.</summary>
 internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset start, EngineContext context, bool isEssential = false) : JournalCommand<Topic>
 {
     private Topic? _topic;

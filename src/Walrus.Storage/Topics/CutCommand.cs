@@ -4,8 +4,8 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// Takes back a partition's entries at and beyond an offset. In force, for readers and for what is appended behind it, as soon as its record is written; always
-/// flushed. A crash before the flush may bring the entries back: the cut was not acknowledged yet.
+/// Truncates a partition. Takes effect when the record is written, and is acknowledged after the flush. A crash in between may restore the
+/// entries.
 /// </summary>
 internal sealed class CutCommand(PartitionLog log, Offset end, EngineContext context) : JournalCommand<CutResult>
 {
@@ -60,7 +60,7 @@ internal sealed class CutCommand(PartitionLog log, Offset end, EngineContext con
         return true;
     }
 
-    /// <summary>Whether the offset before the new end has no entry, or that cannot be read. Looks at entries only where offsets were left out.</summary>
+    /// <summary>True if the offset before the new end has no entry or cannot be read.</summary>
     private bool IsBehindHole(out StorageException? fault)
     {
         fault = null;
@@ -85,7 +85,7 @@ internal sealed class CutCommand(PartitionLog log, Offset end, EngineContext con
         }
     }
 
-    /// <summary>By the batch itself: it may be of the same group, which no reader sees yet.</summary>
+    /// <summary>Reads the journal directly, because the batch may not be visible to readers yet.</summary>
     private static bool IsEntry(JournalRun run, Offset at)
     {
         BatchSlot slot = run.Slots[JournalRun.Find(run.Slots, at)];

@@ -3,7 +3,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>Deletes a topic with its entries, cursors and segments. Always flushed. Its name is free at once; its ids are never given again.</summary>
+/// <summary>Durably deletes a topic. The name can be reused immediately, but partition ids are never reused.</summary>
 internal sealed class DeleteTopicCommand(TopicName name, EngineContext context) : JournalCommand<bool>
 {
     private Topic? _deleted;
@@ -27,8 +27,8 @@ internal sealed class DeleteTopicCommand(TopicName name, EngineContext context) 
             return false;
         }
 
-        // Now, not when it is durable: an append that comes behind this record would be one of a partition that does not exist. The partitions first: a caller
-        // that no longer finds the name finds every use of the old topic refused as well.
+        // Mark before the flush, so that no append follows the delete record. Mark before removing the name, so that a caller that cannot
+        // find the topic cannot use it either.
         foreach (PartitionLog log in topic.Partitions)
         {
             log.Index.MarkDeleted();

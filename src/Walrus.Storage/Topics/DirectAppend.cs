@@ -5,13 +5,12 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// Appends that complete synchronously: where the schedule does not flush each, a caller that finds the committer's role free and nothing queued writes its
-/// batch into the journal's stage itself and is done. No queue, no request. Everything out of the ordinary (a full file, a bound reached, a deleted topic, a
-/// closed engine) is left to the queue, which deals with it.
+/// The synchronous fast path for appends that need no flush. If the committer is idle, the caller writes to the journal buffer itself. All
+/// other cases use the queue.
 /// </summary>
 /// <remarks>
-/// Single entries that come to one partition in a row share a batch (decision 0023). It stays open between the calls, and its <see cref="OpenBatchNote"/> keeps
-/// the entries. It is closed when it is full, when anything else is to be written or flushed by the clock, and when a reader looks at the partition.
+/// Consecutive single entries for one partition share an open batch, which <see cref="OpenBatchNote"/> protects against a process crash.
+/// The batch closes when it is full, before any other write or timed flush, and when the partition is read.
 /// </remarks>
 internal sealed class DirectAppend(
     Committer committer, JournalWriter writer, Flusher flusher, StageDrainer drainer, StorageMeter meter, TimeMarks times, BatchBuilder builder)
@@ -24,7 +23,9 @@ internal sealed class DirectAppend(
     private bool _isOpen;
     private Action? _close;
 
-    /// <summary>Appends entries of at most <paramref name="bytesMax"/>. False when they have to queue: nothing was done.</summary>
+    /// <summary>
+    /// Appends entries of at most <paramref name="bytesMax"/> bytes. Returns false, without appending, if the caller must use the queue.
+    /// </summary>
     /// <exception cref="StorageException">The write failed, and with it the engine.</exception>
     public bool TryAppend(PartitionIndex index, EntryTimestamp now, in AppendedEntries entries, int bytesMax, out AppendResult result)
     {
@@ -52,7 +53,7 @@ internal sealed class DirectAppend(
                 builder.Reset();
             }
 
-            // The caller's memory may throw (a memory manager of its own): that is no failure of the engine.
+            // A caller's custom MemoryManager may throw here. That must not fail the engine.
             BatchBuilder.Mark before = builder.TakeMark();
             entries.AddTo(builder, now);
             result = new AppendResult(index.Next + before.Count, entries.Count, Durability.Kernel);
@@ -65,7 +66,7 @@ internal sealed class DirectAppend(
         }
     }
 
-    /// <summary>Headers are the caller's own list type, whose code is not to run under the role.</summary>
+    /// <summary>Header lists may run caller code, which must not execute while the committer role is held.</summary>
     private static bool HasHeaders(ReadOnlySpan<NewEntry> entries)
     {
         foreach (ref readonly NewEntry entry in entries)
@@ -80,8 +81,8 @@ internal sealed class DirectAppend(
     }
 
     /// <summary>
-    /// An empty entry shares no batch, because it could fit into the padding: after a power cut an older note must not give a record that ends where the
-    /// whole one does, or recovery would go on behind it without the entry.
+    /// Empty entries never join an open batch. They could fit in the record padding, and recovery could then mistake a stale version of the
+    /// batch for the complete one.
     /// </summary>
     private bool MayShare(PartitionIndex index, in AppendedEntries entries, int bytesMax) =>
         ReferenceEquals(index, _index) && entries.Batch.IsEmpty && bytesMax > BatchBuilder.EntryBytesMax(0) && bytesMax <= SharedEntryBytesMax;
@@ -89,7 +90,10 @@ internal sealed class DirectAppend(
     private bool MayWrite(PartitionIndex index, int recordBytes) =>
         !index.IsDeleted && committer.MayWrite && !flusher.IsOverdue && writer.Fits(TimeMarks.RecordBytes + recordBytes);
 
-    /// <summary>Makes what the builder has got since <paramref name="before"/> safe against a kill: in <paramref name="note"/>, or else as a record.</summary>
+    /// <summary>
+    /// Writes the entries added since <paramref name="before"/> to <paramref name="note"/>, or as a journal record, so that they survive a
+    /// process crash.
+    /// </summary>
     private void Write(PartitionIndex index, EntryTimestamp now, OpenBatchNote? note, in BatchBuilder.Mark before)
     {
         try
@@ -125,7 +129,7 @@ internal sealed class DirectAppend(
         }
     }
 
-    /// <summary>Takes the stage's room now, so that closing the batch never waits for the disk.</summary>
+    /// <summary>Reserves buffer space now, so that closing the batch never waits for the disk.</summary>
     private void Open(OpenBatchNote note)
     {
         writer.MakeStageRoom(OpenBatchNote.PlaceBytes);
@@ -146,14 +150,14 @@ internal sealed class DirectAppend(
         }
         finally
         {
-            // The entries were acknowledged, and the stage's memory has the record whatever became of its file.
+            // Publish even if the write failed: the entries are acknowledged and readable from the write buffer.
             Publish(position);
         }
     }
 
     private Span<byte> Finish() => builder.Finish(_index!.Next, writer.Current.Generation, _index.Partition, writer.FlushedTo, writer.SaltHere);
 
-    /// <summary>The builder's record stands at <paramref name="position"/>: readers may see it, and the journal's workers are woken when something is due.</summary>
+    /// <summary>Makes the record at <paramref name="position"/> visible to readers and wakes background workers if needed.</summary>
     private void Publish(int position)
     {
         PartitionIndex index = _index!;

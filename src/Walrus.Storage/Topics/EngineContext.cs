@@ -9,7 +9,7 @@ using Walrus.Storage.Workers;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>What the partitions and the background workers of one engine share.</summary>
+/// <summary>Services shared by an engine's partitions and background workers.</summary>
 internal sealed class EngineContext
 {
     public required TimeProvider Time { get; init; }
@@ -44,7 +44,6 @@ internal sealed class EngineContext
 
     public required RecentReads Reads { get; init; }
 
-    /// <summary>When entries are stored.</summary>
     public required TimeMarks Times { get; init; }
 
     public required ConsistencyMode Consistency { get; init; }
@@ -52,10 +51,10 @@ internal sealed class EngineContext
     /// <summary>Whether a flush follows each append.</summary>
     public required bool FlushesEach { get; init; }
 
-    /// <summary>Null where a flush follows each append: then there is something to wait for, and to share.</summary>
+    /// <summary>The synchronous append path. Null when every append is flushed.</summary>
     public required DirectAppend? Direct { get; init; }
 
-    /// <summary>Called when there is a new pack, or entries were given up: maintenance may have work. Must not block.</summary>
+    /// <summary>Wakes maintenance after a pack is added or entries are removed. Must not block.</summary>
     public Action? AfterHistoryChanged { get; set; }
 
     /// <summary>Called when a topic's retention was set. Must not block.</summary>
@@ -74,11 +73,10 @@ internal sealed class EngineContext
     public StagingBudget Budget => Committer.Budget;
 
     /// <summary>
-    /// Whether a write will probably not wait for the disk, so an asynchronous caller may do it on its own thread. That caller may hold a lock of its own, and
-    /// then the whole thread pool would wait with it.
+    /// True if a write is unlikely to block on the disk, so an async caller may run it inline without stalling the thread pool.
     /// </summary>
     public bool WritesAtOnce => !FlushesEach && !Writer.IsDiskLate && !Flusher.IsOverdue;
 
-    /// <summary>What cursors see: only durable entries when every append is made durable.</summary>
+    /// <summary>Cursors read only durable entries if every append is flushed.</summary>
     public Visibility CursorVisibility => FlushesEach ? Visibility.Durable : Visibility.Written;
 }

@@ -3,23 +3,19 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// The last batches from which single entries were read, decoded: so that reading a batch's entries one by one does not parse it from
-/// its beginning for each. Shared by all partitions of an engine, of fixed size; entries are immutable, so they may be handed out.
+/// A set-associative cache of decoded batches, so that single-entry reads do not parse a batch repeatedly. Shared by all partitions.
 /// </summary>
 internal sealed class EntryCache
 {
-    /// <summary>
-    /// Batches of partitions that share a set, or of one that is read at so many places: less, and two readers would take each other's batch away with every
-    /// entry.
-    /// </summary>
+    /// <summary>The cache's associativity. A lower value lets concurrent readers evict each other's batches.</summary>
     private const int Ways = 8;
 
     private readonly Batch?[] _batches = new Batch?[Limits.EntryCacheBatches];
 
-    /// <summary>How many batches each set was given: the next one takes the place of the oldest.</summary>
+    /// <summary>Insertion count per set, for FIFO replacement.</summary>
     private readonly int[] _kept = new int[Limits.EntryCacheBatches / Ways];
 
-    /// <summary>The entry at that offset or, when it has none, the next one, when it was kept of the same history: with the same cuts.</summary>
+    /// <summary>Returns the cached entry at or after the offset, unless the partition was truncated since it was cached.</summary>
     public Entry? Find(PartitionId partition, CutHistory cuts, Offset at)
     {
         int set = SetOf(partition);
@@ -36,7 +32,7 @@ internal sealed class EntryCache
         return null;
     }
 
-    /// <summary>Keeps the entries of a whole batch, or its last ones: between two of them there is no other.</summary>
+    /// <summary>Caches a whole batch or a suffix of it.</summary>
     public void Keep(PartitionId partition, CutHistory cuts, Entry[] entries)
     {
         int set = SetOf(partition);

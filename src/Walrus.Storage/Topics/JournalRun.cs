@@ -4,13 +4,10 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>
-/// The batches of one partition in one journal file, in order. The committer adds; readers look without a lock: they see a prefix. Never empty once others see
-/// it.
-/// </summary>
-/// <param name="file">The file.</param>
-/// <param name="first">Where the partition ended before: a hole in front of the first batch belongs to this run.</param>
-/// <param name="countExpected">How many batches there may be: as many as in the file before, so that the index seldom has to grow.</param>
+/// <summary>Indexes one partition's batches in one journal file. Single writer, lock-free readers. Never empty once published.</summary>
+/// <param name="file">The journal file.</param>
+/// <param name="first">The previous log end offset. A leading offset gap belongs to this run.</param>
+/// <param name="countExpected">A capacity hint.</param>
 internal sealed class JournalRun(JournalFile file, Offset first, int countExpected = 0)
 {
     private const int CountMin = 4;
@@ -23,19 +20,18 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
 
     public JournalFile File { get; } = file;
 
-    /// <summary>The first offset that the run answers for.</summary>
+    /// <summary>The first offset covered.</summary>
     public Offset First { get; } = first;
 
     /// <summary>The offset after the last entry.</summary>
     public Offset Next => Slots is [.., var last] ? last.Next : First;
 
-    /// <summary>Offsets from <see cref="First"/> to <see cref="Next"/> that have no entry; of a run that was cut, about.</summary>
+    /// <summary>The number of offsets without an entry. Approximate after truncation.</summary>
     public long Holes => Volatile.Read(ref _holes);
 
-    /// <summary>Bytes of its records.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>The batches so far. The array behind it may be longer and is never changed below its count.</summary>
+    /// <summary>An immutable snapshot of the batches added so far.</summary>
     public ReadOnlySpan<BatchSlot> Slots
     {
         get
@@ -46,7 +42,7 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
         }
     }
 
-    /// <summary>Adds a batch, of whose offsets <paramref name="holes"/> have no entry.</summary>
+    /// <summary>Adds a batch. <paramref name="holes"/> is the number of its offsets that have no entry.</summary>
     public void Add(in BatchSlot slot, int holes = 0)
     {
         long before = slot.Base - _next;
@@ -69,8 +65,7 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
     }
 
     /// <summary>
-    /// The run without what lies at or beyond <paramref name="end"/>, to which batches from there on may be added; null when nothing is left. This one stays as
-    /// it is for its current readers.
+    /// Returns a copy truncated to <paramref name="end"/>, or null if it would be empty. Current readers keep the original.
     /// </summary>
     public JournalRun? CutTo(Offset end)
     {
@@ -107,16 +102,16 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
     public static int Find(ReadOnlySpan<BatchSlot> slots, Offset offset) => Sorted.Find(slots, offset, static (in slot, at) => slot.Next <= at);
 }
 
-/// <summary>Where one batch lies in a journal file.</summary>
-/// <param name="Base">Offset of its first entry.</param>
-/// <param name="Span">Offsets of it that count, from the first entry to the last; some may have no entry.</param>
-/// <param name="Position">Byte position of its record (frame first) in the file.</param>
-/// <param name="RecordBytes">Bytes of the record, frame included, padding excluded.</param>
-/// <param name="MaxTimestamp">The latest time in it.</param>
-[StructLayout(LayoutKind.Auto)] // The flag goes where there was a hole: there is one slot for every batch of the ring.
+/// <summary>The location of a batch in a journal file.</summary>
+/// <param name="Base">The base offset.</param>
+/// <param name="Span">The number of valid offsets, including gaps.</param>
+/// <param name="Position">The record's byte position.</param>
+/// <param name="RecordBytes">The record size, including the frame header but not padding.</param>
+/// <param name="MaxTimestamp">The maximum timestamp.</param>
+[StructLayout(LayoutKind.Auto)] // Lets the flag use padding space. There is one slot per batch in the journal.
 internal readonly record struct BatchSlot(Offset Base, int Span, int Position, int RecordBytes, EntryTimestamp MaxTimestamp)
 {
-    /// <summary>True when a cut went through it: the stored batch continues past <see cref="Next"/>, and that part must not be read.</summary>
+    /// <summary>True if the batch was partly truncated. Entries from <see cref="Next"/> on must not be read.</summary>
     public bool IsCut { get; init; }
 
     /// <summary>The offset after its last entry.</summary>

@@ -7,15 +7,14 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// What is known of a partition's log without reading it: where its entries lie and how far it goes. The committer's role writes it,
-/// the flusher publishes the durable end. Readers take no lock, unless the newest entries are in an open batch (<see cref="DirectAppend"/>): a look at
-/// <see cref="End"/> has that closed first.
+/// A partition's in-memory index and offsets. The committer updates it and the flusher advances the durable end. Reads are lock-free,
+/// except that <see cref="End"/> first closes any open <see cref="DirectAppend"/> batch.
 /// </summary>
 internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset end, PartitionLayout found) : FlushedLog
 {
     private static readonly ulong _timeStep = (ulong)Limits.StoredTimeStep.TotalMilliseconds;
 
-    /// <summary>Held for every move of an end other than by an append: cuts, and the flusher, which may be about to publish what was cut.</summary>
+    /// <summary>Prevents the flusher from publishing a durable end that a concurrent truncation has removed.</summary>
     private readonly Lock _endGate = new();
     private PartitionLayout _layout = found;
     private volatile Committer? _openIn;
@@ -35,10 +34,12 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     /// <summary>The first offset that can be read. Never decreases.</summary>
     public Offset Start => new(Volatile.Read(ref _start));
 
-    /// <summary>The start that stands in the journal; ahead of <see cref="Start"/> until it is durable. For the committer's role only.</summary>
+    /// <summary>
+    /// The log start offset written to the journal. Ahead of <see cref="Start"/> until flushed. Requires the committer role.
+    /// </summary>
     public Offset RecordedStart { get; set; } = start;
 
-    /// <summary>True once the topic's deletion stands in the journal: nothing may be written for the partition any more.</summary>
+    /// <summary>True once the topic's delete record is written. No further writes are allowed.</summary>
     public bool IsDeleted => Volatile.Read(ref _isDeleted);
 
     /// <summary>The next offset to be written.</summary>
@@ -51,7 +52,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         }
     }
 
-    /// <summary>Past the last entry that is known to be on disk. Decreases only by a cut.</summary>
+    /// <summary>The end offset (exclusive) of flushed entries. Only truncation lowers it.</summary>
     public Offset DurableEnd => new(Volatile.Read(ref _durableEnd));
 
     /// <summary>The present layout. Entries below <see cref="End"/> as read before this call are in it.</summary>
@@ -64,7 +65,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         init => _times = value;
     }
 
-    /// <summary>When that was written down last, by the machine's clock; null when it is to be with the next batch. For the committer's role only.</summary>
+    /// <summary>Wall-clock time of the last append-time record. Null forces a new record. Requires the committer role.</summary>
     public EntryTimestamp? TimedAt { get; set; }
 
     /// <summary>Raised after <see cref="End"/> moved.</summary>
@@ -75,7 +76,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
 
     public Offset VisibleEnd(Visibility visibility) => visibility == Visibility.Durable ? DurableEnd : End;
 
-    /// <summary>A visible end and the layout that holds what lies below it, of one and the same history.</summary>
+    /// <summary>Returns a layout and visible end offset with no truncation between the two reads.</summary>
     public PartitionLayout View(Visibility visibility, out Offset end)
     {
         PartitionLayout before = Layout;
@@ -95,8 +96,8 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     public ChangeSignal Signal(Visibility visibility) => visibility == Visibility.Durable ? Flushed : Written;
 
     /// <summary>
-    /// Adds a batch at <see cref="Next"/>, or behind a hole; readers see it after <see cref="Publish"/>. Of its own offsets <paramref name="holes"/> have no
-    /// entry. Under the committer's role.
+    /// Indexes a batch, which becomes visible at <see cref="Publish"/>. <paramref name="holes"/> counts its offsets without an entry.
+    /// Requires the committer role.
     /// </summary>
     public void Add(JournalFile file, in BatchSlot slot, int holes = 0)
     {
@@ -118,21 +119,19 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         Next = slot.Next;
     }
 
-    /// <summary>Whether it is to be written down with the next batch when that is stored. Under the committer's role.</summary>
+    /// <summary>True if the next batch needs an append-time record. Requires the committer role.</summary>
     public bool IsTimeDue(EntryTimestamp now) =>
         TimedAt is not { } at || (ulong)(now.UnixMilliseconds - at.UnixMilliseconds) >= _timeStep;
 
-    /// <summary>
-    /// It was written down that entries from <paramref name="from"/> on are stored from <paramref name="time"/> on. Under the committer's role.
-    /// </summary>
+    /// <summary>Records the append time of entries starting at <paramref name="from"/>. Requires the committer role.</summary>
     public void Stored(Offset from, long time) => ImmutableInterlocked.Update(ref _times, static (present, mark) => present.With(mark.From, mark.Time), (From: from, Time: time));
 
     /// <summary>The store's clock was set back to <paramref name="now"/>.</summary>
     public void SetBack(long now) => ImmutableInterlocked.Update(ref _times, static (present, latest) => present.NotAfter(latest), now);
 
     /// <summary>
-    /// The kernel has all batches that were added. Under the committer's role. A full fence stands behind the store of the end
-    /// (<see cref="ChangeSignal.Raise"/>): waiters and the flusher's list (<see cref="FlushedLog.IsTouched"/>) are looked at after it.
+    /// Makes written batches visible. <see cref="ChangeSignal.Raise"/> issues a full fence between storing the end offset and reading
+    /// <see cref="FlushedLog.IsTouched"/>. Requires the committer role.
     /// </summary>
     public void Publish()
     {
@@ -142,8 +141,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     }
 
     /// <summary>
-    /// Until the next <see cref="Publish"/>, entries are acknowledged that only the open batch of <paramref name="committer"/> holds. Wakes the waiters once:
-    /// their next look closes the batch. Under the committer's role.
+    /// Signals that an open batch holds acknowledged entries. The next read closes the batch. Requires the committer role.
     /// </summary>
     public void PublishOpen(Committer committer)
     {
@@ -151,15 +149,15 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         Written.Raise();
     }
 
-    /// <summary>A generation's entries have moved to a pack. Called by the keeper, beside appends.</summary>
+    /// <summary>Redirects a journal generation's entries to their pack. Safe to call concurrently with appends.</summary>
     public void Repack(Generation generation, PackedRun packed) =>
         ImmutableInterlocked.Update(ref _layout, (present, added) => present.WithPacked(generation, added).From(Start), packed);
 
-    /// <summary>Packs gave way to another, in which the partition's run is <paramref name="merged"/>, or null when none of it was alive.</summary>
+    /// <summary>Replaces merged packs with their output. <paramref name="merged"/> is null if no live entries remained.</summary>
     public void Repack(IReadOnlySet<PackReader> replaced, PackedRun? merged) =>
         ImmutableInterlocked.Update(ref _layout, (present, added) => present.WithMerged(replaced, added).From(Start), merged);
 
-    /// <summary>What lies below <paramref name="start"/> is gone for good.</summary>
+    /// <summary>Advances the log start offset.</summary>
     public void TrimTo(Offset start)
     {
         Volatile.Write(ref _start, start.Value);
@@ -168,9 +166,8 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     }
 
     /// <summary>
-    /// Applies a cut to <paramref name="end"/> that is in the journal: readers no longer see what lay beyond it, and the next batch begins there. The ends are
-    /// lowered before the layout changes, so a reader that sees the old layout before and after reading an end has read an old end, or none beyond the cut.
-    /// Under the committer's role. A run with nothing left above the start is removed at once, or the packer would drop it while it is appended to.
+    /// Applies a written truncate record. Lowers the end offsets before replacing the layout, which <see cref="View"/> relies on. Removes
+    /// empty runs immediately, or the packer could drop a run that is being appended to. Requires the committer role.
     /// </summary>
     public void CutTo(Offset end)
     {
@@ -191,7 +188,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
         Flushed.Raise();
     }
 
-    /// <summary>The topic's deletion stands in the journal. Under the committer's role.</summary>
+    /// <summary>Called with the committer role after the delete record is written.</summary>
     public void MarkDeleted() => Volatile.Write(ref _isDeleted, true);
 
     /// <summary>The deletion is durable: nothing can be read any more, and waiters get <paramref name="reason"/>.</summary>

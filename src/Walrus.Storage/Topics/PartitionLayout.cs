@@ -6,27 +6,24 @@ using Walrus.Storage.Packs;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// Where a partition's entries lie: runs in packs first, then runs in journal files, each beginning where the one before ends. Immutable:
-/// a reader takes one and works with it, whatever is packed meanwhile.
+/// An immutable snapshot of where a partition is stored: contiguous offset ranges (runs) in packs, followed by runs in journal files.
 /// </summary>
 internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, ImmutableArray<JournalRun> Journaled)
 {
     public static PartitionLayout Empty { get; } = new([], []);
 
-    /// <summary>Bytes of all runs, as they are stored. A run that was trimmed in its middle counts whole, and so does one in a pack that was cut.</summary>
+    /// <summary>The stored size. Partly removed runs may count in full.</summary>
     public long Bytes => Packed.Sum(packed => packed.Run.Bytes) + Journaled.Sum(run => run.Bytes);
 
-    /// <summary>Offsets in all runs that have no entry; of a run that was trimmed or cut in its middle, all of it counts.</summary>
+    /// <summary>The number of offsets without an entry. Partly removed runs count in full.</summary>
     public long Holes => Packed.Sum(packed => packed.Run.Holes) + Journaled.Sum(run => run.Holes);
 
-    /// <summary>The cuts that this layout is behind. What was read of another with the same number of them belongs to the same history.</summary>
+    /// <summary>The truncations applied to this layout.</summary>
     public CutHistory Cuts { get; init; } = CutHistory.None;
 
     public PartitionLayout WithRun(JournalRun run) => this with { Journaled = Journaled.Add(run) };
 
-    /// <summary>
-    /// The run of <paramref name="generation"/> is now in a pack; as far as it was not cut while the pack was written.
-    /// </summary>
+    /// <summary>Replaces a journal run with its packed run, preserving any truncation that happened during packing.</summary>
     public PartitionLayout WithPacked(Generation generation, PackedRun run)
     {
         int at = Journaled.TakeWhile(journaled => journaled.File.Generation != generation).Count();
@@ -35,12 +32,12 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
             : this with { Packed = Packed.Add(run.CutTo(Journaled[at].Next)), Journaled = Journaled.RemoveAt(at) };
     }
 
-    /// <summary>The runs of <paramref name="replaced"/> packs, which lie side by side, are now <paramref name="merged"/>.</summary>
+    /// <summary>Replaces the runs of adjacent packs with the merged run.</summary>
     public PartitionLayout WithMerged(IReadOnlySet<PackReader> replaced, PackedRun? merged)
     {
         int at = Packed.TakeWhile(run => !replaced.Contains(run.Pack)).Count();
 
-        // None left: all of them were trimmed or cut while the packs were merged.
+        // All input runs were trimmed or truncated during the merge.
         if (at == Packed.Length)
         {
             return this;
@@ -51,7 +48,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
         return this with { Packed = merged is null ? rest : rest.Insert(at, merged.CutTo(end)) };
     }
 
-    /// <summary>Without the runs that lie wholly below <paramref name="start"/>.</summary>
+    /// <summary>Removes the runs that end at or before <paramref name="start"/>.</summary>
     public PartitionLayout From(Offset start)
     {
         bool isAnyBelow = (Packed.Length > 0 && Packed[0].Next <= start) || (Journaled.Length > 0 && Journaled[0].Next <= start);
@@ -60,7 +57,7 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
             : this with { Packed = Packed.RemoveAll(run => run.Next <= start), Journaled = Journaled.RemoveAll(run => run.Next <= start) };
     }
 
-    /// <summary>Without what lies at or beyond <paramref name="end"/>.</summary>
+    /// <summary>Truncates the layout to <paramref name="end"/>.</summary>
     public PartitionLayout CutTo(Offset end) => new(
         [.. Packed.Where(run => run.First < end).Select(run => run.CutTo(end))],
         [.. Journaled.Select(run => run.CutTo(end)).OfType<JournalRun>()])
@@ -71,12 +68,12 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     /// <summary>The still readable part of a pack's run, given the partition's start; null when there is none.</summary>
     public OffsetRange? AliveIn(PackReader pack, in PackRun run, Offset start)
     {
-        // A run is cut at its end and trimmed at its beginning: what is left holds its first offset at or behind the start.
+        // Trimming removes a prefix and truncation a suffix, so any live range starts at this offset.
         Offset first = Offset.Max(run.First, start);
         return FindPacked(first) is { } found && ReferenceEquals(found.Pack, pack) ? new OffsetRange(first, found.Next) : null;
     }
 
-    /// <summary>The run in a pack that answers for the offset <paramref name="from"/>; null when none does.</summary>
+    /// <summary>Returns the packed run that covers <paramref name="from"/>, or null.</summary>
     public PackedRun? FindPacked(Offset from)
     {
         int found = Sorted.Find(Packed.AsSpan(), from, static (in run, at) => run.Next <= at);
@@ -87,38 +84,30 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     public JournalRun? FindRun(JournalFile file) => Journaled.FirstOrDefault(run => ReferenceEquals(run.File, file));
 }
 
-/// <summary>A partition's run in a pack: a row of its footer, as far as it was not cut.</summary>
+/// <summary>A partition's offset range in a pack, limited by any later truncation.</summary>
 internal sealed class PackedRun(PackReader pack, int row, Offset? cutTo = null)
 {
     private PackPlace? _lastPlace;
 
-    /// <summary>Where it lies.</summary>
     public PackReader Pack { get; } = pack;
 
-    /// <summary>The first offset that it answers for.</summary>
     public Offset First => Run.First;
 
-    /// <summary>The offset after its last entry that counts. A batch that goes beyond it was cut in its middle.</summary>
+    /// <summary>The end offset (exclusive). May be inside a batch after truncation.</summary>
     public Offset Next { get; } = cutTo is { } end ? Offset.Min(end, pack.RunAt(row).Next) : pack.RunAt(row).Next;
 
-    /// <summary>
-    /// Where the last read of the run ended; null before the first. Kept here and not by the reader, which would keep the whole pack with it when that
-    /// has been merged away.
-    /// </summary>
+    /// <summary>Where the last read ended. Stored here so that readers do not keep a replaced pack alive.</summary>
     public PackPlace? LastPlace
     {
         get => Volatile.Read(ref _lastPlace);
         set => Volatile.Write(ref _lastPlace, value);
     }
 
-    /// <summary>The run up to <paramref name="end"/>, which lies behind its first entry.</summary>
     public PackedRun CutTo(Offset end) => Next <= end ? this : new PackedRun(Pack, row, end);
 
-    /// <summary>The row itself; where it ends in the file, it may have entries that were cut.</summary>
+    /// <summary>The pack footer row, which may include truncated entries.</summary>
     public ref readonly PackRun Run => ref Pack.RunAt(row);
 }
 
-/// <summary>
-/// Where a sequential reader of a run goes on without a look into the index: its next offset, and the position of that one's batch in the file.
-/// </summary>
+/// <summary>The next offset and file position of a sequential reader. Avoids an index lookup.</summary>
 internal sealed record PackPlace(Offset Next, long Position);

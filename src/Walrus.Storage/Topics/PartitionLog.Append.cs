@@ -23,9 +23,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends entries that a producer has numbered (KIP-98): its stamp is stored in the header of the stored batch, which they share only with entries that
-    /// the same producer numbered directly before. Detecting duplicates is left to the caller. Otherwise as
-    /// <see cref="AppendAsync(ReadOnlySpan{NewEntry}, CancellationToken)"/>.
+    /// Appends entries with an idempotent producer's id, epoch and sequence (KIP-98). They share a stored batch only with the same
+    /// producer's directly preceding sequence numbers. The caller must detect duplicates.
     /// </summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>
     /// <exception cref="EntryTooLargeException">Nothing was written.</exception>

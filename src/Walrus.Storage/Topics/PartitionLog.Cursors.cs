@@ -14,7 +14,9 @@ public sealed partial class PartitionLog
 
     internal IEnumerable<Cursor> Cursors => _cursors.Values;
 
-    /// <summary>The cursor of that name: at <see cref="Start"/> when it never moved. Always the same object for a name, until it is deleted.</summary>
+    /// <summary>
+    /// Gets or creates a cursor. A new cursor begins at <see cref="Start"/>. Returns the same instance until the cursor is deleted.
+    /// </summary>
     /// <exception cref="ArgumentException">The name is not plain (<see cref="CursorName.IsPlain"/>).</exception>
     /// <exception cref="TooManyTopicsException">The partition has no room for another cursor.</exception>
     public Cursor GetCursor(CursorName name)
@@ -60,7 +62,7 @@ public sealed partial class PartitionLog
 
     internal Cursor? FindCursor(CursorName name) => _cursors.GetValueOrDefault(name);
 
-    /// <summary>The cursor's deletion stands in the journal.</summary>
+    /// <summary>Called after the cursor's delete record is written.</summary>
     internal void ForgetCursor(CursorName name) => _ = _cursors.TryRemove(name, out _);
 
     /// <summary>Puts back a cursor that recovery found.</summary>

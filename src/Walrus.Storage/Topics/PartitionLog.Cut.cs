@@ -2,18 +2,16 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage;
 
-/// <content>Taking back the newest entries.</content>
+/// <content>Log truncation.</content>
 public sealed partial class PartitionLog
 {
     /// <summary>
-    /// Truncates the partition: removes every entry at or beyond <paramref name="end"/>, so that the next entry gets that offset. Does nothing when there is no
-    /// such entry. <paramref name="end"/> may be in the middle of a batch. Durable on completion, whatever the fsync schedule, and in force earlier: an append
-    /// made after this call (which need not be awaited first) begins at <paramref name="end"/> and shares its flush, and removed entries are unreadable once
-    /// the record is written.
+    /// Truncates the partition, removing all entries at or after <paramref name="end"/>, which may be inside a batch. Durable on completion
+    /// with any fsync schedule. An append issued after this call starts at the new end, even if this call was not awaited.
     /// </summary>
     /// <remarks>
-    /// Cursors beyond the end go back to it, with the same record. A wait for an offset beyond it continues until there is a new entry; a tail beyond it ends
-    /// with <see cref="OffsetOutOfRangeException"/>. Cancelling stops only the wait.
+    /// Cursors past the new end are rewound atomically. Tailing reads past it throw <see cref="OffsetOutOfRangeException"/>.
+    /// <see cref="WaitForAsync"/> keeps waiting. Cancellation stops only the wait.
     /// </remarks>
     /// <exception cref="CutRefusedException">
     /// <paramref name="end"/> lies below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.

@@ -4,23 +4,18 @@ using Walrus.Storage.Topics.Replicas;
 
 namespace Walrus.Storage;
 
-/// <content>Batches that go from one node's log to another's as they are.</content>
+/// <content>Raw record batch appends and reads for replication.</content>
 public sealed partial class PartitionLog
 {
     /// <summary>
-    /// Appends batches of another node's log: one or more complete record batches in Kafka's layout (v2), with the offsets that they have there,
-    /// as <see cref="ReadBatches"/> and, where the store's level allows it (1 and above), <see cref="ReadStoredBatches"/> give them. They are stored unchanged,
-    /// and only when they begin at <paramref name="expected"/> and the log ends there when their turn comes; otherwise nothing is written, and the result tells
-    /// the end. Within a batch offsets may be left out, where the store's level allows it (1 and above). The bytes are checked, to the last entry, and copied
-    /// before this returns its task. All of them or none; but a crash before completion may leave the first of several. Otherwise as
-    /// <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
+    /// Appends Kafka v2 record batches from another replica unchanged. Both the first base offset and this log's end must equal
+    /// <paramref name="expected"/>. Otherwise nothing is written and the result reports the log end. The bytes are validated and copied
+    /// before the task is returned. A crash before completion may leave only the first batches. Cancellation stops only the wait.
     /// </summary>
-    /// <param name="expected">Where they begin and this log should end.</param>
-    /// <param name="recordBatches">The bytes; together, with 40 more for each batch, at most half a journal file.</param>
-    /// <param name="cancellationToken">Stops only the wait.</param>
     /// <remarks>
-    /// What another node gives from its packs comes in batches of up to <see cref="Limits.PackJoinedBytesMax"/> or its largest append, so a replica's journal
-    /// files must have at least twice that.
+    /// Compression and offset gaps require format level 1. The input may fill at most half a journal file, counting 40 extra bytes per
+    /// batch. Journal files must therefore be at least twice the size of <see cref="Limits.PackJoinedBytesMax"/> and of the source's
+    /// largest append.
     /// </remarks>
     /// <exception cref="BatchRefusedException">They are no such batches. Nothing was written.</exception>
     /// <exception cref="EntryTooLargeException">They are more than the journal takes at once. Nothing was written.</exception>
@@ -31,7 +26,10 @@ public sealed partial class PartitionLog
         Offset expected, ReadOnlySpan<byte> recordBatches, CancellationToken cancellationToken = default) =>
         AppendReplicaAsync(expected, recordBatches, default, cancellationToken);
 
-    /// <summary>As <see cref="AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/>, with what the other node says about the batches.</summary>
+    /// <summary>
+    /// Appends replicated batches with metadata from the source node. See
+    /// <see cref="AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/>.
+    /// </summary>
     /// <exception cref="BatchRefusedException">They are no such batches. Nothing was written.</exception>
     /// <exception cref="EntryTooLargeException">They are more than the journal takes at once. Nothing was written.</exception>
     /// <exception cref="StorageException">As there.</exception>
@@ -70,8 +68,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends a batch as it is, after the last entry of the log, and waits until it is as durable as the engine's schedule says. Its bytes are copied before
-    /// this returns its task. Otherwise as <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
+    /// Appends a validated batch without re-encoding it. Completes according to the fsync schedule. The bytes are copied before the task is
+    /// returned, unless <see cref="ReadyBatch.Memory"/> is set.
     /// </summary>
     /// <exception cref="EntryTooLargeException">It is more than the journal takes at once. Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>
@@ -95,7 +93,7 @@ public sealed partial class PartitionLog
         int recordBytes = TakeRoom(RecordFrame.PaddedBytes(RecordFrame.Bytes + batch.Bytes.Length));
         ReadyAppendWork work = _context.FreeReadyAppends.Take() ?? new ReadyAppendWork(_context);
         work.Take(this, batch, recordBytes);
-        ValueTask<AppendResult> task = work.Task; // Before it is added, as below.
+        ValueTask<AppendResult> task = work.Task; // Read before Submit, after which the object may be reused.
         _context.Committer.Submit(work, mayRunHere: _context.WritesAtOnce);
         return task;
     }
@@ -113,7 +111,7 @@ public sealed partial class PartitionLog
         ReplicaAppendWork work = _context.FreeReplicaAppends.Take() ?? new ReplicaAppendWork(_context);
         work.Take(this, expected, recordBatches, TakeRoom(recordBytes), origin);
 
-        // Before it is added: once it is, it may be done and used again at any moment.
+        // Read before Submit, after which the object may be reused.
         ValueTask<ReplicaAppendResult> task = work.Task;
         _context.Committer.Submit(work, mayRunHere);
         return task;

@@ -3,7 +3,7 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage;
 
-/// <content>Synchronous forms of what is done seldom.</content>
+/// <content>Synchronous seal and trim.</content>
 public sealed partial class PartitionLog
 {
     /// <summary>As <see cref="SealSegmentAsync"/>, blocking.</summary>
@@ -15,7 +15,7 @@ public sealed partial class PartitionLog
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public Offset Trim(Offset start) => Run(NewTrim(start));
 
-    /// <summary>Gives up what lies below <paramref name="start"/>, blocking, unless the partition was cut since it had <paramref name="cuts"/>.</summary>
+    /// <summary>Trims to <paramref name="start"/>, unless the partition was truncated after the <paramref name="cuts"/> snapshot.</summary>
     internal void Trim(Offset start, CutHistory cuts) => _ = Run(new TrimCommand(this, start, _context, cuts));
 
     private T Run<T>(JournalCommand<T> command)

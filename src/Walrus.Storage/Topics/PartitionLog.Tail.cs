@@ -3,10 +3,10 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage;
 
-/// <content>Following the log as it grows, and what it holds.</content>
+/// <content>Tailing reads and statistics.</content>
 public sealed partial class PartitionLog
 {
-    /// <summary>How much the partition holds.</summary>
+    /// <summary>The partition's entry count and size.</summary>
     public LogStatistics Statistics
     {
         get
@@ -16,13 +16,10 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>
-    /// Every entry from an offset on, as it becomes visible, for ever: waiting for new ones costs nothing. Moves no cursor. Ends only by
-    /// cancelling, or with the engine's error.
-    /// </summary>
-    /// <param name="from">From <see cref="Start"/> to the end inclusive; <see cref="End"/> for new entries only.</param>
-    /// <param name="visibility">Whether to see entries that a power cut could still take.</param>
-    /// <param name="cancellationToken">Stops it, also between entries.</param>
+    /// <summary>Streams entries as they become visible, without polling or moving a cursor. Ends only on cancellation or error.</summary>
+    /// <param name="from">The first offset. Pass <see cref="End"/> for new entries only.</param>
+    /// <param name="visibility">Whether to include unflushed entries.</param>
+    /// <param name="cancellationToken">Ends the enumeration.</param>
     /// <exception cref="OffsetOutOfRangeException">
     /// The offset is out of range, retention overtook the reader, or entries that were already yielded have been truncated.
     /// </exception>
@@ -58,10 +55,10 @@ public sealed partial class PartitionLog
             using ReadResult read = Read(from, bytesMax, visibility);
             if (!ReferenceEquals(now, Index.Layout.Cuts))
             {
-                continue; // A cut intervened: this may have been read before or after it.
+                continue; // The read raced with a truncation. Retry.
             }
 
-            // What was given before is of the history that was read just now, unless some of that was cut since.
+            // Fail if entries that were already yielded have been truncated.
             if (now.LowestSince(seen.Count) < from)
             {
                 throw new OffsetOutOfRangeException(Topic, from, read.Start, read.End);

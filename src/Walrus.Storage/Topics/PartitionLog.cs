@@ -8,8 +8,7 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage;
 
 /// <summary>
-/// One totally ordered sequence of entries: append, read, wait, cursors, segments. Thread-safe. Entries of appends that a caller makes one after another
-/// (awaited or not) are stored in that order; concurrent ones in some order.
+/// A partition's ordered log of entries. Thread-safe. A caller's appends are stored in call order, even if they are not awaited.
 /// </summary>
 public sealed partial class PartitionLog
 {
@@ -39,7 +38,7 @@ public sealed partial class PartitionLog
     /// <summary>The next offset to be written.</summary>
     public Offset End => Index.End;
 
-    /// <summary>Past the last entry that would survive a power cut. Decreases only by <see cref="CutAsync"/>.</summary>
+    /// <summary>The end offset (exclusive) of flushed entries. Only <see cref="CutAsync"/> lowers it.</summary>
     public Offset DurableEnd => Index.DurableEnd;
 
     /// <summary>
@@ -60,8 +59,8 @@ public sealed partial class PartitionLog
     internal Staging Staging { get; }
 
     /// <summary>
-    /// Appends one entry. Its bytes are copied before this returns its task. Completes when the entry is as durable as the fsync schedule
-    /// says. Cancelling stops only the wait: the entry may still land.
+    /// Appends one entry and completes according to the fsync schedule. The bytes are copied before the task is returned. Cancellation
+    /// stops only the wait: the entry may still be written.
     /// </summary>
     /// <exception cref="EntryTooLargeException">Nothing was written.</exception>
     /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>
@@ -113,7 +112,7 @@ public sealed partial class PartitionLog
     /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
     public Entry? ReadEntry(Offset at, Visibility visibility) => ReadNext(at, visibility) is { } found && found.Offset == at ? found : null;
 
-    /// <summary>As <see cref="ReadEntry"/>, but of an offset that has no entry the next one.</summary>
+    /// <summary>Returns the first visible entry at or after the offset, or null.</summary>
     internal Entry? ReadNext(Offset at, Visibility visibility)
     {
         ThrowIfDeleted();
@@ -129,9 +128,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// The first entry that this store received less than <paramref name="age"/> ago, or may have; the end when there is none. The result is never too late,
-    /// and too early by at most a second plus a sixteenth of the age. Uses the store's own clock; entry timestamps count only for entries stored before times
-    /// were recorded. Returns the start while the machine's clock is in doubt.
+    /// Returns the first offset appended less than <paramref name="age"/> ago, or the log end. May be early by a second plus a sixteenth of
+    /// the age, but never late. Uses entry timestamps only for data without recorded append times. Returns the log start while time-based
+    /// retention is suspended after a clock jump.
     /// </summary>
     /// <exception cref="StoreCorruptException">What stands at the boundary is damaged.</exception>
     /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
@@ -156,8 +155,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// The highest offset from which the log still holds at least <paramref name="bytes"/> as stored; up to some 64 KiB earlier where that avoids a read. The
-    /// start when the log is no larger.
+    /// Returns the highest start offset that retains at least <paramref name="bytes"/> of stored data. May retain about 64 KiB more.
     /// </summary>
     /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
     public Offset FindWithin(long bytes)
@@ -167,8 +165,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// How long this store has had the entries from <paramref name="from"/> to <paramref name="end"/>: what <see cref="ReplicaOrigin.Ages"/> tells a copy.
-    /// Begins at <paramref name="from"/> or before it.
+    /// Returns the ages of the entries from <paramref name="from"/> to <paramref name="end"/>, for <see cref="ReplicaOrigin.Ages"/>. The
+    /// first range may start before <paramref name="from"/>.
     /// </summary>
     /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
     public IReadOnlyList<StoredAge> AgesOf(Offset from, Offset end)
@@ -190,7 +188,7 @@ public sealed partial class PartitionLog
         ages.AddRange(times.Spans.Where(span => span.From < end).Select(span => new StoredAge(span.From, Age(span.End))));
         return ages;
 
-        // Age of entries stored before times were recorded: that of the last one's timestamp, and at least the age that is certain.
+        // Estimates the age of entries without a recorded append time from the last entry's timestamp.
         TimeSpan AgeOfUnknown(StoredSpan known)
         {
             try
@@ -200,17 +198,14 @@ public sealed partial class PartitionLog
             }
             catch (StorageException)
             {
-                return Age(known.Begin); // A read will report the damage.
+                return Age(known.Begin); // A later read will report the corruption.
             }
         }
 
         TimeSpan Age(long time) => TimeSpan.FromMilliseconds(Math.Max(0, clock.Now - time));
     }
 
-    /// <summary>
-    /// Completes when an entry at <paramref name="offset"/> is visible. Costs nothing while it waits: no polling. When the partition is cut meanwhile,
-    /// the wait goes on for a new entry there.
-    /// </summary>
+    /// <summary>Completes when <paramref name="offset"/> is visible. Does not poll, and keeps waiting across truncations.</summary>
     /// <exception cref="EngineClosedException">The engine was disposed meanwhile.</exception>
     /// <exception cref="EngineFailedException">The engine has failed: the end will not move any more.</exception>
     /// <exception cref="TopicDeletedException">The topic was deleted, before or meanwhile.</exception>
@@ -223,10 +218,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>
-    /// As <see cref="WaitForAsync"/>, and completes, too, when the partition was cut since there were <paramref name="cuts"/> cuts, or the end moved
-    /// otherwise: look again.
-    /// </summary>
+    /// <summary>Waits for one change of the end offset or a truncation. The caller must recheck its condition.</summary>
     internal async ValueTask WaitOnceAsync(Offset offset, long cuts, Visibility visibility, CancellationToken cancellationToken)
     {
         Task next = Index.Signal(visibility).Next();
@@ -237,7 +229,7 @@ public sealed partial class PartitionLog
 
         ThrowIfDeleted();
 
-        // After the task was taken: a failure from here on ends it.
+        // Check after subscribing, so that a later failure faults the task.
         _context.Health.ThrowIfFailed();
         await next.WaitAsync(cancellationToken);
     }

@@ -34,7 +34,7 @@ internal sealed partial class PartitionReader
         return Offset.Max(at, index.Start);
     }
 
-    /// <summary>Before this offset no entry of the run is of that time or later.</summary>
+    /// <summary>Returns a lower bound for the first offset with a timestamp at or after <paramref name="time"/>.</summary>
     private Offset SeekTime(PackedRun packed, EntryTimestamp time)
     {
         try
@@ -43,7 +43,7 @@ internal sealed partial class PartitionReader
         }
         catch (Exception fault) when (fault is StorageException or ObjectDisposedException && !IsPresent(packed))
         {
-            // Merged or trimmed away meanwhile: what is left of it is read from where it lies now.
+            // The pack was merged or trimmed concurrently. Scan using the current layout.
             return packed.First;
         }
         catch (StoreCorruptException damage)
@@ -61,7 +61,7 @@ internal sealed partial class PartitionReader
             {
                 if (from < index.Start)
                 {
-                    // Trimmed meanwhile: what is left of the run may hold the time still.
+                    // The log was trimmed concurrently. Continue at the new start.
                     from = index.Start;
                     continue;
                 }

@@ -1,15 +1,15 @@
 namespace Walrus.Storage;
 
-/// <summary>The bytes are not record batches that this store can keep unchanged. Nothing was written.</summary>
+/// <summary>A record batch was rejected as invalid. Nothing was written.</summary>
 public sealed class BatchRefusedException(TopicName topic, int position, string reason)
     : StorageException($"Topic '{topic}': the batch at byte {position} was rejected: {reason}.")
 {
     /// <summary>The topic.</summary>
     public TopicName Topic { get; } = topic;
 
-    /// <summary>Where the batch begins in the bytes that were given.</summary>
+    /// <summary>The batch's byte position in the input.</summary>
     public int Position { get; } = position;
 
-    /// <summary>What is wrong with it.</summary>
+    /// <summary>The reason for the rejection.</summary>
     public string Reason { get; } = reason;
 }

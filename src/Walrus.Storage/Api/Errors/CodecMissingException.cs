@@ -9,7 +9,7 @@ public sealed class CodecMissingException(string library, string package, string
         $"'{path}' at byte {position} (topic {topic}, offset {offset}) is compressed and {library} is not installed here. "
         + $"Install it (on Debian and Ubuntu: {package}) and open the store again; nothing is damaged.")
 {
-    /// <summary>What is missing, such as <c>libzstd</c>.</summary>
+    /// <summary>The missing library, such as <c>libzstd</c>.</summary>
     public string Library { get; } = library;
 
     /// <summary>The Debian and Ubuntu package that provides it.</summary>
@@ -21,7 +21,7 @@ public sealed class CodecMissingException(string library, string package, string
     /// <summary>Where the record of the batch begins, in bytes from the start of the file.</summary>
     public long Position { get; } = position;
 
-    /// <summary>Whose entries they are.</summary>
+    /// <summary>The topic.</summary>
     public TopicName Topic { get; } = topic;
 
     /// <summary>The first offset of the batch.</summary>

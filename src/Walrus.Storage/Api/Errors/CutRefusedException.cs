@@ -1,6 +1,6 @@
 namespace Walrus.Storage;
 
-/// <summary>Why a cut was refused.</summary>
+/// <summary>The reason that a truncation was rejected.</summary>
 public enum CutRefusal
 {
     /// <summary>The new end is below the partition's start: those entries are already trimmed.</summary>
@@ -20,13 +20,13 @@ public sealed class CutRefusedException(TopicName topic, Offset end, CutRefusal 
     /// <summary>The topic.</summary>
     public TopicName Topic { get; } = topic;
 
-    /// <summary>The end that was asked for.</summary>
+    /// <summary>The requested end offset.</summary>
     public Offset End { get; } = end;
 
-    /// <summary>Why not.</summary>
+    /// <summary>The reason for the rejection.</summary>
     public CutRefusal Reason { get; } = reason;
 
-    /// <summary>The lowest end that the partition could be cut to.</summary>
+    /// <summary>The lowest offset that the partition can be truncated to.</summary>
     public Offset EndMin { get; } = endMin;
 
     private static string Why(CutRefusal reason, Offset endMin) => reason switch

@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Walrus.Storage;
 
-/// <summary>The volume has no room for what the engine must write next. Nothing of the refused call is in the log; free some space and repeat it.</summary>
+/// <summary>The disk is full. The rejected call wrote nothing. Free disk space and retry.</summary>
 public sealed class DiskFullException : StorageException
 {
     private readonly long _keptBytes;
 
-    /// <summary>There is none left.</summary>
+    /// <summary>Creates the exception for a volume with no free space.</summary>
     public DiskFullException(string path, Exception? inner = null)
         : this(path, keptBytes: 0, inner)
     {
@@ -21,13 +21,13 @@ public sealed class DiskFullException : StorageException
         _keptBytes = keptBytes;
     }
 
-    /// <summary>The file that could not be made or grown, or the store's directory.</summary>
+    /// <summary>The file that could not be created or extended, or the store directory.</summary>
     public string Path { get; }
 
     /// <inheritdoc/>
     public override bool IsTransient => true;
 
-    /// <summary>A copy of this exception for another caller that is refused for the same reason.</summary>
+    /// <summary>Clones the exception for another caller.</summary>
     internal DiskFullException Again() => new(Path, _keptBytes, InnerException);
 
     private static string Text(string path, long keptBytes)

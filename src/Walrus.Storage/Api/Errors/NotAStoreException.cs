@@ -4,6 +4,6 @@ namespace Walrus.Storage;
 public sealed class NotAStoreException(string directory, string reason)
     : StorageException($"'{directory}' cannot be opened as a Walrus store: {reason}")
 {
-    /// <summary>The directory that was refused.</summary>
+    /// <summary>The rejected directory.</summary>
     public string Directory { get; } = directory;
 }

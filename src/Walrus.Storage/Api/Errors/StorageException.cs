@@ -6,7 +6,6 @@ namespace Walrus.Storage;
 /// </summary>
 public abstract class StorageException : IOException
 {
-    /// <summary>For the leaves of this family only.</summary>
     private protected StorageException(string message, Exception? inner = null)
         : base(message, inner)
     {

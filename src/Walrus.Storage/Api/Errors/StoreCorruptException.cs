@@ -1,12 +1,12 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// Acknowledged data cannot be read back as it was written. The engine refuses to open or to serve it rather than to skip it; the files
-/// are left as they are. In a cluster the replica heals from its peers.
+/// Acknowledged data is corrupt. The engine fails the open or read and leaves the files unchanged. In a cluster, the replica is repaired
+/// from its peers.
 /// </summary>
 public sealed class StoreCorruptException : StorageException
 {
-    /// <summary>Says what failed in <paramref name="path"/> at byte <paramref name="position"/>, and the topic and offset, if known.</summary>
+    /// <summary>Creates the exception for corruption at byte <paramref name="position"/> of <paramref name="path"/>.</summary>
     public StoreCorruptException(string path, long position, string reason, TopicName? topic = null, Offset? offset = null)
         : base(Describe(path, position, reason, topic, offset))
     {
@@ -17,13 +17,13 @@ public sealed class StoreCorruptException : StorageException
         Offset = offset;
     }
 
-    /// <summary>The damaged file.</summary>
+    /// <summary>The corrupt file.</summary>
     public string Path { get; }
 
-    /// <summary>Bytes from the start of the file to the first that fails.</summary>
+    /// <summary>The byte position of the corruption.</summary>
     public long Position { get; }
 
-    /// <summary>The topic whose data is damaged, when known.</summary>
+    /// <summary>The affected topic, if known.</summary>
     public TopicName? Topic { get; }
 
     /// <summary>The first offset that may be affected, when known.</summary>
@@ -32,7 +32,7 @@ public sealed class StoreCorruptException : StorageException
     /// <summary>What is wrong, without file, position and topic.</summary>
     internal string Reason { get; }
 
-    /// <summary>The same damage with its topic and offset: a pack knows partitions by number only.</summary>
+    /// <summary>Returns a copy with the topic name and offset, which pack readers do not know.</summary>
     internal StoreCorruptException Of(TopicName topic, Offset offset) => new(Path, Position, Reason, topic, Offset ?? offset);
 
     private static string Describe(string path, long position, string reason, TopicName? topic, Offset? offset)

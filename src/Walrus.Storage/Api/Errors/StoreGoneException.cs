@@ -7,6 +7,6 @@ namespace Walrus.Storage;
 public sealed class StoreGoneException(string path)
     : StorageException($"'{path}' was deleted, moved or replaced while it was in use. Everything written there since then is lost; put the directory back and start again.")
 {
-    /// <summary>Where it was.</summary>
+    /// <summary>The original path.</summary>
     public string Path { get; } = path;
 }

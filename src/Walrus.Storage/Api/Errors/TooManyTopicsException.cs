@@ -7,6 +7,6 @@ namespace Walrus.Storage;
 public sealed class TooManyTopicsException(TopicName topic)
     : StorageException($"No room for topic '{topic}' or its cursor: the checkpoint would outgrow the journal file. Use larger journal files.")
 {
-    /// <summary>The topic that was refused.</summary>
+    /// <summary>The rejected topic.</summary>
     public TopicName Topic { get; } = topic;
 }

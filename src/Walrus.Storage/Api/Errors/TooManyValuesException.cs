@@ -7,6 +7,6 @@ namespace Walrus.Storage;
 public sealed class TooManyValuesException(ValueName name)
     : StorageException($"No room for value '{name}': there are {Limits.ValuesMax}, or the checkpoint would outgrow the journal file. Remove others, or use larger journal files.")
 {
-    /// <summary>The value that was refused.</summary>
+    /// <summary>The name of the rejected value.</summary>
     public ValueName Name { get; } = name;
 }

@@ -5,9 +5,8 @@ using Walrus.Storage.Files.Uring;
 namespace Walrus.Storage.Files.Backends;
 
 /// <summary>
-/// A journal file whose groups become durable in one submission to an io_uring. Reads come out of the map and plain writes are pwrites, as
-/// in <see cref="JournalBackend.MappedReads"/>: a ring does neither faster. Through the page cache, not past it: readers and the packer find
-/// there what was just written (docs/decisions/0002).
+/// A journal file that submits each group commit as a linked io_uring write and fsync. Other I/O is as in
+/// <see cref="JournalBackend.MappedReads"/>. Uses the page cache so that readers find recent data there.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class IoUringJournalFile(MappedJournalFile file, SafeFileHandle handle, UringWriter writer, SharedUring share) : IJournalFile
@@ -23,9 +22,7 @@ internal sealed class IoUringJournalFile(MappedJournalFile file, SafeFileHandle 
     /// <inheritdoc/>
     public bool LinksFlush => true;
 
-    /// <summary>
-    /// Takes over <paramref name="handle"/> and what was acquired of <paramref name="share"/>, also when it throws as <see cref="MappedJournalFile"/> does.
-    /// </summary>
+    /// <summary>Takes ownership of <paramref name="handle"/> and the reference to <paramref name="share"/>, even on failure.</summary>
     public static IoUringJournalFile Open(SafeFileHandle handle, string path, long length, UringWriter writer, SharedUring share)
     {
         try

@@ -2,26 +2,20 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Files.Backends;
 
-/// <summary>Which backend suits which fsync schedule, as measured in docs/decisions/0001 to 0003, and what takes its place. Pure.</summary>
+/// <summary>Selects the journal I/O backend and its fallbacks.</summary>
 internal static class JournalBackends
 {
-    /// <summary>ENODEV: what a file system answers that has no mappings (man 2 mmap).</summary>
+    /// <summary>ENODEV: the file system does not support mmap.</summary>
     private const int NoMappings = 19;
 
     /// <summary>
-    /// Pages that were flushed cost two to seven microseconds each when they are next written through a map, so on Linux the journal is written
-    /// by pwrite whatever the schedule: under those that do not flush each append, many at a time from a stage whose pages are never flushed
-    /// (<see cref="JournalStage"/>). Elsewhere a map and the file's cache need not be one. A linked flush saves a system call and costs a change
-    /// of threads in the kernel, which is more.
+    /// Returns the default backend. Linux uses pwrite, because rewriting a flushed page through a map costs 2 to 7 µs. io_uring is not a
+    /// default: its kernel thread switch costs more than the system call that it saves.
     /// </summary>
     public static JournalBackend For(FsyncSchedule schedule, bool isLinux) =>
         schedule.IsEach || isLinux ? JournalBackend.MappedReads : JournalBackend.Mapped;
 
-    /// <summary>What to begin with: the wish, or the best for the schedule, as far as the system and the options allow.</summary>
-    /// <param name="wanted">Null leaves the choice.</param>
-    /// <param name="schedule">When appends become durable.</param>
-    /// <param name="mayUseIoUring">False when io_uring was turned off.</param>
-    /// <param name="isLinux">Whether this is Linux.</param>
+    /// <summary>Returns the requested or default backend, falling back if the OS or the options rule it out.</summary>
     public static JournalBackendInUse Choose(JournalBackend? wanted, FsyncSchedule schedule, bool mayUseIoUring, bool isLinux)
     {
         JournalBackendInUse chosen = new(wanted ?? For(schedule, isLinux));
@@ -38,28 +32,25 @@ internal static class JournalBackends
             : chosen;
     }
 
-    /// <summary>
-    /// On a volume of another machine: pages of a map that cannot be fetched end the process with SIGBUS, so nothing is mapped there.
-    /// </summary>
+    /// <summary>Disables mmap on network volumes, where a failed page fetch raises SIGBUS.</summary>
     public static JournalBackendInUse OnNetwork(JournalBackendInUse before) => before.Backend == JournalBackend.Positioned
         ? before
         : before.Replace(JournalBackend.Positioned, "files on a network volume are not mapped");
 
-    /// <summary>Where what is overwritten may need room, nothing is written through a map: a full volume would end the process with SIGBUS.</summary>
+    /// <summary>Disables mapped writes on copy-on-write file systems, where a full volume raises SIGBUS.</summary>
     public static JournalBackendInUse OnCopying(JournalBackendInUse before) => before.Backend is JournalBackend.Mapped or JournalBackend.IoUring
         ? before.Replace(JournalBackend.MappedReads, "this file system may need room for what is overwritten")
         : before;
 
-    /// <summary>Whether a mapping failed because this file system has none, rather than for want of memory or of a file.</summary>
+    /// <summary>True if mmap failed because the file system does not support it.</summary>
     public static bool IsMappingRefused(Files.FileFault fault) => fault.Code == NoMappings || fault.Kind == Files.FileFaultKind.NotSupported;
 }
 
-/// <summary>Which backend journal files are opened with.</summary>
-/// <param name="Backend">The backend.</param>
-/// <param name="Instead">What was asked for and does not work here; null when nothing was replaced.</param>
-/// <param name="Because">Why it does not work, half a sentence; null when nothing was replaced.</param>
+/// <summary>
+/// The selected backend. After a fallback, <paramref name="Instead"/> is the requested backend and <paramref name="Because"/> is the
+/// reason.
+/// </summary>
 internal sealed record JournalBackendInUse(JournalBackend Backend, JournalBackend? Instead = null, string? Because = null)
 {
-    /// <summary>The next best in its place.</summary>
     public JournalBackendInUse Replace(JournalBackend next, string because) => new(next, Instead ?? Backend, because);
 }

@@ -3,10 +3,7 @@ using Walrus.Storage.Files.Uring;
 
 namespace Walrus.Storage.Files.Backends;
 
-/// <summary>
-/// Opens the journal files of one engine with the best backend that works where they are. What turns out not to work is replaced for all
-/// later files; <see cref="InUse"/> says by what and why. Thread-safe.
-/// </summary>
+/// <summary>Opens journal files with the selected backend. A fallback applies to all later files. Thread-safe.</summary>
 internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring uring)
 {
     private readonly Lock _gate = new();
@@ -35,7 +32,7 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
         }
     }
 
-    /// <summary>Maps the file of a journal stage; null where nothing is mapped.</summary>
+    /// <summary>Maps the journal's write buffer file. Returns null if mapping is unavailable or unsafe.</summary>
     /// <exception cref="StoreCorruptException">It has another length.</exception>
     public IJournalFile? OpenStage(Func<SafeFileHandle> openHandle, string path, long length)
     {

@@ -4,15 +4,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files.Backends;
 
 /// <summary>
-/// A journal file mapped once, for its whole life. A write is a copy into shared pages, which the kernel keeps when the process is killed;
-/// or, where a flush follows most writes, a pwrite to the same pages.
-/// The file must have all its blocks (<see cref="IFile.Allocate"/>): a copy into a hole of a full volume is a SIGBUS, not an exception.
-/// The same holds for a page that the disk can no longer read, which is why only what this process has just written is read through the map, and for a file
-/// that someone cuts short while it is mapped.
+/// A memory-mapped journal file, written through the map or with pwrite. The file must be preallocated and must not shrink, or access
+/// raises SIGBUS. Unreadable sectors also raise SIGBUS, so in pwrite mode only data that this process wrote is read through the map.
 /// </summary>
 internal sealed unsafe class MappedJournalFile : IJournalFile
 {
-    /// <summary>From here on a system call costs nothing beside the copy.</summary>
+    /// <summary>Reads of this size or more use pread, whose overhead is then negligible.</summary>
     private const int MappedReadBytesMax = 64 * 1024;
 
     private readonly SafeFileHandle _handle;
@@ -22,19 +19,14 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     private readonly long _offset;
     private readonly OsFile? _writes;
 
-    // Says when the kernel writes pages. An open file of its own: the kernel reports a page that it could not write once to each, and the journal's flush must
-    // be one of those that hear of it.
+    // A separate handle for sync_file_range. Linux reports a writeback error once per open file, and the flush must still receive it.
     private readonly SafeFileHandle? _pages;
     private volatile bool _isOwn;
 
     /// <summary>
-    /// Takes <paramref name="handle"/> over, also when it throws: <see cref="StoreCorruptException"/> for another length than
-    /// <paramref name="length"/>, <see cref="FileAccessException"/> when it cannot be mapped.
+    /// Maps the file and takes ownership of <paramref name="handle"/>, even on failure. Setting <paramref name="writesThroughMap"/> to
+    /// false selects pwrite and requires Linux.
     /// </summary>
-    /// <param name="handle">Open for reading and writing.</param>
-    /// <param name="path">Where the file is, for messages.</param>
-    /// <param name="length">Bytes in the file.</param>
-    /// <param name="writesThroughMap">False for pwrite, which needs one page cache for both (Linux).</param>
     public MappedJournalFile(SafeFileHandle handle, string path, long length, bool writesThroughMap = true)
     {
         Path = path;
@@ -119,7 +111,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         JournalRange.Check(position, into.Length, Length);
         if (_writes is not null && (!_isOwn || into.Length >= MappedReadBytesMax))
         {
-            // What an earlier process wrote may lie in a sector that cannot be read any more: that is an error here, and the end of the process in a map.
+            // Older data may be on a bad sector. pread returns an error there, whereas mapped access would crash the process.
             if (_writes.Read(position, into) < into.Length)
             {
                 throw new StoreCorruptException(Path, position, $"the file ends here; it was opened with {Length} bytes");
@@ -170,13 +162,11 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {
-            return null; // Only a help.
+            return null; // Write-behind is optional.
         }
     }
 
-    /// <summary>
-    /// Keeps the pages mapped while a call copies: without it, a reader beside <see cref="MappedJournalFile.Dispose"/> would end the process.
-    /// </summary>
+    /// <summary>Keeps the mapping alive during a copy, so that concurrent disposal cannot crash the process.</summary>
     private readonly ref struct Lease
     {
         private readonly SafeMemoryMappedViewHandle _held;

@@ -5,9 +5,7 @@ internal sealed class PositionedJournalFile : IJournalFile
 {
     private readonly IFile _file;
 
-    /// <summary>
-    /// Takes <paramref name="file"/> over, also when it throws <see cref="StoreCorruptException"/> because the length is not <paramref name="length"/>.
-    /// </summary>
+    /// <summary>Verifies the length and takes ownership of <paramref name="file"/>, even on failure.</summary>
     public PositionedJournalFile(IFile file, long length)
     {
         _file = file;

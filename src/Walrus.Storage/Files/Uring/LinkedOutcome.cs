@@ -1,9 +1,8 @@
 namespace Walrus.Storage.Files.Uring;
 
-/// <summary>What came of a write with a flush linked behind it, and what is to be done now.</summary>
-/// <param name="Kind">How it ended.</param>
-/// <param name="Written">Bytes that the file has for sure, from the first on.</param>
-/// <param name="Errno">The error of a failure.</param>
+/// <summary>
+/// The result of a linked io_uring write and fsync. <paramref name="Written"/> is the number of bytes known to be written.
+/// </summary>
 internal readonly record struct LinkedOutcome(LinkedEnd Kind, int Written, int Errno)
 {
     private const int TryAgain = 11;
@@ -15,7 +14,7 @@ internal readonly record struct LinkedOutcome(LinkedEnd Kind, int Written, int E
     /// </summary>
     public static LinkedOutcome Of(int? write, int? flush, int count)
     {
-        // First: nothing that the write says can make a failed flush good again.
+        // A failed fsync takes precedence over the write's result.
         if (flush is < 0 and var failed && !NeverRan(-failed))
         {
             return new LinkedOutcome(LinkedEnd.FlushFailed, 0, -failed);
@@ -31,10 +30,10 @@ internal readonly record struct LinkedOutcome(LinkedEnd Kind, int Written, int E
         };
     }
 
-    /// <summary>Interrupted before anything was done, cancelled because the write before it was not whole, or no memory to begin with.</summary>
+    /// <summary>EINTR, EAGAIN and ECANCELED mean that the operation did not run.</summary>
     private static bool NeverRan(int errno) => errno is FileFaults.Interrupted or TryAgain or Canceled;
 
-    /// <summary>A kernel or file system that has no such write; a plain one may do.</summary>
+    /// <summary>The io_uring write is unsupported, but pwrite may work.</summary>
     private static bool IsRefused(int errno) => errno is FileFaults.InvalidArgument or FileFaults.NotSupported or FileFaults.NoSuchCall;
 }
 
@@ -44,7 +43,7 @@ internal enum LinkedEnd
     /// <summary>All is written and durable.</summary>
     Durable,
 
-    /// <summary>Something did not run: the rest is to be written, and the file flushed, in the plain way.</summary>
+    /// <summary>The caller must write the remaining bytes and flush with ordinary system calls.</summary>
     Unfinished,
 
     /// <summary>The write failed; there was no flush.</summary>

@@ -3,18 +3,17 @@ using System.Runtime.Versioning;
 
 namespace Walrus.Storage.Files.Uring;
 
-/// <summary>The one ring that the journal files of an engine share: made for the first that is open, closed with the last. Thread-safe.</summary>
-/// <param name="create">Makes the ring.</param>
+/// <summary>A reference-counted io_uring shared by an engine's journal files. Thread-safe.</summary>
 internal sealed class SharedUring(SharedUring.Create create)
 {
     private readonly Lock _gate = new();
     private UringWriter? _writer;
     private int _users;
 
-    /// <summary>Makes a ring, or says why there can be none; see <see cref="UringSupport.TryCreate"/>.</summary>
+    /// <summary>Creates an io_uring, or returns false with the reason.</summary>
     internal delegate bool Create([NotNullWhen(true)] out UringWriter? writer, out string refusal);
 
-    /// <summary>One more file uses the ring, until it calls <see cref="Release"/>. False with the reason when there can be none.</summary>
+    /// <summary>Adds a reference. Returns false with the reason if io_uring is unavailable.</summary>
     [SupportedOSPlatform("linux")]
     public bool TryAcquire([NotNullWhen(true)] out UringWriter? writer, out string refusal)
     {
@@ -33,7 +32,7 @@ internal sealed class SharedUring(SharedUring.Create create)
         }
     }
 
-    /// <summary>A file that had acquired it is closed.</summary>
+    /// <summary>Releases a reference. The last release closes the ring.</summary>
     [SupportedOSPlatform("linux")]
     public void Release()
     {

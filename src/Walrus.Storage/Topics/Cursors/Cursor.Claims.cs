@@ -2,12 +2,12 @@ using Walrus.Storage.Topics.Cursors;
 
 namespace Walrus.Storage;
 
-/// <content>Handing out entries: behind their record (at most once), or ahead of it as far as <see cref="CursorPace"/> allows (at least once).</content>
+/// <content>Entry delivery: after persisting the position (at most once) or before (at least once).</content>
 #pragma warning disable CA1001 // A semaphore whose wait handle is never requested has nothing to dispose of, and cursors live as long as their engine.
 public sealed partial class Cursor
 #pragma warning restore CA1001
 {
-    /// <summary>Serialises readers that must wait for a record before they read on, under <see cref="ConsistencyMode.AtLeastOnce"/>.</summary>
+    /// <summary>Serializes at-least-once readers, which may have to wait for a checkpoint.</summary>
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     private ValueTask<T?> TakeAsync<TRead, T>(TRead read, CancellationToken cancellationToken)
@@ -71,7 +71,7 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Takes its turn, and waits for records as often as <see cref="Claim"/> asks for it.</summary>
+    /// <summary>Performs an at-least-once read, waiting for checkpoints as needed.</summary>
     private async ValueTask<T?> TakeInTurnAsync<TRead, T>(TRead read, CancellationToken cancellationToken)
         where TRead : struct, ICursorRead<T>
         where T : class
@@ -120,10 +120,10 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Reads as far as the mode allows, and moves past what was read. Null when nothing is visible, or with <paramref name="mustWait"/>.</summary>
-    /// <param name="read">What is read.</param>
-    /// <param name="move">At most once: the record of this claim. With <paramref name="mustWait"/>: the record of what was read before.</param>
-    /// <param name="mustWait">At least once: the cursor is as far ahead of its record as it may be, and has not moved.</param>
+    /// <summary>Reads entries and advances the cursor. Returns null if there are none or the caller must wait.</summary>
+    /// <param name="read">The read strategy.</param>
+    /// <param name="move">The position write to await, in at-most-once mode or if <paramref name="mustWait"/> is set.</param>
+    /// <param name="mustWait">True if an at-least-once reader must wait for a checkpoint and retry.</param>
     private T? Claim<TRead, T>(TRead read, out ValueTask<AppendResult> move, out bool mustWait)
         where TRead : struct, ICursorRead<T>
         where T : class
@@ -160,7 +160,7 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Where the cursor stands, how far it may read, and a number that tells whether a cut has come since.</summary>
+    /// <summary>Returns the position, the read limit and the truncation count.</summary>
     private (Offset At, Offset Until, long Cuts) Allowance()
     {
         lock (_gate)
@@ -170,7 +170,7 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>What lies before the place has been read: the move that records it, to be waited for. False when the log was cut since: look again.</summary>
+    /// <summary>Queues a checkpoint at the given position. Returns false if the log was truncated concurrently.</summary>
     private bool TryRecordBefore((Offset At, long Cuts) place, out ValueTask<AppendResult> move)
     {
         _log.ThrowIfNotWritable();
@@ -190,8 +190,8 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Moves past <paramref name="found"/>; false when the cursor was moved, or the log cut, while that was read. At most once, <paramref name="move"/> records
-    /// it, and the caller kicks the committer. At least once, what lies before it is recorded when it is time, and nothing waits for that.
+    /// Advances past <paramref name="found"/>, or returns false after a concurrent seek or truncation. In at-most-once mode, the caller
+    /// must wake the committer and await <paramref name="move"/>. In at-least-once mode, queues a checkpoint when due.
     /// </summary>
     private bool TryPass<TRead, T>(TRead read, (Offset At, long Cuts) place, T found, out ValueTask<AppendResult> move)
         where TRead : struct, ICursorRead<T>

@@ -2,14 +2,13 @@ using Walrus.Storage.Topics.Cursors;
 
 namespace Walrus.Storage;
 
-/// <content>Where the cursor stands, and the moves that record it.</content>
+/// <content>Position tracking and persistence.</content>
 public sealed partial class Cursor
 {
     private static readonly Offset Furthest = new(long.MaxValue);
 
     /// <summary>
-    /// Held while reading entries to claim. Entries are read under it and outside of <see cref="_gate"/>, which the committer takes: no append may wait for a
-    /// disk read.
+    /// Serializes reads. Separate from <see cref="_gate"/>, which the committer takes, so that appends never wait for a disk read.
     /// </summary>
     private readonly Lock _readGate = new();
     private readonly Lock _gate = new();
@@ -17,22 +16,22 @@ public sealed partial class Cursor
     private CursorMoveWork? _openMove;
     private Offset _position;
 
-    /// <summary>Where the last move that was asked for goes.</summary>
+    /// <summary>The last position queued for writing.</summary>
     private Offset _staged;
 
-    /// <summary>Where the last move that was recorded, as durably as the schedule says, went: where a crash would set this cursor.</summary>
+    /// <summary>The last committed position, at which the cursor would resume after a crash.</summary>
     private Offset _confirmed;
 
-    /// <summary>The position that stands in the journal. Under the committer's role.</summary>
+    /// <summary>The last position written to the journal. Requires the committer role.</summary>
     internal Offset Recorded { get; set; }
 
-    /// <summary>How often the partition was cut: what was read before a cut is not handed out behind it. Under the gate.</summary>
+    /// <summary>The truncation count, used to discard reads that raced with a truncation. Guarded by the lock.</summary>
     private long _cuts;
 
-    /// <summary>Never below the start. Under the gate.</summary>
+    /// <summary>The position, clamped to the log start. Requires the lock.</summary>
     private Offset At => Offset.Max(_position, _log.Start);
 
-    /// <summary>The engine closes: what was handed out and is not recorded yet shall be. The caller kicks the committer.</summary>
+    /// <summary>Queues the final position at shutdown. The caller must wake the committer.</summary>
     internal void RecordPosition()
     {
         lock (_gate)
@@ -45,8 +44,7 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// The partition was cut to <paramref name="end"/>: a place beyond it, and a move there that is not recorded yet, go back to it. The cut's own record
-    /// says so to recovery. Under the committer's role.
+    /// Clamps all positions after a truncation. Recovery derives the same result from the truncate record. Requires the committer role.
     /// </summary>
     internal void CutTo(Offset end)
     {
@@ -64,7 +62,7 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>The committer takes the move: later ones need a record of their own.</summary>
+    /// <summary>Stops coalescing further moves into this update.</summary>
     internal void CloseMove(CursorMoveWork move)
     {
         lock (_gate)
@@ -76,19 +74,18 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>The move is as durable as the schedule says.</summary>
+    /// <summary>Called when the update is committed.</summary>
     internal void ConfirmMove(CursorMoveWork move)
     {
         lock (_gate)
         {
-            // Not beyond what a cut behind the move has left.
+            // A later truncation may have lowered the position.
             _confirmed = Offset.Min(move.Target, Recorded);
         }
     }
 
     /// <summary>
-    /// The move will not be recorded. The entries that were claimed for it go to the next callers; where they were handed out already, only a
-    /// move that was asked for is taken back.
+    /// Rolls back a failed update. At-least-once reads are not rolled back, because their entries were already delivered.
     /// </summary>
     internal void AbandonMove(CursorMoveWork move)
     {
@@ -103,7 +100,7 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Stages a move to <paramref name="to"/> without a waiter. Under the gate.</summary>
+    /// <summary>Queues a position update without a waiter. Requires the lock.</summary>
     private void Stage(Offset to)
     {
         if (OpenMove(to, out CursorMoveWork move))
@@ -112,13 +109,13 @@ public sealed partial class Cursor
         }
     }
 
-    /// <summary>Stages a move to <paramref name="to"/> and returns its completion. Under the gate.</summary>
+    /// <summary>Queues a position update and returns its task. Requires the lock.</summary>
     private ValueTask<AppendResult> StageAndWait(Offset to, bool isSeek)
     {
         bool isNew = OpenMove(to, out CursorMoveWork move);
         move.IsSeek |= isSeek;
 
-        // Joined before it is added: an engine that is closed fails it on the spot.
+        // Join first, because a closed engine fails the update inside Add.
         ValueTask<AppendResult> task = move.Join();
         if (isNew)
         {
@@ -128,7 +125,7 @@ public sealed partial class Cursor
         return task;
     }
 
-    /// <summary>The move that the committer has not taken yet, or a new one, which is to be added.</summary>
+    /// <summary>Retargets the pending update or creates one. Returns true if the caller must queue it.</summary>
     private bool OpenMove(Offset to, out CursorMoveWork move)
     {
         bool isNew = _openMove is null;

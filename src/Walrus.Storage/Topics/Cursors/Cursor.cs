@@ -6,12 +6,12 @@ using Walrus.Storage.Topics.Cursors;
 namespace Walrus.Storage;
 
 /// <summary>
-/// A consumer's position in one partition, kept in the journal. One object per name and partition: all callers of the same cursor share
-/// it, and no two of them get the same entry. When a move is recorded is the engine's <see cref="ConsistencyMode"/>.
+/// A durable consumer position in one partition. Callers that share a cursor never receive the same entry. <see cref="ConsistencyMode"/>
+/// controls when the position is persisted.
 /// </summary>
 /// <remarks>
-/// When a move can not be recorded (a full disk), its waiting callers get the error and no entry, and the cursor stands where it was recorded last; under
-/// <see cref="ConsistencyMode.AtLeastOnce"/> a read leaves it where it was.
+/// If persisting fails, the waiting callers receive the error and the cursor reverts to its last persisted position. Under
+/// <see cref="ConsistencyMode.AtLeastOnce"/>, a failed read leaves the position unchanged.
 /// </remarks>
 public sealed partial class Cursor
 {
@@ -32,26 +32,26 @@ public sealed partial class Cursor
         _consistency = consistency;
     }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The cursor name.</summary>
     public CursorName Name { get; }
 
-    /// <summary>The next offset it will read, moves under way included. Never below the partition's start.</summary>
+    /// <summary>The next offset to read, including moves that are not yet persisted. Never below the log start offset.</summary>
     public Offset Position => Allowance().At;
 
     internal PartitionId Partition => _log.Id;
 
     internal TopicName Topic => _log.Topic;
 
-    /// <summary>Why it moves no more; null while it does.</summary>
+    /// <summary>The exception to throw if the cursor or its topic was deleted, otherwise null.</summary>
     internal StorageException? Deletion => _log.Index.IsDeleted ? new TopicDeletedException(Topic) : _isDeleted ? new CursorDeletedException(Topic, Name) : null;
 
-    /// <summary>The offset that the next batch gets: no cursor is recorded beyond it. For the committer's role only.</summary>
+    /// <summary>The upper limit for persisted positions. Requires the committer role.</summary>
     internal Offset LogEnd => _log.Index.Next;
 
-    /// <summary>The deletion stands in the journal. Under the committer's role.</summary>
+    /// <summary>Called with the committer role after the delete record is written.</summary>
     internal void MarkDeleted() => _isDeleted = true;
 
-    /// <summary>The entry at the position, or null when none is visible. The cursor stays.</summary>
+    /// <summary>Returns the next visible entry without advancing, or null.</summary>
     /// <exception cref="StorageException">The entry could not be read.</exception>
     public Entry? Peek()
     {
@@ -59,14 +59,11 @@ public sealed partial class Cursor
         return _log.ReadNext(Position, _visibility);
     }
 
-    /// <summary>
-    /// The entry at the position, or null when none is visible. With <paramref name="checkpoint"/> the cursor moves past the entry; under
-    /// <see cref="ConsistencyMode.AtMostOnce"/> the move is as durable as the fsync schedule says before this completes, so no crash repeats the entry. Without
-    /// it, the cursor stays (a peek).
-    /// </summary>
+    /// <summary>Returns the next visible entry, or null. Advances the cursor if <paramref name="checkpoint"/> is true.</summary>
     /// <remarks>
-    /// Under <see cref="ConsistencyMode.AtMostOnce"/> the entry is claimed before this returns its task: calls made one after another get
-    /// entries in order, and share a flush. Cancelling stops only the wait: the cursor has moved.
+    /// Under <see cref="ConsistencyMode.AtMostOnce"/>, the entry is claimed before the task is returned, and the task completes once the
+    /// position is persisted according to the fsync schedule. Consecutive calls receive entries in order and share a flush. Cancellation
+    /// stops only the wait: the cursor has already advanced.
     /// </remarks>
     /// <exception cref="StorageException">The move was not recorded, or the entry could not be read.</exception>
     public ValueTask<Entry?> ReadNextAsync(bool checkpoint = true, CancellationToken cancellationToken = default)
@@ -83,12 +80,12 @@ public sealed partial class Cursor
         checkpoint ? Take<EntryRead, Entry>(new EntryRead(_log, _visibility)) : Peek();
 
     /// <summary>
-    /// Entries from the position on, of <paramref name="bytesMax"/> bytes of keys and values in all, and one at least when one is visible. They are borrowed:
-    /// the caller disposes the result. With <paramref name="checkpoint"/> the cursor moves past all of them, as for <see cref="ReadNextAsync"/>; under
-    /// <see cref="ConsistencyMode.AtLeastOnce"/> a batch has no more entries than a crash may repeat. Never null: nothing to read is
-    /// <see cref="ReadOutcome.EndOfLog"/>.
+    /// Reads up to <paramref name="bytesMax"/> bytes of keys and values, but at least one entry, or returns
+    /// <see cref="ReadOutcome.EndOfLog"/>. Advances the cursor if <paramref name="checkpoint"/> is true. Under
+    /// <see cref="ConsistencyMode.AtLeastOnce"/>, returns at most <see cref="ConsistencyMode.PersistEvery"/> entries. The caller must
+    /// dispose the result.
     /// </summary>
-    /// <remarks>Entries of one append are stored as one batch, which is read whole: a budget far below its size reads it again for each part.</remarks>
+    /// <remarks>Stored batches are read whole, so a limit far below the batch size causes repeated reads.</remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="bytesMax"/> is negative.</exception>
     /// <exception cref="StorageException">The move was not recorded, or the entries could not be read.</exception>
     public ValueTask<ReadResult> ReadBatchAsync(int bytesMax, bool checkpoint = true, CancellationToken cancellationToken = default)
@@ -138,14 +135,14 @@ public sealed partial class Cursor
                 continue;
             }
 
-            // Once: a cut may move this cursor back to where the next entry comes.
+            // Recheck after every wake-up, because truncation may have rewound the cursor.
             await _log.WaitOnceAsync(Position, cuts, _visibility, cancellationToken);
         }
     }
 
     /// <summary>
-    /// Moves the cursor to <paramref name="to"/>, from the partition's start to its visible end inclusive. Completes as durably as the
-    /// fsync schedule says, in every mode: moving to <see cref="Position"/> records that everything up to there has been read.
+    /// Seeks to <paramref name="to"/>, which must be between the log start and the visible end, inclusive. Persists the position according
+    /// to the fsync schedule. Pass <see cref="Position"/> to commit the current position.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="to"/> is out of range; a cursor is never ahead of its log.</exception>
     /// <exception cref="StorageException">The move was not recorded.</exception>
@@ -168,8 +165,8 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Moves the cursor to the first visible entry of <paramref name="time"/> or later, to the visible end when there is none, and returns that
-    /// place. Otherwise as <see cref="MoveAsync"/>. May read the disk.
+    /// Seeks to the first visible entry with a timestamp at or after <paramref name="time"/>, or to the visible end. Returns the new
+    /// position.
     /// </summary>
     /// <exception cref="StorageException">The move was not recorded, or an entry could not be read.</exception>
     public async ValueTask<Offset> MoveToTimeAsync(EntryTimestamp time, CancellationToken cancellationToken = default)

@@ -3,16 +3,16 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics.Cursors;
 
-/// <summary>Moves of one cursor that wait for the committer: concurrent moves become one record with the last position, and complete together.</summary>
+/// <summary>A queued cursor update. Concurrent moves are coalesced into one record and complete together.</summary>
 internal sealed class CursorMoveWork(Cursor cursor, AppendRequest.Pool requests, bool flushesEach) : StagedWork
 {
     private readonly List<AppendRequest> _requests = [];
     private bool _isWritten;
 
-    /// <summary>Where the cursor goes. Set under the cursor's gate until the work is closed.</summary>
+    /// <summary>The position to persist. Set under the cursor's lock.</summary>
     public Offset Target { get; set; }
 
-    /// <summary>True for an explicit seek, false for a move by reading. Set under the cursor's gate.</summary>
+    /// <summary>True for an explicit seek, false for a read. Set under the cursor's lock.</summary>
     public bool IsSeek { get; set; }
 
     /// <inheritdoc/>
@@ -21,7 +21,7 @@ internal sealed class CursorMoveWork(Cursor cursor, AppendRequest.Pool requests,
     /// <inheritdoc/>
     public override int Waiters => _requests.Count;
 
-    /// <summary>Another caller waits for the move. Under the cursor's gate.</summary>
+    /// <summary>Adds a waiter. Requires the cursor's lock.</summary>
     public ValueTask<AppendResult> Join()
     {
         AppendRequest request = requests.Rent(0, 0);
@@ -38,17 +38,17 @@ internal sealed class CursorMoveWork(Cursor cursor, AppendRequest.Pool requests,
             return true;
         }
 
-        // Open until there is room: a caller that arrives while the ring is full joins this move, and fails or succeeds with it.
+        // While the journal is full, this update stays open so that new callers share its outcome.
         if (!writer.TryReserve(RecordFrame.Bytes + new CursorMovedBody(cursor.Name, Target).Bytes))
         {
             return false;
         }
 
-        // Close before reading the target: until then a caller admitted before a cut may still set it beyond the end.
+        // Close before reading Target: a caller that raced with a truncation can still set it past the log end.
         cursor.CloseMove(this);
         if (Target > cursor.LogEnd)
         {
-            // The place that was asked for was cut before the move was handed over.
+            // The target offset was truncated before this update was queued.
             Target = cursor.LogEnd;
             cursor.CutTo(cursor.LogEnd);
         }

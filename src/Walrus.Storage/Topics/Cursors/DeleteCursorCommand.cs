@@ -3,10 +3,10 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics.Cursors;
 
-/// <summary>Deletes a cursor: its place in the checkpoint and its say in what was consumed go. Always flushed. Its name is free at once.</summary>
+/// <summary>Durably deletes a cursor. The name can be reused immediately.</summary>
 internal sealed class DeleteCursorCommand(PartitionLog log, CursorName name, EngineContext context) : JournalCommand<bool>
 {
-    /// <summary>What only this cursor held may be trimmed then.</summary>
+    /// <summary>Deleting a cursor can unblock retention.</summary>
     public override bool FreesSpace => true;
 
     /// <inheritdoc/>

@@ -1,19 +1,18 @@
 namespace Walrus.Storage.Topics.Cursors;
 
-/// <summary>What a cursor hands out: single entries or batches. Implemented by structs, so that the cursor's code is compiled for each.</summary>
+/// <summary>A cursor's read strategy: single entries or batches. Implemented by structs for JIT specialization.</summary>
 internal interface ICursorRead<T>
     where T : class
 {
     /// <summary>
-    /// What is visible from <paramref name="at"/> on, the next entry at least, and otherwise up to <paramref name="until"/> (exclusive, beyond
-    /// <paramref name="at"/>); null for nothing.
+    /// Reads visible entries from <paramref name="at"/> to <paramref name="until"/> (exclusive), but at least one. Returns null if there
+    /// are none.
     /// </summary>
     T? Read(Offset at, Offset until);
 
-    /// <summary>The offset after what was read.</summary>
     Offset Next(T taken);
 
-    /// <summary>It is not handed out after all.</summary>
+    /// <summary>Releases a result that will not be delivered.</summary>
     void Abandon(T taken);
 }
 
