@@ -14,7 +14,7 @@ public readonly record struct CursorName
     /// <exception cref="ArgumentException">The name breaks the rule above; use <see cref="TryParse"/> for names from outside.</exception>
     public CursorName(string value) => _value = NameRules.IsName(value)
         ? value
-        : throw new ArgumentException($"'{value}' is not a cursor name: {NameRules.NameRule}.", nameof(value));
+        : throw new ArgumentException($"'{value}' is not a valid cursor name: use {NameRules.NameRule}.", nameof(value));
 
     /// <summary>The name; empty only for <c>default</c>, which no cursor has.</summary>
     public string Value => _value ?? string.Empty;

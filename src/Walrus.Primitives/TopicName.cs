@@ -17,7 +17,7 @@ public readonly record struct TopicName
     /// <exception cref="ArgumentException">The name breaks the rule above; use <see cref="TryParse"/> for names from outside.</exception>
     public TopicName(string value) => _value = NameRules.IsName(value)
         ? value
-        : throw new ArgumentException($"'{value}' is not a topic name: {NameRules.NameRule}.", nameof(value));
+        : throw new ArgumentException($"'{value}' is not a valid topic name: use {NameRules.NameRule}.", nameof(value));
 
     /// <summary>The name; empty only for <c>default</c>, which no topic has.</summary>
     public string Value => _value ?? string.Empty;

@@ -14,7 +14,7 @@ public readonly record struct ValueName
     /// <exception cref="ArgumentException">The name breaks the rule above; use <see cref="TryParse"/> for names from outside.</exception>
     public ValueName(string value) => _value = NameRules.IsPlain(value)
         ? value
-        : throw new ArgumentException($"'{value}' is not a value's name: 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(value));
+        : throw new ArgumentException($"'{value}' is not a valid value name: use 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(value));
 
     /// <summary>The name; empty only for <c>default</c>, which no value has.</summary>
     public string Value => _value ?? string.Empty;

@@ -9,13 +9,13 @@ internal static class EngineGauges
     public static void Register(Meter meter, EngineContext context)
     {
         meter.CreateObservableGauge(
-            "walrus.storage.journal.files.waiting", () => context.Ring.FullCount, "{file}", "Full journal files that wait to be packed.");
+            "walrus.storage.journal.files.waiting", () => context.Ring.FullCount, "{file}", "Full journal files waiting to be archived.");
         meter.CreateObservableGauge(
-            "walrus.storage.unflushed.bytes", () => context.Flusher.UnflushedBytes, "By", "Bytes of entry records that no flush has covered yet.");
+            "walrus.storage.unflushed.bytes", () => context.Flusher.UnflushedBytes, "By", "Entry bytes written but not yet flushed.");
         meter.CreateObservableGauge(
             "walrus.storage.staged.bytes", () => context.Budget.Bytes, "By", "Bytes of appends that are queued and not yet in the journal.");
-        meter.CreateObservableGauge("walrus.storage.topics", () => context.Catalog.TopicCount, "{topic}", "Topics of the store.");
-        meter.CreateObservableGauge("walrus.storage.packs", () => context.Catalog.PackCount, "{pack}", "Packs of the store.");
+        meter.CreateObservableGauge("walrus.storage.topics", () => context.Catalog.TopicCount, "{topic}", "Number of topics in the store.");
+        meter.CreateObservableGauge("walrus.storage.packs", () => context.Catalog.PackCount, "{pack}", "Number of pack files in the store.");
         meter.CreateObservableGauge("walrus.storage.state", () => (int)context.Health.State, null, "0: open; 1: failed, reads only; 2: closed.");
     }
 }

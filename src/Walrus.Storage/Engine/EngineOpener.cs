@@ -95,7 +95,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         ArgumentException.ThrowIfNullOrWhiteSpace(options.Directory);
         if (options.Backend is { } backend && !Enum.IsDefined(backend))
         {
-            throw new ArgumentOutOfRangeException(nameof(options), backend, "There is no such journal backend.");
+            throw new ArgumentOutOfRangeException(nameof(options), backend, "Unknown journal backend.");
         }
 
         if (options.Level is { } level)
@@ -227,7 +227,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         FlushOwnName();
         files.FlushDirectory(_folders.Root);
         files.FlushDirectory(_folders.Journal);
-        Invariant.Holds(context.Ring.TryPrepare(beyondMax: true), "the ring may grow by one at open");
+        Invariant.Holds(context.Ring.TryPrepare(beyondMax: true), "an extra journal file can be created at open");
         // Recovery flushed everything that it read. Record that position for the next recovery.
         context.Writer.FlushedTo = outcome.End;
         Generation oldest = walked.Count > 0 ? walked[0].Generation : outcome.Next;

@@ -142,7 +142,7 @@ internal sealed class EngineParts : IDisposable
         if (written is { } pack)
         {
             var publication = new PublishPackCommand(pack.Body, Context.Catalog, flushes: false);
-            Invariant.Holds(publication.TryWrite(Context.Writer), "the reserve holds the publications of all files");
+            Invariant.Holds(publication.TryWrite(Context.Writer), "the journal reserve fits a PackPublished record for every file");
             Context.Writer.WriteOut();
             Context.Flusher.Flush();
         }

@@ -55,6 +55,6 @@ public sealed partial class LogEngine
         ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, Limits.ValueBytesMax, nameof(value));
         return Enum.IsDefined(durability)
             ? new SetValueCommand(name, value.ToArray(), durability, _context.Catalog)
-            : throw new ArgumentOutOfRangeException(nameof(durability), durability, "There is no such durability.");
+            : throw new ArgumentOutOfRangeException(nameof(durability), durability, "Unknown durability value.");
     }
 }

@@ -123,7 +123,7 @@ internal static class FileFaults
         FileFaultKind.PermissionDenied => "permission denied",
         FileFaultKind.ReadOnly => "read-only file system",
         FileFaultKind.NotFound => "no such file or directory",
-        FileFaultKind.NotADirectory => "a file stands where a directory is needed",
+        FileFaultKind.NotADirectory => "a path component is not a directory",
         FileFaultKind.IsADirectory => "it is a directory",
         FileFaultKind.AlreadyExists => "it exists already",
         FileFaultKind.TooManyOpenFiles => "too many open files; raise the limit (ulimit -n, LimitNOFILE= of the service)",

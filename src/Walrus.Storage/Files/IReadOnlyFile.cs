@@ -28,7 +28,7 @@ internal static class ExactReads
         int read = file.Read(position, into);
         if (read != into.Length)
         {
-            throw file.Corrupt(position + read, "the file ends too early");
+            throw file.Corrupt(position + read, "unexpected end of file");
         }
     }
 

@@ -4,22 +4,16 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Storage.Files;
 
-/// <summary>What there is to know about the volume of a path.</summary>
+/// <summary>Detects network and copy-on-write file systems.</summary>
 internal static class Volumes
 {
     private const long Fuse = 0x65735546;
     private const long Overlay = 0x794C7630;
 
-    /// <summary>
-    /// File systems that may write what is overwritten to another place, and so may lack room for it: btrfs, XFS (after a copy by reference), ZFS, bcachefs,
-    /// F2FS, NILFS2 (linux/magic.h).
-    /// </summary>
+    /// <summary>Magic numbers of copy-on-write file systems: btrfs, XFS (with reflinks), ZFS, bcachefs, F2FS and NILFS2.</summary>
     private static readonly ImmutableArray<long> _copying = [0x9123683E, 0x58465342, 0x2FC12FC1, 0xCA451A4E, 0xF2F52010, 0x3434];
 
-    /// <summary>
-    /// Whether the volume is another machine's, as far as the system tells (NFS, SMB and the like), or a program's, behind which anything may be. False when it
-    /// does not.
-    /// </summary>
+    /// <summary>True if the path is known to be on a network or FUSE file system.</summary>
     public static bool IsNetwork(string path)
     {
         try
@@ -36,14 +30,12 @@ internal static class Volumes
         }
     }
 
-    /// <summary>
-    /// Whether overwriting <paramref name="file"/> may need other blocks than it has, and fail on a full volume. False when the system does not tell.
-    /// </summary>
+    /// <summary>True if the file is known to be on a copy-on-write file system, where overwrites can fail with ENOSPC.</summary>
     public static bool CopiesOnWrite(string file) => TypeOf(file) is { } type && (_copying.Contains(type) || (type == Overlay && SharesBlocks(file)));
 
     /// <summary>
-    /// Whether the file system below an overlay, which does not say its name, lets files share blocks: then it copies what is overwritten. It is asked to let a
-    /// file share with itself, which it refuses as nonsense where it knows how, and as unknown where it does not; nothing changes either way.
+    /// Probes for reflink support under overlayfs by cloning a file onto itself, which changes nothing. EINVAL means that reflinks are
+    /// supported.
     /// </summary>
     private static bool SharesBlocks(string file)
     {

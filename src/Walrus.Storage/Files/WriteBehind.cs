@@ -13,7 +13,6 @@ internal sealed class WriteBehind : IDisposable
     private readonly Thread _thread;
     private Task _last = Task.CompletedTask;
 
-    /// <summary>Starts the thread, which runs <paramref name="write"/>.</summary>
     public WriteBehind(Action<long, AlignedBuffer, int> write)
     {
         _write = write;
@@ -21,7 +20,7 @@ internal sealed class WriteBehind : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Waits for the write before, then hands over this one.</summary>
+    /// <summary>Waits for the previous write, then starts this one.</summary>
     public void Start(long position, AlignedBuffer buffer, int count)
     {
         Finish();
@@ -29,10 +28,10 @@ internal sealed class WriteBehind : IDisposable
         _wanted.Add(_last);
     }
 
-    /// <summary>Waits for the write that is under way.</summary>
+    /// <summary>Waits for the write in flight.</summary>
     public void Finish() => SyncWait.For(_last);
 
-    /// <summary>Waits for the write that is under way, whatever comes of it, and ends the thread.</summary>
+    /// <summary>Waits for the write in flight, ignores its result and stops the thread.</summary>
     public void Dispose()
     {
         if (_thread.IsAlive)

@@ -4,11 +4,9 @@ using System.Text;
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// Builds one batch together with its frame, in one contiguous buffer that goes to disk as it is:
-/// <c>[32 frame][61 batch header][entries]</c>. Reusable; a warm builder allocates nothing. Owns its pooled buffer until disposed.
-/// Not safe for concurrent use. A call that throws has changed nothing.
+/// Encodes a framed record batch in one pooled buffer: <c>[32-byte frame header][61-byte batch header][entries]</c>. Reusable, but not
+/// thread-safe. A call that throws changes nothing.
 /// </summary>
-/// <param name="pool">Is rented from with the first entry.</param>
 internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 {
     private const int EmptyBytes = RecordFrame.Bytes + BatchHeader.Bytes;
@@ -17,10 +15,10 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     /// <summary>Attributes, timestamp delta, offset delta, key length, value length, header count, and the length before them all.</summary>
     private const int EntryOverheadBytesMax = 1 + VarInt.BytesMax + (5 * VarInt.Int32BytesMax);
 
-    /// <summary>Says of a field's length that the field is null.</summary>
+    /// <summary>The length that encodes a null field.</summary>
     private const int NullLength = -1;
 
-    /// <summary>What the upper bounds end at: above every limit, and sums of a few of them still fit an int.</summary>
+    /// <summary>The cap for size estimates. Exceeds every limit, but several can be added without overflow.</summary>
     private const int BytesBeyondLimits = 1 << 28;
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -30,28 +28,24 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     private EntryTimestamp _baseTimestamp;
     private bool _isDisposed;
 
-    /// <summary>Entries added.</summary>
     public int Count { get; private set; }
 
     /// <summary>Bytes of the record so far: frame, header and entries, without padding.</summary>
     public int RecordBytes => _end;
 
-    /// <summary>Those bytes; frame and header are as the last <see cref="Finish"/> left them. Valid until the next call other than to a property.</summary>
+    /// <summary>The encoded bytes, with headers as of the last <see cref="Finish"/>. Valid until the next method call.</summary>
     public ReadOnlySpan<byte> Record => _buffer.AsSpan(0, _end);
 
     /// <summary>The latest time among the entries; meaningless while there are none.</summary>
     public EntryTimestamp MaxTimestamp { get; private set; }
 
-    /// <summary>Whose batch it is; null for one that no idempotent producer wrote. Set before the first entry; <see cref="Reset"/> takes it away.</summary>
+    /// <summary>The idempotent producer, or null. Set before adding entries. Cleared by <see cref="Reset"/>.</summary>
     public ProducerStamp? Producer { get; set; }
 
-    /// <summary>
-    /// At most so many bytes does an entry without key and headers add to <see cref="RecordBytes"/>. Saturates above every limit, so that
-    /// sums do not overflow.
-    /// </summary>
+    /// <summary>Returns an upper bound for the encoded size of an entry without key or headers.</summary>
     public static int EntryBytesMax(long valueBytes) => Saturate(EntryOverheadBytesMax + valueBytes);
 
-    /// <summary>At most so many bytes does <paramref name="entry"/> add to <see cref="RecordBytes"/>. Saturates above every limit.</summary>
+    /// <summary>Returns an upper bound for the encoded size of an entry.</summary>
     public static int EntryBytesMax(in NewEntry entry)
     {
         long bytes = EntryOverheadBytesMax + (long)entry.Value.Length + (entry.Key?.Length ?? 0);
@@ -66,7 +60,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         return Saturate(bytes);
     }
 
-    /// <summary>Grows the buffer once for entries of so many <paramref name="bytes"/>, which would else be copied again each time that it doubles.</summary>
+    /// <summary>Ensures capacity for <paramref name="bytes"/> more bytes.</summary>
     public void MakeRoom(int bytes) =>
         PooledBytes.Grow(ref _buffer, Math.Max(_end + bytes, BufferBytesFirst), Count == 0 ? 0 : _end, pool);
 
@@ -78,9 +72,9 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     /// <exception cref="EntryTooLargeException">As above.</exception>
     public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Add(timestamp, hasKey: true, key, value, headers: null);
 
-    /// <summary>Adds <paramref name="entry"/> with all it has, at <paramref name="defaultTimestamp"/> when it has no time of its own; copies.</summary>
-    /// <exception cref="EntryTooLargeException">As above, or more headers than <see cref="Limits.EntryHeadersMax"/>.</exception>
-    /// <exception cref="ArgumentException">A header's name is null or has an unpaired surrogate, which UTF-8 cannot say.</exception>
+    /// <summary>Copies an entry into the batch. Uses <paramref name="defaultTimestamp"/> if the entry has none.</summary>
+    /// <exception cref="EntryTooLargeException">A size, entry count or header count limit is exceeded.</exception>
+    /// <exception cref="ArgumentException">A header name is null or invalid Unicode.</exception>
     public void Add(EntryTimestamp defaultTimestamp, in NewEntry entry) =>
         Add(entry.Timestamp ?? defaultTimestamp, entry.Key.HasValue, entry.Key.GetValueOrDefault().Span, entry.Value.Span, entry.Headers);
 
@@ -98,8 +92,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     }
 
     /// <summary>
-    /// Completes header, Kafka's checksum and frame, and returns the whole record without padding. The span is this builder's memory: valid
-    /// until the next call other than to a property. May be called again, for another place.
+    /// Writes the batch and frame headers and returns the unpadded record, valid until the next method call. May be called repeatedly.
     /// </summary>
     /// <exception cref="InvalidOperationException">There is no entry.</exception>
     public Span<byte> Finish(Offset baseOffset, Generation generation, PartitionId partition, JournalPosition flushedTo, FrameSalt salt)
@@ -115,7 +108,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     {
         if (Count == 0)
         {
-            throw new InvalidOperationException("A batch has at least one entry.");
+            throw new InvalidOperationException("A batch must contain at least one entry.");
         }
 
         Span<byte> batch = _buffer.AsSpan(RecordFrame.Bytes.._end);
@@ -133,7 +126,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         return batch;
     }
 
-    /// <summary>Where the batch stands now, for <see cref="RollBack"/>.</summary>
+    /// <summary>Captures a savepoint for <see cref="RollBack"/>.</summary>
     public Mark TakeMark() => new(Count, _end, MaxTimestamp);
 
     /// <summary>
@@ -165,7 +158,6 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         }
     }
 
-    /// <summary>Returns the buffer.</summary>
     public void Dispose()
     {
         Reset();
@@ -214,9 +206,9 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         writer.Bytes(bytes);
     }
 
-    // Differences wrap around, here and in the reader alike, so that even the most distant times come back as they were.
+    // Timestamp deltas wrap around here and in the reader, so extreme values round-trip.
 
-    /// <summary>Makes room for an entry of <paramref name="body"/> bytes and writes what all entries begin with.</summary>
+    /// <summary>Reserves space for an entry and writes its length, attributes and deltas.</summary>
     private SpanWriter BeginEntry(long body, long timestampDelta)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -261,6 +253,6 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         Count++;
     }
 
-    /// <summary>A state of a builder to go back to.</summary>
+    /// <summary>A savepoint of the builder.</summary>
     internal readonly record struct Mark(int Count, int End, EntryTimestamp MaxTimestamp);
 }

@@ -2,13 +2,11 @@ using System.Buffers.Binary;
 
 namespace Walrus.Storage.Format;
 
-/// <summary>Why bytes are not a batch.</summary>
 internal enum BatchFault
 {
-    /// <summary>They are one.</summary>
     None,
 
-    /// <summary>Fewer bytes than the header, or than it says.</summary>
+    /// <summary>The input is shorter than the header or the declared length.</summary>
     Truncated,
 
     /// <summary>Not record batch version 2.</summary>
@@ -26,20 +24,19 @@ internal enum BatchFault
     /// <summary>The entries do not parse, or do not fill the batch exactly.</summary>
     BadEntries,
 
-    /// <summary>The entries are compressed: they are to be inflated first (<c>BatchDecompressor</c>).</summary>
+    /// <summary>The batch must be decompressed before its entries can be checked.</summary>
     Compressed,
 }
 
 /// <summary>
-/// Checks of a whole batch. Total: any bytes give an answer. Kafka's checksum starts at the attributes; the 21 bytes before are covered by
-/// the frame around the batch (<see cref="RecordFrame"/>), so a batch from disk is good when both checks say so.
+/// Validates record batches without throwing. The batch CRC excludes the first 21 bytes, which <see cref="RecordFrame"/> covers.
 /// </summary>
 internal static class BatchCheck
 {
     /// <summary>Checks header and checksum of <paramref name="batch"/>, which must be exactly one batch. Does not parse the entries.</summary>
     public static BatchFault Verify(ReadOnlySpan<byte> batch) => VerifyHeader(batch, out _);
 
-    /// <summary>The same; gives the header of a batch that is good.</summary>
+    /// <summary>Like <see cref="Verify"/>, and also returns the header.</summary>
     public static BatchFault VerifyHeader(ReadOnlySpan<byte> batch, out BatchHeader header)
     {
         header = default;

@@ -32,16 +32,16 @@ internal readonly record struct BatchHeader
     /// <summary>Bytes after the length field.</summary>
     public int BatchLength { get; init; }
 
-    /// <summary>The epoch of the segment whose leader took the batch.</summary>
+    /// <summary>The epoch of the leader that appended the batch.</summary>
     public int PartitionLeaderEpoch { get; init; }
 
     /// <summary>CRC-32C of everything from <see cref="Attributes"/> to the batch's end.</summary>
     public uint Crc { get; init; }
 
-    /// <summary>Bits 0-2 compression, 3 time is the append's, 4 transactional, 5 control, 6 delete horizon.</summary>
+    /// <summary>Bits 0-2: compression. Bit 3: LogAppendTime. Bit 4: transactional. Bit 5: control batch. Bit 6: delete horizon.</summary>
     public short Attributes { get; init; }
 
-    /// <summary>The last entry's distance from <see cref="BaseOffset"/>: <see cref="Count"/> less one, or more where there are holes.</summary>
+    /// <summary>The last offset minus the base offset. Exceeds <see cref="Count"/> - 1 if there are offset gaps.</summary>
     public int LastOffsetDelta { get; init; }
 
     /// <summary>Offsets from the first entry to the last, those without an entry included.</summary>
@@ -50,7 +50,7 @@ internal readonly record struct BatchHeader
     /// <summary>True when some of its offsets have no entry.</summary>
     public bool HasHoles => Span != Count;
 
-    /// <summary>What the entries' timestamp deltas count from: the first entry's time.</summary>
+    /// <summary>The base for timestamp deltas: the first entry's timestamp.</summary>
     public EntryTimestamp BaseTimestamp { get; init; }
 
     /// <summary>The latest time among the entries.</summary>
@@ -62,7 +62,7 @@ internal readonly record struct BatchHeader
     /// <summary>The producer's epoch, or <see cref="NoProducer"/>.</summary>
     public short ProducerEpoch { get; init; }
 
-    /// <summary>The producer's number of the first entry, or <see cref="NoProducer"/>.</summary>
+    /// <summary>The first entry's sequence number, or <see cref="NoProducer"/>.</summary>
     public int BaseSequence { get; init; }
 
     /// <summary>Entries in the batch.</summary>
@@ -86,17 +86,13 @@ internal readonly record struct BatchHeader
     /// <summary>The attributes that the batch has when its entries are not compressed.</summary>
     public short PlainAttributes => (short)(Attributes & ~CompressionMask);
 
-    /// <summary>The attributes of a batch whose entries all have the time at which it was stored.</summary>
+    /// <summary>The attributes with the LogAppendTime bit set.</summary>
     public short AppendTimeAttributes => (short)(Attributes | LogAppendTimeBit);
 
     /// <summary>True when every entry's time is <see cref="MaxTimestamp"/>, whatever its delta says.</summary>
     public bool IsLogAppendTime => (Attributes & LogAppendTimeBit) != 0;
 
-    /// <summary>
-    /// Reads a header from the start of <paramref name="from"/>. False when it is too short, is no version 2, or has numbers that no batch
-    /// can have, so that every property of a header that was read can be used without a check. Does not look at the checksum:
-    /// <see cref="BatchCheck"/> does.
-    /// </summary>
+    /// <summary>Parses a header. Returns false if it is truncated, not v2, or has out-of-range fields. Does not verify the CRC.</summary>
     public static bool TryRead(ReadOnlySpan<byte> from, out BatchHeader header)
     {
         header = default;
@@ -136,7 +132,7 @@ internal readonly record struct BatchHeader
         return true;
     }
 
-    /// <summary>Writes the header to the first <see cref="Bytes"/> of <paramref name="into"/>, with <see cref="Crc"/> as it stands here.</summary>
+    /// <summary>Writes the header without recomputing <see cref="Crc"/>.</summary>
     public void Write(Span<byte> into)
     {
         into = into[..Bytes];
@@ -155,9 +151,7 @@ internal readonly record struct BatchHeader
         BinaryPrimitives.WriteInt32BigEndian(into[57..], Count);
     }
 
-    /// <summary>
-    /// Writes the header in front of finished entries, with the length and Kafka's checksum of <paramref name="batch"/>, which is all of the batch.
-    /// </summary>
+    /// <summary>Writes the header at the start of a complete batch, computing its length and CRC.</summary>
     public void Seal(Span<byte> batch)
     {
         Write(batch);
@@ -165,10 +159,10 @@ internal readonly record struct BatchHeader
         WriteCrc(batch, Crc32C.Compute(batch[PrefixBytes..]));
     }
 
-    /// <summary>Gives a finished batch its place. Kafka's checksum leaves it out.</summary>
+    /// <summary>Sets the base offset, which the CRC does not cover.</summary>
     public static void WriteBaseOffset(Span<byte> batch, Offset first) => BinaryPrimitives.WriteInt64BigEndian(batch, first.Value);
 
-    /// <summary>Says which leader took a finished batch. Kafka's checksum leaves it out.</summary>
+    /// <summary>Sets the partition leader epoch, which the CRC does not cover.</summary>
     public static void WriteLeaderEpoch(Span<byte> batch, int epoch) => BinaryPrimitives.WriteInt32BigEndian(batch[12..], epoch);
 
     /// <summary>Puts Kafka's checksum of a finished batch into its header.</summary>

@@ -1,10 +1,8 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// Walks the entries of one batch, which begins at the start of the bytes given; bytes after its end are not looked at. Allocates nothing.
-/// A batch begins and ends with an entry; between them offsets may be left out.
-/// Total: any bytes end in <see cref="MoveNext"/> giving false, <see cref="IsMalformed"/> saying whether it was the batch's proper end.
-/// Does not check checksums: <see cref="BatchCheck"/> does.
+/// Enumerates a batch's entries without allocating or throwing. Check <see cref="IsMalformed"/> afterwards. Offset gaps are allowed except
+/// at the first and last offset. Does not verify the CRC.
 /// </summary>
 internal ref struct BatchReader
 {
@@ -14,7 +12,7 @@ internal ref struct BatchReader
     private long _nextDelta;
     private EntryView _current;
 
-    /// <summary>Reads the header; one that is wrong, or says compressed entries, makes the batch malformed.</summary>
+    /// <summary>Parses the header. An invalid or compressed batch is reported as malformed.</summary>
     public BatchReader(ReadOnlySpan<byte> batch)
     {
         IsMalformed = !BatchHeader.TryRead(batch, out BatchHeader header) || header.TotalBytes > batch.Length || header.IsCompressed;
@@ -23,13 +21,12 @@ internal ref struct BatchReader
         _at = BatchHeader.Bytes;
     }
 
-    /// <summary>The batch's header.</summary>
     public BatchHeader Header { get; }
 
-    /// <summary>The entry that <see cref="MoveNext"/> came to. Borrows the batch's bytes.</summary>
+    /// <summary>The current entry, which refers to the batch's memory.</summary>
     public readonly EntryView Current => _current;
 
-    /// <summary>True once something did not parse. Entries that came before it were whole.</summary>
+    /// <summary>True after a parse error. Earlier entries were valid.</summary>
     public bool IsMalformed { get; private set; }
 
     /// <summary>Goes to the next entry; false at the end or at the first fault.</summary>
@@ -63,7 +60,7 @@ internal ref struct BatchReader
 
     private bool TryReadEntry(ReadOnlySpan<byte> body)
     {
-        // The first byte is the entry's attributes, which Kafka defines no bit of.
+        // Skip the record attributes byte, which Kafka does not use.
         ReadOnlySpan<byte> rest = body[1..];
         if (!TryReadNumber(ref rest, out long timestampDelta)
             || !TryReadNumber(ref rest, out long offsetDelta)

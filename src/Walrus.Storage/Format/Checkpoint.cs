@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>All that a store knows besides its entries, as the engine and a repair write it at the head of a journal file.</summary>
+/// <summary>A snapshot of all store metadata, written at the start of each journal file.</summary>
 internal sealed record Checkpoint(
     PartitionId NextPartition,
     PackId NextPack,
@@ -8,7 +8,7 @@ internal sealed record Checkpoint(
     IReadOnlyList<PackPublishedBody> Packs,
     IEnumerable<CheckpointTopic> Topics)
 {
-    /// <summary>What the clocks say now; null leaves them out.</summary>
+    /// <summary>The current clock readings, or null to omit them.</summary>
     public StoreInstant? Clock { get; init; }
 
     /// <summary>
@@ -45,7 +45,7 @@ internal sealed record Checkpoint(
 
         foreach (CursorMovedBody cursor in partition.Cursors)
         {
-            // Also one that stands at the start: retention asks for all cursors, and what one has not read yet must not go.
+            // Include cursors at the log start, because they hold back retention.
             yield return new CheckpointItem.Cursor(partition.Id, cursor);
         }
 
@@ -56,7 +56,7 @@ internal sealed record Checkpoint(
     }
 }
 
-/// <summary>A topic in a checkpoint; its partitions' numbers follow one another.</summary>
+/// <summary>A topic in a checkpoint. Its partition ids are consecutive.</summary>
 internal sealed record CheckpointTopic(TopicName Name, RetentionPolicy Retention, IReadOnlyList<CheckpointPartition> Partitions);
 
 /// <summary>A partition in a checkpoint.</summary>
@@ -67,7 +67,7 @@ internal sealed record CheckpointPartition(PartitionId Id, OffsetRange Offsets)
     /// <summary>The number of the oldest segment that is left.</summary>
     public SegmentNumber FirstSegment { get; init; } = SegmentNumber.First;
 
-    /// <summary>That segment's base.</summary>
+    /// <summary>The base offset of the oldest segment.</summary>
     public Offset FirstBase { get; init; } = Offsets.From;
 
     /// <summary>Ends of the sealed segments, the oldest first.</summary>
@@ -75,6 +75,6 @@ internal sealed record CheckpointPartition(PartitionId Id, OffsetRange Offsets)
 
     public IEnumerable<CursorMovedBody> Cursors { get; init; } = [];
 
-    /// <summary>When its entries were stored, in the order of offsets.</summary>
+    /// <summary>Append times, in offset order.</summary>
     public IEnumerable<StoredSpan> Times { get; init; } = [];
 }

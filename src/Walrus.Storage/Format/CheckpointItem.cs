@@ -1,11 +1,11 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>One fact of a checkpoint: what the journal's older records have established. On disk a u8 tag, then the fields in the order below.</summary>
+/// <summary>A checkpoint element, encoded as a u8 tag followed by its fields.</summary>
 internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
 {
     private const int TagBytes = sizeof(byte);
 
-    /// <summary>The tags; on disk for ever.</summary>
+    /// <summary>These values are persisted and must not change.</summary>
     internal enum Tag : byte
     {
         Counters = 1,
@@ -20,7 +20,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         Stored = 10,
     }
 
-    /// <summary>From which level on a checkpoint has such items.</summary>
+    /// <summary>The minimum format level for this item.</summary>
     public FormatLevel Since => this is Clock or Stored ? StoreLevels.Times : FormatLevel.First;
 
     /// <summary>Bytes of the item, tag included.</summary>
@@ -28,7 +28,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
 
     private protected abstract int FieldBytes { get; }
 
-    /// <summary>Reads the item at the reader's place; null, and a failed reader, when there is no item of a known tag.</summary>
+    /// <summary>Reads the next item. Fails the reader and returns null if it is invalid.</summary>
     internal static CheckpointItem? Read(ref SpanReader reader)
     {
         CheckpointItem? item = (Tag)reader.Byte() switch
@@ -53,7 +53,6 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         return reader.IsFailed ? null : item;
     }
 
-    /// <summary>Writes <see cref="Bytes"/> bytes.</summary>
     internal void Write(ref SpanWriter writer)
     {
         writer.Byte((byte)Kind);
@@ -71,7 +70,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         private protected override void WriteFields(ref SpanWriter writer) => Body.Write(ref writer);
     }
 
-    /// <summary>The same behind a u32 partition, which a record has in its frame.</summary>
+    /// <summary>An item encoded as a u32 partition id followed by a record body.</summary>
     internal abstract record OfPartition<TBody>(Tag Kind, PartitionId Owner, TBody Body) : CheckpointItem(Kind)
         where TBody : struct, IRecordBody<TBody>
     {
@@ -84,7 +83,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         }
     }
 
-    /// <summary>The numbers that are given next: u32 partition, u64 pack.</summary>
+    /// <summary>The next ids to assign: u32 partition, u64 pack.</summary>
     internal sealed record Counters(PartitionId NextPartition, PackId NextPack) : CheckpointItem(Tag.Counters)
     {
         private protected override int FieldBytes => sizeof(uint) + sizeof(ulong);
@@ -96,12 +95,11 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         }
     }
 
-    /// <summary>A topic.</summary>
     internal sealed record Topic(TopicCreatedBody Body) : OfStore<TopicCreatedBody>(Tag.Topic, Body);
 
     /// <summary>
-    /// A partition's bounds: u32 id, i64 start, i64 end (exclusive, not below the start), i32 number of the oldest segment that is left, i64
-    /// that segment's base, which lies below the start when the segment was trimmed in its middle.
+    /// A partition's offsets: u32 id, i64 start, i64 end, i32 oldest segment number, i64 that segment's base offset (which may be below the
+    /// start).
     /// </summary>
     internal sealed record Partition(PartitionId Id, Offset Start, Offset End, SegmentNumber FirstSegment, Offset FirstBase) : CheckpointItem(Tag.Partition)
     {
@@ -109,7 +107,7 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
 
         private bool IsPossible => Id != PartitionId.None && Start <= End && FirstSegment.Value >= SegmentNumber.First.Value && FirstBase <= End;
 
-        /// <summary>Null for bounds that cannot be.</summary>
+        /// <summary>Returns null if the fields are inconsistent.</summary>
         internal static Partition? ReadBounds(ref SpanReader reader)
         {
             Partition item = new(
@@ -127,19 +125,16 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         }
     }
 
-    /// <summary>A cursor's place.</summary>
     internal sealed record Cursor(PartitionId Owner, CursorMovedBody Body) : OfPartition<CursorMovedBody>(Tag.Cursor, Owner, Body);
 
-    /// <summary>A sealed segment.</summary>
     internal sealed record Segment(PartitionId Owner, SegmentSealedBody Body) : OfPartition<SegmentSealedBody>(Tag.Segment, Owner, Body);
 
-    /// <summary>A published pack.</summary>
     internal sealed record Pack(PackPublishedBody Body) : OfStore<PackPublishedBody>(Tag.Pack, Body);
 
     /// <summary>A durable value, never empty.</summary>
     internal sealed record Value(ValueSetBody Body) : OfStore<ValueSetBody>(Tag.Value, Body);
 
-    /// <summary>What the clocks said when the checkpoint was written.</summary>
+    /// <summary>The clock readings at the time of the checkpoint.</summary>
     internal sealed record Clock(StoreInstant Body) : OfStore<StoreInstant>(Tag.Clock, Body);
 
     /// <summary>When entries of a partition were stored, in the order of offsets.</summary>
@@ -148,6 +143,6 @@ internal abstract record CheckpointItem(CheckpointItem.Tag Kind)
         public const int TotalBytes = TagBytes + sizeof(uint) + StoredSpan.FixedBytes;
     }
 
-    /// <summary>What a topic keeps, when not everything. After its topic.</summary>
+    /// <summary>A non-default retention policy. Follows its topic item.</summary>
     internal sealed record TopicConfigured(TopicConfiguredBody Body) : OfStore<TopicConfiguredBody>(Tag.TopicConfigured, Body);
 }

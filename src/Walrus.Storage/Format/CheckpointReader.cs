@@ -1,6 +1,5 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>How far a <see cref="CheckpointReader"/> has come.</summary>
 internal enum CheckpointState
 {
     /// <summary>The last part has not come yet.</summary>
@@ -9,23 +8,22 @@ internal enum CheckpointState
     /// <summary>All parts came, in order.</summary>
     Complete,
 
-    /// <summary>A part did not parse, or was not the next one. Final.</summary>
+    /// <summary>A part was invalid or out of order. This state is final.</summary>
     Malformed,
 }
 
-/// <summary>Puts a checkpoint together from the bodies of its parts. Total: any bytes lead to one of the three states.</summary>
+/// <summary>Reassembles a checkpoint from its parts. Does not throw on malformed input.</summary>
 internal sealed class CheckpointReader
 {
     private readonly List<CheckpointItem> _items = [];
     private uint _next;
 
-    /// <summary>What the parts so far amount to.</summary>
     public CheckpointState State { get; private set; }
 
     /// <summary>The items of all parts so far, in order; to be used when <see cref="State"/> is <see cref="CheckpointState.Complete"/>.</summary>
     public IReadOnlyList<CheckpointItem> Items => _items;
 
-    /// <summary>Takes the next part's body and says what the state is now. A part after the last one is malformed.</summary>
+    /// <summary>Adds the next part and returns the new state.</summary>
     public CheckpointState Add(ReadOnlySpan<byte> body)
     {
         SpanReader reader = new(body);

@@ -9,9 +9,7 @@ internal static class CheckpointWriter
     /// <summary>Bytes of a part before its items.</summary>
     public const int PartHeaderBytes = sizeof(uint) + sizeof(byte);
 
-    /// <summary>
-    /// The framed and padded records of a checkpoint, made for their places: one behind the other, directly behind the header of a journal file.
-    /// </summary>
+    /// <summary>Encodes a checkpoint as padded records that must be written directly after the journal file header.</summary>
     public static IReadOnlyList<byte[]> Records(IReadOnlyList<CheckpointItem> items, Generation generation, JournalPosition flushedTo, FrameSalt salt)
     {
         List<byte[]> records = [];
@@ -28,10 +26,7 @@ internal static class CheckpointWriter
         return records;
     }
 
-    /// <summary>
-    /// The parts' bodies in the order in which they have to be written; the items keep theirs. Always at least one part: a checkpoint
-    /// without items is one too.
-    /// </summary>
+    /// <summary>Splits the items into record bodies, in order. Always returns at least one.</summary>
     public static IReadOnlyList<byte[]> Split(IReadOnlyList<CheckpointItem> items)
     {
         List<byte[]> parts = [];

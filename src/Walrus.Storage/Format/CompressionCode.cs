@@ -6,10 +6,9 @@ namespace Walrus.Storage.Format;
 /// </summary>
 internal enum CompressionCode
 {
-    /// <summary>The entries stand as they are.</summary>
     None = 0,
 
-    /// <summary>RFC 1952. In the framework.</summary>
+    /// <summary>RFC 1952.</summary>
     Gzip = 1,
 
     /// <summary>Snappy blocks in the framing of snappy-java, or one bare block. Read, never written.</summary>
@@ -21,6 +20,6 @@ internal enum CompressionCode
     /// <summary>RFC 8878.</summary>
     Zstd = 4,
 
-    /// <summary>Not Kafka's: i32 big-endian plain bytes, then RFC 7932. In the framework.</summary>
+    /// <summary>A Walrus extension: the uncompressed size (big-endian i32), then an RFC 7932 stream.</summary>
     Brotli = 7,
 }

@@ -4,7 +4,6 @@ namespace Walrus.Storage.Format;
 /// <param name="Name">Which of the partition's cursors.</param>
 internal readonly record struct CursorDeletedBody(CursorName Name) : IRecordBody<CursorDeletedBody>
 {
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(byte) + Name.Value.Length;
 
     /// <inheritdoc/>

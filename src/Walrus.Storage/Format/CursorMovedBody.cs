@@ -5,7 +5,6 @@ namespace Walrus.Storage.Format;
 /// <param name="Position">The next offset that it will read.</param>
 internal readonly record struct CursorMovedBody(CursorName Name, Offset Position) : IRecordBody<CursorMovedBody>
 {
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(byte) + Name.Value.Length + sizeof(long);
 
     /// <inheritdoc/>

@@ -1,10 +1,8 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A partition's newest entries were taken back: i64 end. The partition is in the record's frame.</summary>
-/// <param name="End">Exclusive end of what stays, and the offset of the next entry.</param>
+/// <summary>A truncation: i64 new log end offset. The frame header identifies the partition.</summary>
 internal readonly record struct CutBody(Offset End) : IRecordBody<CutBody>
 {
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(long);
 
     /// <inheritdoc/>

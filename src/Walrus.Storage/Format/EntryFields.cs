@@ -10,7 +10,7 @@ internal static class EntryFields
 {
     private const int NullLength = -1;
 
-    /// <summary>Takes one field off the front of <paramref name="rest"/>. False when it is not whole; <paramref name="rest"/> is then useless.</summary>
+    /// <summary>Consumes one length-prefixed field. Returns false if it is invalid or truncated.</summary>
     public static bool TryReadField(scoped ref ReadOnlySpan<byte> rest, out bool isPresent, out ReadOnlySpan<byte> bytes)
     {
         isPresent = false;
@@ -48,7 +48,7 @@ internal static class EntryFields
     /// <summary>A copy of a field that may be null.</summary>
     public static ReadOnlyMemory<byte>? ToOptional(bool isPresent, ReadOnlySpan<byte> bytes) => isPresent ? bytes.ToArray() : default(ReadOnlyMemory<byte>?);
 
-    /// <summary>Copies headers that <see cref="AreHeaders"/> has accepted. Bytes of a name that are no UTF-8 become U+FFFD.</summary>
+    /// <summary>Copies validated headers. Invalid UTF-8 in names becomes U+FFFD.</summary>
     public static IReadOnlyList<EntryHeader> ToHeaders(ReadOnlySpan<byte> bytes, int count)
     {
         if (count == 0)

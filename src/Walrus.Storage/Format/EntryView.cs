@@ -23,10 +23,10 @@ public readonly ref struct EntryView
         _headers = headers;
     }
 
-    /// <summary>Its number in its partition.</summary>
+    /// <summary>The entry's offset.</summary>
     public Offset Offset { get; }
 
-    /// <summary>Its time, as its writer or the engine's clock set it.</summary>
+    /// <summary>The timestamp set by the producer or the engine.</summary>
     public EntryTimestamp Timestamp { get; }
 
     /// <summary>False when it has no key, which is different from an empty one.</summary>
@@ -44,10 +44,10 @@ public readonly ref struct EntryView
     /// <summary>A copy that owns its memory, headers included.</summary>
     public Entry ToEntry() => With(Value.ToArray());
 
-    /// <summary>A copy whose value is one of <paramref name="values"/>.</summary>
+    /// <summary>Copies the entry, allocating its value from <paramref name="values"/>.</summary>
     internal Entry ToEntry(ref ValueBlocks values) => With(values.Copy(Value));
 
-    /// <summary>A copy but for the value, which is a slice of <paramref name="lender"/>: the memory that holds what this was read from.</summary>
+    /// <summary>Copies the key and headers. The value is a slice of the source buffer <paramref name="lender"/>.</summary>
     internal Entry ToEntry(ReadOnlyMemory<byte> lender) => With(lender.Span.Overlaps(Value, out int at) ? lender.Slice(at, Value.Length) : default);
 
     private Entry With(ReadOnlyMemory<byte> value) => new(Offset, Timestamp, value)

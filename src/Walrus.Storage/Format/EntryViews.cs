@@ -34,7 +34,7 @@ public readonly ref struct EntryViews
             _until = until;
         }
 
-        /// <summary>The present entry.</summary>
+        /// <summary>The current entry.</summary>
         public readonly EntryView Current => _batch.Current;
 
         /// <summary>Goes to the next entry; false at the end.</summary>

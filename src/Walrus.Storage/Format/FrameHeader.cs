@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>What a record is. The numbers are on disk for ever.</summary>
+/// <summary>The journal record type. These values are persisted and must not change.</summary>
 internal enum RecordKind : byte
 {
     /// <summary>A batch of entries of one partition.</summary>
@@ -52,7 +52,6 @@ internal enum RecordKind : byte
     Stored = 16,
 }
 
-/// <summary>What <see cref="RecordFrame.TryRead"/> found.</summary>
 internal enum FrameCheck
 {
     /// <summary>A record of the expected generation whose frame checksum is right.</summary>
@@ -70,7 +69,7 @@ internal enum FrameCheck
     /// <summary>A kind that this version does not know.</summary>
     BadKind,
 
-    /// <summary>A record of another use of the file: mostly the remains of the last one.</summary>
+    /// <summary>The record belongs to another generation, usually stale data in a recycled file.</summary>
     WrongGeneration,
 
     /// <summary>The frame checksum does not match.</summary>
@@ -80,15 +79,12 @@ internal enum FrameCheck
     BadReserved,
 }
 
-/// <summary>The frame of a record that passed its check.</summary>
-/// <param name="Length">Bytes of frame and body, without the padding.</param>
-/// <param name="Kind">What the body is.</param>
-/// <param name="Partition">Whose it is, or none.</param>
-/// <param name="Generation">The journal file's use that it was written in.</param>
-/// <param name="FlushedTo">How far the journal was known durable when the record was written, exclusive.</param>
+/// <summary>
+/// A validated frame header. <paramref name="Length"/> includes the header but not padding. <paramref name="FlushedTo"/> is the durable end
+/// of the journal when the record was written.
+/// </summary>
 internal readonly record struct FrameHeader(int Length, RecordKind Kind, PartitionId Partition, Generation Generation, JournalPosition FlushedTo)
 {
-    /// <summary>Bytes of the body.</summary>
     public int BodyBytes => Length - RecordFrame.Bytes;
 
     /// <summary>Bytes from this record's start to the next one's.</summary>

@@ -2,19 +2,18 @@ using System.Buffers.Binary;
 
 namespace Walrus.Storage.Format;
 
-/// <summary>What reading a file's header block found.</summary>
 internal enum HeaderCheck
 {
     /// <summary>A header of this version whose checksum is right.</summary>
     Good,
 
-    /// <summary>Zeroes only: a file that was allocated and not taken into use.</summary>
+    /// <summary>All zeros: the file is allocated but unused.</summary>
     Blank,
 
     /// <summary>Fewer bytes than a header block.</summary>
     Truncated,
 
-    /// <summary>Not such a file at all.</summary>
+    /// <summary>The magic bytes do not match.</summary>
     BadMagic,
 
     /// <summary>An intact header of a format version that this program does not know.</summary>
@@ -23,14 +22,13 @@ internal enum HeaderCheck
     /// <summary>The checksum does not match.</summary>
     BadCrc,
 
-    /// <summary>An intact header with an impossible number in it.</summary>
+    /// <summary>The checksum is valid, but a field is out of range.</summary>
     BadValue,
 }
 
 /// <summary>
-/// What the first 4096 bytes of journal files and packs have in common: 8 bytes of magic, the format version (u32), the fields of the
-/// kind of file, zeroes, and in the last 4 bytes a CRC-32C of everything before. Later versions keep these three places, so that an
-/// intact newer file is told from a damaged one.
+/// The 4096-byte header of journal and pack files: 8 magic bytes, u32 version, fields, zero padding and a final CRC-32C. All versions keep
+/// this layout, so that a newer file can be distinguished from a corrupt one.
 /// </summary>
 internal static class HeaderBlock
 {
@@ -41,7 +39,9 @@ internal static class HeaderBlock
     private const int FieldsAt = MagicBytes + sizeof(uint);
     private const int CrcAt = Bytes - sizeof(uint);
 
-    /// <summary>Clears <paramref name="block"/>, writes magic and version, and gives the place of the fields. <see cref="End"/> completes it.</summary>
+    /// <summary>
+    /// Clears the block, writes the magic and version, and returns a writer for the fields. Call <see cref="End"/> afterwards.
+    /// </summary>
     public static SpanWriter Begin(Span<byte> block, ReadOnlySpan<byte> magic, uint version)
     {
         block = block[..Bytes];
@@ -54,9 +54,7 @@ internal static class HeaderBlock
     /// <summary>Writes the checksum.</summary>
     public static void End(Span<byte> block) => BinaryPrimitives.WriteUInt32LittleEndian(block[CrcAt..Bytes], Crc32C.Compute(block[..CrcAt]));
 
-    /// <summary>
-    /// Checks magic, checksum and version (from 1 to <paramref name="newest"/>), in this order. Total. Version and fields count only when all is good.
-    /// </summary>
+    /// <summary>Validates the magic, checksum and version, in that order. The outputs are valid only on success.</summary>
     public static HeaderCheck TryBegin(ReadOnlySpan<byte> from, ReadOnlySpan<byte> magic, uint newest, out uint version, out SpanReader fields)
     {
         version = 0;

@@ -1,20 +1,18 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// The first block of a journal file, rewritten each time the file is taken into use (docs/formats/journal.md). Little-endian:
+/// A journal file's header, rewritten for each generation (docs/formats/journal.md). Little-endian:
 /// <code>
-///  0 magic "WALRUSJ1"   12 store id, 16 bytes   32 u64 generation   48 u64 oldest live generation          64 i64 created, unix ms
-///  8 u32 version        28 u32 salt             40 i64 file bytes   56 u64 previous (see below)           4092 u32 CRC-32C
+///  0 magic "WALRUSJ1"   12 store id, 16 bytes   32 u64 generation   48 u64 oldest live     64 i64 created, unix ms
+///  8 u32 version        28 u32 salt             40 i64 file bytes   56 u64 previous      4092 u32 CRC-32C
 /// </code>
 /// </summary>
-/// <param name="Store">Whose file it is.</param>
-/// <param name="Generation">The number of this use of the file; has 32 bits at most (see <see cref="JournalPosition.Packed"/>).</param>
-/// <param name="FileBytes">Bytes of the file.</param>
-/// <param name="OldestLive">The oldest generation that no published pack held when this one began: where recovery begins at the latest.</param>
-/// <param name="Previous">
-/// Where the journal before this file ends (generation &lt;&lt; 32 | byte): what lies behind it is cut off. 0 when there is none.
-/// </param>
-/// <param name="Created">When this use began.</param>
+/// <param name="Store">The owning store.</param>
+/// <param name="Generation">The generation. Must fit 32 bits.</param>
+/// <param name="FileBytes">The file size.</param>
+/// <param name="OldestLive">The oldest unarchived generation when this one started.</param>
+/// <param name="Previous">The valid end of the preceding file, or 0. Later bytes in that file are ignored.</param>
+/// <param name="Created">When this generation started.</param>
 internal readonly record struct JournalFileHeader(
     StoreIdentity Store, Generation Generation, long FileBytes, Generation OldestLive, JournalPosition Previous, EntryTimestamp Created)
 {
@@ -23,16 +21,10 @@ internal readonly record struct JournalFileHeader(
 
     private static ReadOnlySpan<byte> Magic => "WALRUSJ1"u8;
 
-    /// <summary>
-    /// What this use of the file may hold, and with it the whole store: the format version less one. A build that does not know it refuses the store by the
-    /// version.
-    /// </summary>
+    /// <summary>The store's format level, stored as version = level + 1. Builds reject versions that they do not support.</summary>
     public FormatLevel Level { get; init; }
 
-    /// <summary>
-    /// Reads the block at the start of <paramref name="from"/>. Total. The header is set for <see cref="HeaderCheck.Good"/> only; whether
-    /// store and file length are the expected ones is for the caller to see.
-    /// </summary>
+    /// <summary>Parses the header without throwing. The caller must check the store id and file size.</summary>
     public static HeaderCheck TryRead(ReadOnlySpan<byte> from, out JournalFileHeader header)
     {
         header = default;

@@ -5,6 +5,5 @@ namespace Walrus.Storage.Format;
 /// <summary>A pack's number in its store, never reused; it names the file.</summary>
 internal readonly record struct PackId(ulong Value)
 {
-    /// <summary>The plain number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

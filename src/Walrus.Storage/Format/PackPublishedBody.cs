@@ -1,18 +1,13 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// A pack is complete and durable, and stands for a generation from here on: u64 pack, u64 generation, i64 file bytes, u32 footer CRC.
+/// Records that a durable pack replaces a journal generation: u64 pack id, u64 generation, i64 file size, u32 footer CRC. The size and CRC
+/// identify the exact file.
 /// </summary>
-/// <param name="Pack">Which pack.</param>
-/// <param name="Generation">The generation whose batches it holds.</param>
-/// <param name="FileBytes">The exact length of the file.</param>
-/// <param name="FooterCrc">The checksum of its footer, so that no other file passes for it.</param>
 internal readonly record struct PackPublishedBody(PackId Pack, Generation Generation, long FileBytes, uint FooterCrc) : IRecordBody<PackPublishedBody>
 {
-    /// <summary>Bytes of every such body.</summary>
     public const int FixedBytes = sizeof(ulong) + sizeof(ulong) + sizeof(long) + sizeof(uint);
 
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => FixedBytes;
 
     /// <inheritdoc/>

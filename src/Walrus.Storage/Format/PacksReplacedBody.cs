@@ -1,14 +1,13 @@
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// Packs gave way to one that holds what was alive in them, or to none: i32 count, u64 ids, u8 1 when a pack follows, then the fields of
-/// <see cref="PackPublishedBody"/>.
+/// Records a pack merge or deletion: i32 count, u64 ids, u8 has-replacement flag, then an optional <see cref="PackPublishedBody"/>.
 /// </summary>
 internal readonly struct PacksReplacedBody : IRecordBody<PacksReplacedBody>
 {
     private readonly PackId[] _replaced;
 
-    /// <summary>1 to <see cref="Limits.PacksMergedMax"/> packs, which become dead with this record.</summary>
+    /// <summary>Requires 1 to <see cref="Limits.PacksMergedMax"/> replaced packs.</summary>
     public PacksReplacedBody(IReadOnlyList<PackId> replaced, PackPublishedBody? by)
     {
         ArgumentOutOfRangeException.ThrowIfZero(replaced.Count);
@@ -17,13 +16,12 @@ internal readonly struct PacksReplacedBody : IRecordBody<PacksReplacedBody>
         By = by;
     }
 
-    /// <summary>Which packs are dead from here on.</summary>
+    /// <summary>The obsolete packs.</summary>
     public IReadOnlyList<PackId> Replaced => _replaced ?? [];
 
-    /// <summary>What stands in their place; its generation is the latest of theirs. Null when nothing in them was alive.</summary>
+    /// <summary>The merged pack, with the newest input generation. Null if no live data remained.</summary>
     public PackPublishedBody? By { get; }
 
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(int) + (Replaced.Count * sizeof(ulong)) + sizeof(byte) + (By is null ? 0 : PackPublishedBody.FixedBytes);
 
     /// <inheritdoc/>

@@ -3,15 +3,14 @@ using System.Buffers.Binary;
 namespace Walrus.Storage.Format;
 
 /// <summary>
-/// The 32 little-endian bytes before every journal record and every batch in a pack; records start at multiples of 8:
+/// The 32-byte little-endian header of every journal record and packed batch. Records are 8-byte aligned.
 /// <code>
-///  0 u32 length, frame and body, without padding     12 u32 CRC-32C, started from the store's salt
+///  0 u32 length, frame and body, without padding     12 u32 CRC-32C, seeded with the store's salt
 ///  4 u8  kind                                        16 u64 generation
 ///  5 u8  flags = 0, u16 reserved = 0                 24 u64 flushed_to (generation &lt;&lt; 32 | offset)
 ///  8 u32 partition, 0 = none
 /// </code>
-/// The checksum covers the frame but for itself, then for batches the 21 bytes that Kafka's own checksum leaves out, for all other kinds the
-/// whole body. So no byte of a batch is summed twice, and none is left out.
+/// The CRC covers the other header fields and the body. For a batch, it covers only the 21 body bytes that the Kafka CRC excludes.
 /// </summary>
 internal static class RecordFrame
 {
@@ -24,7 +23,7 @@ internal static class RecordFrame
     /// <summary>Bytes of the longest record: a batch at its limit, framed.</summary>
     public const int RecordBytesMax = Bytes + Limits.BatchBytesMax;
 
-    /// <summary>Where in a frame the generation stands.</summary>
+    /// <summary>The byte offset of the generation field.</summary>
     public const int GenerationAt = 16;
 
     private const int CrcAt = 12;
@@ -33,24 +32,19 @@ internal static class RecordFrame
     /// <summary><paramref name="length"/> rounded up to the alignment.</summary>
     public static int PaddedBytes(int length) => checked(length + (Alignment - 1)) & ~(Alignment - 1);
 
-    /// <summary>
-    /// Frames <paramref name="record"/>, whose body is finished: fills its first <see cref="Bytes"/>. The padding after the record is the
-    /// caller's to write, as zeroes.
-    /// </summary>
-    /// <exception cref="ArgumentException">The record is shorter than its kind can be.</exception>
+    /// <summary>Writes the frame header at the start of a complete record. The caller writes the zero padding.</summary>
     public static void Write(
         Span<byte> record, RecordKind kind, PartitionId partition, Generation generation, JournalPosition flushedTo, FrameSalt salt) =>
         Write(record[..Bytes], record[Bytes..], kind, partition, generation, flushedTo, salt);
 
-    /// <summary>The same for a body that lies elsewhere than behind <paramref name="frame"/>.</summary>
-    /// <exception cref="ArgumentException">The body is shorter than its kind can be.</exception>
+    /// <summary>Writes the frame header for a body in a separate buffer.</summary>
     public static void Write(
         Span<byte> frame, ReadOnlySpan<byte> body, RecordKind kind, PartitionId partition, Generation generation, JournalPosition flushedTo, FrameSalt salt)
     {
         int length = Bytes + body.Length;
         if (length < LengthMin(kind))
         {
-            throw new ArgumentException($"A record of kind {kind} has at least {LengthMin(kind)} bytes, not {length}.", nameof(body));
+            throw new ArgumentException($"A {kind} record needs at least {LengthMin(kind)} bytes, but has {length}.", nameof(body));
         }
 
         BinaryPrimitives.WriteInt32LittleEndian(frame, length);
@@ -61,10 +55,7 @@ internal static class RecordFrame
         BinaryPrimitives.WriteUInt32LittleEndian(frame[CrcAt..], Crc(frame, body, kind, salt));
     }
 
-    /// <summary>
-    /// Checks the record at the start of <paramref name="from"/>, of which all must be there. Total: reads nothing outside
-    /// <paramref name="from"/> and never throws. For a batch, <see cref="BatchCheck.Verify"/> of the body has still to follow.
-    /// </summary>
+    /// <summary>Validates a complete record without throwing. A batch body also needs <see cref="BatchCheck.Verify"/>.</summary>
     public static FrameCheck TryRead(ReadOnlySpan<byte> from, Generation expected, FrameSalt salt, int recordBytesMax, out FrameHeader header)
     {
         FrameCheck check = TryPeek(from, expected, salt, recordBytesMax, out FrameHeader peeked);
@@ -78,8 +69,7 @@ internal static class RecordFrame
     }
 
     /// <summary>
-    /// <see cref="TryRead"/> that is content with a batch's frame and first <see cref="BatchHeader.PrefixBytes"/> bytes, which is what the
-    /// frame's checksum covers: says how long a batch is before it is read.
+    /// Like <see cref="TryRead"/>, but needs only the bytes that the frame CRC covers. Gives a batch's length before it is read.
     /// </summary>
     public static FrameCheck TryPeek(ReadOnlySpan<byte> from, Generation expected, FrameSalt salt, int recordBytesMax, out FrameHeader header)
     {
@@ -134,22 +124,22 @@ internal static class RecordFrame
         return FrameCheck.Good;
     }
 
-    /// <summary>The length that the frame of a record which was checked before states.</summary>
+    /// <summary>Reads the length of an already validated record.</summary>
     public static int LengthOf(ReadOnlySpan<byte> record) => BinaryPrimitives.ReadInt32LittleEndian(record);
 
-    /// <summary>Writes what <see cref="LengthOf"/> reads: for a record in memory that needs no frame but for its length.</summary>
+    /// <summary>Writes only the length field, for in-memory records.</summary>
     public static void WriteLength(Span<byte> record, int length) => BinaryPrimitives.WriteInt32LittleEndian(record, length);
 
-    /// <summary>Bytes that the checksum of a record covers, frame included, by what its frame states; the checksum's own four are among them.</summary>
+    /// <summary>Returns the length of the record prefix that the CRC protects, including the CRC field.</summary>
     public static int CoveredBytesOf(ReadOnlySpan<byte> record) => Bytes + CoveredBytes(LengthOf(record) - Bytes, (RecordKind)record[4]);
 
-    /// <summary>The partition that a frame names, whether it can be believed or not.</summary>
+    /// <summary>Reads the partition id without validation.</summary>
     public static PartitionId PartitionOf(ReadOnlySpan<byte> frame) => new(BinaryPrimitives.ReadUInt32LittleEndian(frame[8..]));
 
-    /// <summary>The generation that a frame names, whether it can be believed or not.</summary>
+    /// <summary>Reads the generation without validation.</summary>
     public static Generation GenerationOf(ReadOnlySpan<byte> frame) => new(BinaryPrimitives.ReadUInt64LittleEndian(frame[GenerationAt..]));
 
-    /// <summary>Whether the bytes name <paramref name="generation"/> where a frame would: a record of it was begun here, whole or not.</summary>
+    /// <summary>True if the generation field matches, which indicates at least a partial record.</summary>
     public static bool Names(ReadOnlySpan<byte> from, Generation generation) => from.Length >= Bytes && GenerationOf(from) == generation;
 
     private static int LengthMin(RecordKind kind) => kind == RecordKind.Batch ? Bytes + BatchHeader.Bytes : Bytes;

@@ -1,11 +1,8 @@
 namespace Walrus.Storage.Format;
 
-/// <summary>A segment's length was fixed for ever: i32 number, i64 end. The partition is in the record's frame.</summary>
-/// <param name="Number">Which of the partition's segments, from 1.</param>
-/// <param name="End">The offset after its last entry.</param>
+/// <summary>A segment seal: i32 segment number, i64 end offset (exclusive). The frame header identifies the partition.</summary>
 internal readonly record struct SegmentSealedBody(SegmentNumber Number, Offset End) : IRecordBody<SegmentSealedBody>
 {
-    /// <summary>Bytes of the body.</summary>
     public int Bytes => sizeof(int) + sizeof(long);
 
     /// <inheritdoc/>

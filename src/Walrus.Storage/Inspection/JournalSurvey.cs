@@ -71,7 +71,7 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List
 
         if (window.UnreadableBytes > 0)
         {
-            damages.Add(new FoundDamage(file.Path, 0, $"the disk can not read {window.UnreadableBytes} bytes of this file"));
+            damages.Add(new FoundDamage(file.Path, 0, $"{window.UnreadableBytes} bytes of this file are unreadable (I/O error)"));
         }
     }
 
@@ -103,8 +103,8 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List
         walk.Verdict = isWhole ? JournalVerdict.Clean : TailPolicy.Judge(stop, flushed, walk.HasTrace || !isLast);
         walk.Evidence = walk.Verdict switch
         {
-            JournalVerdict.Corrupt => $"a later record says that the journal was on the disk as far as {flushed}",
-            JournalVerdict.Torn => "no later record says that this had reached the disk: it is the torn end of a write that was never confirmed",
+            JournalVerdict.Corrupt => $"a later record shows that the journal was flushed up to {flushed}",
+            JournalVerdict.Torn => "no later record shows that this data was flushed: it is a torn write that was never confirmed",
             _ => null,
         };
         if (walk.Verdict == JournalVerdict.Corrupt)
@@ -115,12 +115,12 @@ internal sealed class JournalSurvey(IFileSystem files, TolerantReplay fold, List
 
         if (file.State == JournalFileState.HeaderLost && (!isLast || walk.FlushedAnywhere.Generation >= file.Generation.Value))
         {
-            damages.Add(new FoundDamage(file.Path, 0, $"the journal file's header is damaged ({file.Check})"));
+            damages.Add(new FoundDamage(file.Path, 0, $"the journal file's header is corrupt ({file.Check})"));
         }
 
         if (file.Check == HeaderCheck.Good && file.Length < file.Header.FileBytes)
         {
-            damages.Add(new FoundDamage(file.Path, file.Length, $"the file was cut short: it had {file.Header.FileBytes} bytes when it was made"));
+            damages.Add(new FoundDamage(file.Path, file.Length, $"the file is truncated: it was created with {file.Header.FileBytes} bytes"));
         }
     }
 

@@ -122,7 +122,7 @@ internal sealed class PackSurvey(
 
         if (unreadable > 0)
         {
-            damages.Add(new FoundDamage(path, 0, $"the disk can not read {unreadable} bytes of this file"));
+            damages.Add(new FoundDamage(path, 0, $"{unreadable} bytes of this file are unreadable (I/O error)"));
         }
     }
 
@@ -191,7 +191,7 @@ internal sealed class PackSurvey(
 
         if (frame.Kind != RecordKind.Batch || !BatchHeader.TryRead(scan.Body, out BatchHeader batch))
         {
-            damages.Add(new FoundDamage(path, scan.Position, $"a record of kind {frame.Kind} is out of its place"));
+            damages.Add(new FoundDamage(path, scan.Position, $"unexpected {frame.Kind} record"));
             return null;
         }
 
@@ -200,7 +200,7 @@ internal sealed class PackSurvey(
         Offset limit = fold.LimitOf(frame.Partition, frame.Generation);
         if (!fold.PiecesOf(frame.Partition).Add(path, Rank, batch, scan.Position, frame, limit, from, isKept))
         {
-            damages.Add(new FoundDamage(path, scan.Position, "a batch is out of its place", frame.Partition, batch.BaseOffset));
+            damages.Add(new FoundDamage(path, scan.Position, "a batch is out of order", frame.Partition, batch.BaseOffset));
         }
         else if (!scan.IsPaddingZero)
         {

@@ -60,7 +60,7 @@ internal sealed class ReadOnlyFiles(IFileSystem inner) : IFileSystem
     public long FreeBytes(string directory) => inner.FreeBytes(directory);
 
     /// <inheritdoc/>
-    public IDisposable Lock(string path) => throw new InvalidOperationException("A store that is opened for inspection is not locked.");
+    public IDisposable Lock(string path) => throw new InvalidOperationException("A store that is opened for inspection cannot be locked.");
 
     /// <inheritdoc/>
     public IJournalFile OpenJournalFile(string path, long length) => new PositionedJournalFile(Open(path, FileOpening.ExistingReadOnly), length);

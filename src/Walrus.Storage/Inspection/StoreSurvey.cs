@@ -148,7 +148,7 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
         bool isAnyGood = _journals.Any(file => file.Check == HeaderCheck.Good) || _packs.Any(pack => pack.Check == HeaderCheck.Good);
         if (!isAnyGood && _journals.Find(file => file.Check == HeaderCheck.BadVersion) is { } later)
         {
-            throw new NotAStoreException(folders.Root, $"'{later.Path}' has a format version that this program does not know");
+            throw new NotAStoreException(folders.Root, $"'{later.Path}' has an unsupported format version");
         }
     }
 
@@ -192,10 +192,10 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
             {
                 JournalFileState.Foreign => $"the file belongs to store {file.Header.Store.Id}, not to {Identity?.Id}",
                 JournalFileState.Duplicate => $"generation {file.Generation} exists twice",
-                JournalFileState.Unreadable when Identity is null => $"the journal file's header is damaged ({file.Check}), and so is what lies behind it",
-                JournalFileState.Unreadable when file.Check == HeaderCheck.BadVersion => "the file has a format version that this program does not know",
+                JournalFileState.Unreadable when Identity is null => $"the journal file's header is corrupt ({file.Check}) and no valid records follow",
+                JournalFileState.Unreadable when file.Check == HeaderCheck.BadVersion => "the file has an unsupported format version",
                 _ when file.Length is < Limits.JournalFileBytesMin or > Limits.JournalFileBytesMax =>
-                    $"a journal file can not be {file.Length} bytes long: it was cut short or is not one",
+                    $"invalid journal file size {file.Length}: the file is truncated or is not a journal file",
                 _ => null,
             };
             if (reason is not null)
@@ -217,7 +217,7 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
             {
                 byId[published.Pack] = pack = new SurveyedPack(Path.Combine(folders.Packs, PackFile.Name(published.Pack)), published.Pack);
                 _packs.Add(pack);
-                _damages.Add(new FoundDamage(pack.Path, 0, "the pack was published and is missing"));
+                _damages.Add(new FoundDamage(pack.Path, 0, "a pack file referenced by the journal is missing"));
             }
 
             pack.Published = published;

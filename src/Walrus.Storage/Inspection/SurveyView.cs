@@ -29,7 +29,7 @@ internal sealed class SurveyView(StoreSurvey survey, TopicName? only)
         IEnumerable<StoreDamage> missing =
             from partition in survey.State.Store.Partitions
             from range in survey.State.SequenceOf(partition).Missing
-            select new StoreDamage(root, 0, $"entries from {range} are in no pack and no journal file")
+            select new StoreDamage(root, 0, $"entries from {range} are missing from all pack and journal files")
             {
                 Topic = partition.Topic,
                 Partition = partition.Number,
@@ -38,7 +38,7 @@ internal sealed class SurveyView(StoreSurvey survey, TopicName? only)
         IEnumerable<StoreDamage> nameless =
             from pieces in survey.State.Orphans
             from stretch in PartitionSequence.Of(pieces, Offset.Zero, Offset.Zero).Stretches
-            select new StoreDamage(root, 0, $"entries from {stretch.Offsets} belong to partition {pieces.Id.Value}, which no readable record creates")
+            select new StoreDamage(root, 0, $"entries from {stretch.Offsets} belong to partition {pieces.Id.Value}, whose topic is unknown")
             {
                 Offset = stretch.Offsets.From,
             };

@@ -77,7 +77,7 @@ internal sealed class TolerantReplay
         if (Store.Find(frame.Partition) is { } partition && batch.BaseOffset < partition.End)
         {
             // Assume that a truncate record was lost. The later batch wins.
-            contradiction = $"a batch begins at offset {batch.BaseOffset}, which an earlier one holds";
+            contradiction = $"the batch at offset {batch.BaseOffset} overlaps an earlier batch";
             TakeBack(frame, batch.BaseOffset);
             partition.CutTo(Offset.Max(batch.BaseOffset, partition.Start));
         }
@@ -88,7 +88,7 @@ internal sealed class TolerantReplay
         _seen[frame.Partition] = new JournalPosition(frame.Generation, (int)position);
         if (!PiecesOf(frame.Partition).Add(file.Path, PieceRank.Journal, batch, position, frame, new Offset(long.MaxValue), from))
         {
-            return $"a batch begins at offset {batch.BaseOffset}, which an earlier one holds";
+            return $"the batch at offset {batch.BaseOffset} overlaps an earlier batch";
         }
 
         Reach(frame.Partition, batch.NextOffset);

@@ -73,7 +73,7 @@ internal sealed partial class Committer
         bool needsFlush = false;
         foreach (StagedWork work in _urgentTaken)
         {
-            Invariant.Holds(work.TryWrite(_writer), "the reserve holds every urgent record");
+            Invariant.Holds(work.TryWrite(_writer), "the journal reserve fits every urgent record");
             _group.Add(work);
             needsFlush |= work.NeedsFlush;
         }

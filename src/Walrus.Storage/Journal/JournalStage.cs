@@ -3,19 +3,13 @@ using Walrus.Storage.Files.Backends;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Memory in front of the current journal file: records are built here, in place, and go to the file many at a time
-/// (<see cref="JournalFile.Drain"/>). The byte for position p of the journal file lies at p modulo the ring's size.
+/// The journal's circular write buffer, called the stage. <see cref="JournalFile.Drain"/> copies it to the journal file in bulk.
 /// </summary>
 /// <remarks>
-/// <para>
-/// A kept stage is a small mapped file of its own, so what stands in it survives a killed process like a write to the journal file would, at
-/// the price of a copy. It is never flushed: its pages stay writable and warm, which pages of the journal file do not (measured on Linux 6.18,
-/// ext4: the first copy into a page after a flush costs 2 to 6.5 µs, an entry copied into never-flushed pages 0.06 µs). After a kill recovery
-/// takes from it what the journal file lacks; a record's checksum says which place in which generation it is for, so nothing stale is taken.
-/// </para>
-/// <para>
-/// A record never wraps: it may run beyond the ring into an overhang, whose bytes are then copied to the ring's beginning too.
-/// </para>
+/// <para>The buffer can be backed by a mapped file, so that its records survive a process crash. That file is never flushed, because the
+/// first write to a page after a flush costs 2 to 6.5 µs (Linux 6.18, ext4). Recovery copies missing records from it. Checksums bind each
+/// record to its generation and position, so stale data is rejected.</para>
+/// <para>Records never wrap. They extend into an overflow area, which is also copied to the start of the buffer.</para>
 /// </remarks>
 internal sealed unsafe class JournalStage : IDisposable
 {
@@ -25,8 +19,8 @@ internal sealed unsafe class JournalStage : IDisposable
     private int _origin;
 
     /// <summary>
-    /// A stage kept in <paramref name="file"/>, which has <see cref="FileBytes"/> bytes and is taken over. Without one it is in this process's memory only:
-    /// every group goes to the journal file before it is acknowledged or read.
+    /// Takes ownership of a backing file of <see cref="FileBytes"/> bytes. Without a file, records must be drained before they are
+    /// acknowledged.
     /// </summary>
     public JournalStage(IJournalFile? file = null)
     {
@@ -42,19 +36,18 @@ internal sealed unsafe class JournalStage : IDisposable
         _bytes = (byte*)System.Runtime.InteropServices.Marshal.UnsafeAddrOfPinnedArrayElement(_memory, 0);
     }
 
-    /// <summary>Bytes of a kept stage's file.</summary>
+    /// <summary>The size of the backing file.</summary>
     public static long FileBytes => Limits.JournalStageBytes + Limits.JournalStagedRecordBytesMax;
 
-    /// <summary>Whether what stands here survives a killed process.</summary>
+    /// <summary>True if the buffer is file-backed and survives a process crash.</summary>
     public bool IsKept => _file is not null;
 
     /// <summary>
-    /// The memory for a record of at most <see cref="Limits.JournalStagedRecordBytesMax"/> bytes at a position of the journal file. The caller has
-    /// seen to it that bytes of the file which are not drained yet do not lie there.
+    /// Returns the buffer space for a record at a journal position. The caller must ensure that it holds no undrained data.
     /// </summary>
     public Span<byte> Place(int position, int bytes) => new(_bytes + Index(position), bytes);
 
-    /// <summary>The record is finished. On return a killed process loses nothing of it, when the stage is kept.</summary>
+    /// <summary>Completes a record. In a file-backed buffer, it then survives a process crash.</summary>
     public void Keep(int position, int bytes)
     {
         int at = Index(position);
@@ -67,7 +60,9 @@ internal sealed unsafe class JournalStage : IDisposable
         KeepBehind(position, 0, bytes);
     }
 
-    /// <summary>The same for bytes that lie <paramref name="offset"/> behind the beginning of a <see cref="Place"/>, and are no part of the journal.</summary>
+    /// <summary>
+    /// Writes a range, <paramref name="offset"/> bytes after <paramref name="position"/>, to the backing file if that file is not mapped.
+    /// </summary>
     public void KeepBehind(int position, int offset, int bytes)
     {
         if (_file is not null && _memory is not null)
@@ -76,16 +71,14 @@ internal sealed unsafe class JournalStage : IDisposable
         }
     }
 
-    /// <summary>
-    /// The bytes of the journal file from a position on, up to the ring's end. The caller must keep the stage from being overwritten and closed.
-    /// </summary>
+    /// <summary>Returns contiguous buffered bytes, up to the wrap point. The caller must prevent overwriting and disposal.</summary>
     public ReadOnlySpan<byte> Piece(int position, int bytes)
     {
         int at = Index(position);
         return new ReadOnlySpan<byte>(_bytes + at, Math.Min(bytes, Limits.JournalStageBytes - at));
     }
 
-    /// <summary>Copies bytes of the journal file out. They may be overwritten meanwhile: the caller looks afterwards.</summary>
+    /// <summary>Copies buffered bytes. The caller must check afterwards that they were not overwritten concurrently.</summary>
     /// <exception cref="ObjectDisposedException">The engine was closed.</exception>
     public void Copy(int position, Span<byte> into)
     {
@@ -107,10 +100,7 @@ internal sealed unsafe class JournalStage : IDisposable
         }
     }
 
-    /// <summary>
-    /// All is drained up to <paramref name="position"/>, and nothing stands here: a stage that is not kept begins anew with its first byte, so
-    /// that a group goes to the file in one write. Under the committer's role.
-    /// </summary>
+    /// <summary>Rewinds a drained in-memory buffer, so that the next group needs only one write. Requires the committer role.</summary>
     public void Restart(int position)
     {
         if (!IsKept)

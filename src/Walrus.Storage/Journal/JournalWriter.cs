@@ -6,14 +6,12 @@ using Walrus.Storage.Telemetry;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Puts records at the end of the journal and goes on to the next file of the ring when one is full. Only the holder of the committer's
-/// role calls it; <see cref="End"/> may be read by any thread.
+/// Appends records to the journal and rolls to the next file when one is full. Requires the committer role, except for reading
+/// <see cref="End"/>.
 /// </summary>
 /// <remarks>
-/// Each generation begins with a checkpoint of all that is not entries, so that any older file can go once its entries are packed. The
-/// last bytes of every file are kept for records that make room (pack publications): without them a full ring could never be emptied.
-/// Records are built in the <see cref="JournalStage"/> and go to the file many at a time: measured, a system call for each small record costs
-/// more than the copy. A record above its bound goes to the file by itself.
+/// Each file starts with a metadata checkpoint, so older files can be recycled once archived. The end of each file is reserved for records
+/// that free space. Small records are buffered in <see cref="JournalStage"/> to save system calls.
 /// </remarks>
 internal sealed class JournalWriter(
     StoreIdentity identity, JournalRing ring, JournalStage stage, Func<IEnumerable<CheckpointItem>> checkpoint, TimeProvider time, EngineEvents events)
@@ -28,13 +26,13 @@ internal sealed class JournalWriter(
     private Walk _walk = new(default, default, default);
     private int _level;
 
-    /// <summary>The file that takes records now.</summary>
+    /// <summary>The active journal file.</summary>
     public JournalFile Current => _current ?? throw new InvalidOperationException("The journal has no current file before the first generation.");
 
-    /// <summary>Past the last record that the kernel has.</summary>
+    /// <summary>The end (exclusive) of the records written to the OS, flushed or not.</summary>
     public JournalPosition End => Volatile.Read(ref _current)?.EndPosition ?? default;
 
-    /// <summary>How far the journal is known to be durable: goes into every record. Set after each flush; never decreases.</summary>
+    /// <summary>The durable end of the journal, stored in every record. Never decreases.</summary>
     public JournalPosition FlushedTo
     {
         get => JournalPosition.FromPacked(Volatile.Read(ref _flushedTo));
@@ -42,22 +40,21 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// The oldest generation that an opening after a power cut may walk: what the newest header says that is known to be durable. The bytes of a kept file must
-    /// stay as they are until then.
+    /// The oldest generation that recovery may replay after power loss. Retained files from this generation on must not be modified.
     /// </summary>
     public Generation OldestWalked => Volatile.Read(ref _walk) is var walk && FlushedTo.Generation >= walk.Began ? walk.Oldest : walk.OldestBefore;
 
-    /// <summary>What the journal may hold. Set before the first generation; <see cref="TryRaise"/> changes it.</summary>
+    /// <summary>The store's format level. Changed by <see cref="TryRaise"/>.</summary>
     public FormatLevel Level
     {
         get => new(Volatile.Read(ref _level));
         init => _level = value.Value;
     }
 
-    /// <summary>What the frame checksum of the next record starts from.</summary>
+    /// <summary>The checksum seed for the next record.</summary>
     public FrameSalt SaltHere => identity.Salt.At(_next);
 
-    /// <summary>True when the current file is so full that the next should be got ready.</summary>
+    /// <summary>True when the next journal file should be prepared.</summary>
     public bool IsNextWanted => Current.End > NextWantedFrom;
 
     /// <summary>Where in a file <see cref="IsNextWanted"/> becomes true.</summary>
@@ -66,43 +63,40 @@ internal sealed class JournalWriter(
     /// <summary>Where the next record of the current file begins. For the committer's role only.</summary>
     public int NextPosition => _next;
 
-    /// <summary>Bytes that each file of a ring of so many keeps for records that make room.</summary>
+    /// <summary>Returns the bytes reserved in each file for records that free space.</summary>
     public static int ReserveBytes(int filesMax, long fileBytes) =>
         (RecordFrame.PaddedBytes(RecordFrame.Bytes + PackPublishedBody.FixedBytes) * (filesMax + 2)) + RecordFrame.PaddedBytes(RecordFrame.Bytes) + FreeingReserveBytes(fileBytes);
 
-    /// <summary>False where a flush follows each append: then nothing else is to write to the disk.</summary>
+    /// <summary>Enables write-behind. False when every append is flushed.</summary>
     public bool WritesBehind { get; init; }
 
-    /// <summary>Bytes of entries that may be written and not durable before appends wait. They follow the disk's rate where that is known.</summary>
+    /// <summary>The unflushed size at which appends wait. Adapts to disk throughput if that is measured.</summary>
     public long UnflushedBytesMax => Current.WritesBehind?.UnflushedBytesMax ?? UnpacedBytesMax;
 
-    /// <summary>That bound where the disk's rate is not known.</summary>
+    /// <summary>The unflushed limit if disk throughput is not measured.</summary>
     public long UnpacedBytesMax { get; init; } = Limits.UnflushedBytesMax;
 
-    /// <summary>Bytes that may wait for the committer before a server stops taking appends. A flush waits behind them, so they follow the disk's rate.</summary>
+    /// <summary>The append queue size at which backpressure starts. Adapts to disk throughput to limit flush latency.</summary>
     public long QueueBytesMax => Current.WritesBehind?.QueueBytes ?? Limits.StagedBytesMax;
 
     /// <inheritdoc cref="BehindWriter.IsDiskLate"/>
     public bool IsDiskLate => _behind.IsDiskLate;
 
-    /// <summary>Where an open batch is kept; null when the stage does not survive a killed process, or the store's level does not allow one.</summary>
+    /// <summary>Crash protection for open batches. Null if the write buffer or format level does not support them.</summary>
     public OpenBatchNote? Note => stage.IsKept && Level >= StoreLevels.OpenBatches ? _note : null;
 
-    /// <summary>The files that it has written to since their last flush.</summary>
+    /// <summary>The files with unflushed data.</summary>
     public DirtyFiles Dirty { get; } = new();
 
-    /// <summary>How it writes.</summary>
     public PatientWrites Writes { get; } = new();
 
-    /// <summary>The store that it writes for.</summary>
     public StoreIdentity Store => identity;
 
     /// <summary>The most bytes that one record may have, given the ring's file size: half a file, the rest being checkpoint and reserve.</summary>
     public int RecordBytesMax => (int)Math.Min(ring.FileBytes / 2, int.MaxValue);
 
     /// <summary>
-    /// Makes sure that a record of <paramref name="recordBytes"/> fits into the current file, going to the next one if need be.
-    /// False when it does not fit and no next file is ready: nothing has changed then, ask again when the ring has one.
+    /// Ensures space for a record, rolling the journal if necessary. Returns false without side effects if no next file is ready.
     /// </summary>
     public bool TryReserve(int recordBytes, JournalReserve reserve = JournalReserve.None)
     {
@@ -112,12 +106,11 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// Goes on in the next file, whose header says the higher level; false when none is ready. In force with the first record behind it: what is durable of
-    /// those makes the header durable, too.
+    /// Rolls to a file with the higher format level, or returns false if none is ready. The change is durable after the next flush.
     /// </summary>
     public bool TryRaise(FormatLevel level) => level <= Level || TryBeginNextFile(level);
 
-    /// <summary>True when the record fits where <see cref="TryReserve"/> would not have to change files.</summary>
+    /// <summary>True if the record fits in the active file.</summary>
     public bool Fits(int recordBytes, JournalReserve reserve = JournalReserve.None) =>
         NextPosition + RecordFrame.PaddedBytes(recordBytes) + KeptFrom(reserve) <= Current.File.Length;
 
@@ -125,11 +118,10 @@ internal sealed class JournalWriter(
     public bool IsRingShort(long queuedBytes) =>
         !ring.IsNextReady && Current.End + queuedBytes + _reserveBytes > ring.FileBytes - (ring.FileBytes / Limits.JournalHeadroomShareOfFile);
 
-    /// <summary>Takes a finished record that was reserved; others may be told of it after <see cref="WriteOut"/>.</summary>
-    /// <returns>Where the record begins in the current file.</returns>
+    /// <summary>Appends a record into reserved space and returns its position. Call <see cref="WriteOut"/> before publishing it.</summary>
     public int Append(ReadOnlySpan<byte> record) => Append(record[..RecordFrame.Bytes], record[RecordFrame.Bytes..]);
 
-    /// <summary>The same for a record whose body lies elsewhere than behind its frame.</summary>
+    /// <summary>Appends a record whose header and body are in separate buffers.</summary>
     public int Append(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> body)
     {
         int at = _next;
@@ -146,20 +138,17 @@ internal sealed class JournalWriter(
         frame.CopyTo(record);
         body.CopyTo(record[frame.Length..]);
         record[bytes..].Clear();
-        stage.Keep(at, padded); // When the stage is kept, a killed process loses nothing of the record from here on.
+        stage.Keep(at, padded); // In a file-backed buffer, the record now survives a process crash.
         _next += padded;
         return at;
     }
 
-    /// <summary>
-    /// Waits for the disk if it is too far behind, and drains the stage if a record of at most <see cref="Limits.JournalStagedRecordBytesMax"/> bytes would not
-    /// fit into it now.
-    /// </summary>
+    /// <summary>Waits for writeback if the disk is lagging, and drains the write buffer if the record would not fit.</summary>
     public void MakeStageRoom(int recordBytes)
     {
         Current.WritesBehind?.AwaitWindow(_next);
 
-        // A drain may have ended in the middle of a record. Recovery needs that one whole from the stage, so its drained beginning is not overwritten.
+        // Keep one record of slack. Recovery needs a partly drained record intact in the buffer.
         if (_next + RecordFrame.PaddedBytes(recordBytes) - Current.Written > Limits.JournalStageBytes - Limits.JournalStagedRecordBytesMax)
         {
             Current.Publish(_next);
@@ -167,9 +156,7 @@ internal sealed class JournalWriter(
         }
     }
 
-    /// <summary>
-    /// Everything so far is safe against a killed process, in a kept stage or in the file, and may be read. Call before acknowledging or publishing it.
-    /// </summary>
+    /// <summary>Makes all appended records readable and safe from a process crash. Call before acknowledging them.</summary>
     public void WriteOut()
     {
         JournalFile current = Current;
@@ -181,10 +168,7 @@ internal sealed class JournalWriter(
         }
     }
 
-    /// <summary>
-    /// Whether <see cref="WriteOut"/> and <see cref="DirtyFiles.FlushAll"/> would be one step: there is something to write, the backend links the two, and only
-    /// the current file needs a flush. Under the committer's role, which alone could make it false again.
-    /// </summary>
+    /// <summary>True if the buffered records can be written and flushed in one linked operation. Requires the committer role.</summary>
     public bool CanWriteOutAndFlush
     {
         get
@@ -196,10 +180,8 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// Hands all staged records to the kernel and makes the journal durable in one step; only where <see cref="CanWriteOutAndFlush"/> says so.
-    /// In the flusher's turn.
+    /// Writes and flushes the buffered records. Requires <see cref="CanWriteOutAndFlush"/> and exclusive flush access. A failure is fatal.
     /// </summary>
-    /// <exception cref="StorageException">Final.</exception>
     public void WriteOutAndFlush()
     {
         JournalFile current = Current;
@@ -207,7 +189,7 @@ internal sealed class JournalWriter(
         stage.Restart(_next);
     }
 
-    /// <summary>Nothing is drained any more: the stage's memory may go. Of a failed engine, whose last records recovery finds in it.</summary>
+    /// <summary>Stops draining, so that the write buffer can be disposed.</summary>
     public void Close() => Volatile.Read(ref _current)?.Close();
 
     /// <summary>Builds and writes a control record: frame and body. It must have been reserved.</summary>
@@ -223,7 +205,7 @@ internal sealed class JournalWriter(
         ArrayPool<byte>.Shared.Return(buffer);
     }
 
-    /// <summary>Says in the journal how far it is durable, where there is room: evidence for recovery that what lies before was acknowledged.</summary>
+    /// <summary>Records the flushed position if space permits. Recovery uses it to distinguish corruption from a torn write.</summary>
     public void AppendFlushMark(RecordKind kind = RecordKind.FlushMark)
     {
         if (!Fits(RecordFrame.Bytes, kind == RecordKind.Closed ? JournalReserve.Publishing : JournalReserve.None))
@@ -237,8 +219,8 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// Makes <paramref name="file"/> the current one: header, then the checkpoint. <paramref name="previous"/> is where the journal ended
-    /// before it; what lies beyond that place in the older file is cut off for ever by this header.
+    /// Activates a file by writing its header and checkpoint. The header permanently ends the preceding file at
+    /// <paramref name="previous"/>.
     /// </summary>
     public void StartGeneration(IJournalFile file, Generation generation, JournalPosition previous, Generation oldestLive)
     {
@@ -261,7 +243,7 @@ internal sealed class JournalWriter(
         Volatile.Write(ref _current, next);
     }
 
-    /// <summary>The current file is full, or may not hold what comes: begins the next generation at <paramref name="level"/>, if a file is ready.</summary>
+    /// <summary>Rolls to the next file at <paramref name="level"/>. Returns false if no file is ready.</summary>
     private bool TryBeginNextFile(FormatLevel level)
     {
         if (ring.TakePrepared() is not { } next)
@@ -290,7 +272,7 @@ internal sealed class JournalWriter(
         _ => _reserveBytes,
     };
 
-    /// <summary>A record above the stage's bound goes to the file by itself.</summary>
+    /// <summary>Writes a large record directly, bypassing the write buffer.</summary>
     private void WriteLarge(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> body)
     {
         WriteOut();
@@ -301,8 +283,8 @@ internal sealed class JournalWriter(
     }
 
     /// <summary>
-    /// A generation begins only once the one before it is on disk with its header and checkpoint: were two of them unflushed, a power cut could keep the second
-    /// header and lose the first, and recovery would miss a file although nothing was damaged. Mostly done long before.
+    /// Flushes the current generation's header before the next generation starts. Otherwise power loss could persist only the later header,
+    /// and recovery would report a missing file.
     /// </summary>
     private void Anchor(JournalFile current)
     {
@@ -312,19 +294,19 @@ internal sealed class JournalWriter(
         }
     }
 
-    /// <summary>How far back the newest headers lead: that of the generation that <paramref name="Began"/> last, and the one before.</summary>
+    /// <summary>The newest generation, and the oldest live generation according to its header and to the previous header.</summary>
     private sealed record Walk(Generation Began, Generation Oldest, Generation OldestBefore);
 }
 
-/// <summary>Which part of a journal file's reserve a record may use. Without one, a full disk and a full ring would block each other for ever.</summary>
+/// <summary>The part of a journal file's reserved space that a record may use. The reserve prevents deadlock on a full disk.</summary>
 internal enum JournalReserve
 {
-    /// <summary>None of it: what takes room.</summary>
+    /// <summary>Ordinary records, which may not use the reserve.</summary>
     None,
 
-    /// <summary>All but what publications need: what lets space on the disk be freed (trims, deletions, replaced packs).</summary>
+    /// <summary>Trims, deletions and pack replacements, which may use part of the reserve.</summary>
     Freeing,
 
-    /// <summary>All of it: what makes room in the ring.</summary>
+    /// <summary>Pack publications, which free journal files and may use the whole reserve.</summary>
     Publishing,
 }

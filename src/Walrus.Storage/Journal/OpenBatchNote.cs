@@ -5,17 +5,17 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Keeps the acknowledged entries of a batch that is still open, so that a killed process loses none of them. The note stands in the stage, behind the room that
-/// the batch's record may take when it is closed (docs/formats/journal.md):
+/// Protects an open batch's acknowledged entries against a process crash. An append-only copy is stored in the write buffer
+/// (docs/formats/journal.md):
 /// <code>
-/// | room for the record | extent | extent | the record as it was with its first entry | later entries |
+/// | space for the final record | extent | extent | record with the first entry | later entries |
 /// </code>
-/// Bytes are only added to it. An extent says how many count, with their checksum; the two are written in turns, so a kill at any moment leaves one that covers
-/// all acknowledged entries. For the committer's role only.
+/// Each extent holds a length and a CRC. They are written alternately, so one always covers all acknowledged entries. Requires the
+/// committer role.
 /// </summary>
 internal sealed class OpenBatchNote(JournalStage stage)
 {
-    /// <summary>Bytes of the stage, from the record's position on, that an open batch needs.</summary>
+    /// <summary>The write buffer space that an open batch needs.</summary>
     public const int PlaceBytes = RecordAt + Limits.JournalOpenBatchBytesMax;
 
     private const int ExtentBytes = sizeof(int) + sizeof(uint);
@@ -28,11 +28,9 @@ internal sealed class OpenBatchNote(JournalStage stage)
     private int _turn;
 
     /// <summary>
-    /// The record that a note in <paramref name="place"/> stands for, with its padding; empty when there is no whole note for this position. Total.
+    /// Rebuilds an open batch as a padded record. Returns an empty array if <paramref name="place"/> holds none for this generation and
+    /// position.
     /// </summary>
-    /// <param name="place">The stage from the position on, at least <see cref="PlaceBytes"/>.</param>
-    /// <param name="generation">The use of the journal file.</param>
-    /// <param name="salt">That of the position.</param>
     public static byte[] Recover(ReadOnlySpan<byte> place, Generation generation, FrameSalt salt)
     {
         ReadOnlySpan<byte> noted = place.Slice(RecordAt, Math.Max(CoveredBytes(place, turn: 0), CoveredBytes(place, turn: 1)));
@@ -56,10 +54,10 @@ internal sealed class OpenBatchNote(JournalStage stage)
         return padded;
     }
 
-    /// <summary>Begins the note of the record at <paramref name="position"/>, where the stage has <see cref="PlaceBytes"/> free.</summary>
+    /// <summary>Starts an open batch at <paramref name="position"/>. The buffer must have <see cref="PlaceBytes"/> free.</summary>
     public void Begin(int position) => (_position, _bytes, _crc) = (position, 0, 0);
 
-    /// <summary>Notes what <paramref name="record"/> has beyond the last call. At the first call it is a finished record.</summary>
+    /// <summary>Saves the bytes added since the last call. The first call must pass a complete record.</summary>
     public void Extend(ReadOnlySpan<byte> record)
     {
         Span<byte> place = stage.Place(_position, PlaceBytes);
@@ -76,7 +74,7 @@ internal sealed class OpenBatchNote(JournalStage stage)
 
     private static int ExtentAt(int turn) => ExtentsAt + (turn * ExtentBytes);
 
-    /// <summary>How many bytes of the note one extent covers; none when its checksum is not theirs.</summary>
+    /// <summary>Returns an extent's length, or 0 if its CRC does not match.</summary>
     private static int CoveredBytes(ReadOnlySpan<byte> place, int turn)
     {
         ReadOnlySpan<byte> extent = place[ExtentAt(turn)..];

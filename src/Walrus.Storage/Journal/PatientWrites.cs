@@ -4,18 +4,17 @@ using Walrus.Storage.Files.Backends;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Writes to journal files. Where the file system may need room for what is overwritten and has none, because another program has taken the last of the volume,
-/// a write waits for it: what it holds may be on its way to acknowledgement, and what is behind it in memory builds on it. New entries are refused meanwhile.
+/// Retries journal writes that fail with ENOSPC on a copy-on-write file system. Such a write cannot be dropped, because later records
+/// depend on it. New appends are rejected meanwhile.
 /// </summary>
 internal sealed class PatientWrites
 {
     private readonly object _rest = new();
 
-    /// <summary>Called each time that there is no room, on the thread that waits; must not block.</summary>
+    /// <summary>Called on the writing thread after each disk-full error. Must not block.</summary>
     public Action? OnLacking { get; set; }
 
-    /// <summary>Writes all of <paramref name="bytes"/>.</summary>
-    /// <exception cref="StorageException">The file cannot be written, or there was no room for too long.</exception>
+    /// <summary>Writes all bytes. Throws on an I/O error, or if the disk stays full past the timeout.</summary>
     public void Write(IJournalFile file, long position, ReadOnlySpan<byte> bytes)
     {
         long began = Stopwatch.GetTimestamp();

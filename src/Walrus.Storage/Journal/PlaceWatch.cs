@@ -2,12 +2,10 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Storage.Journal;
 
-/// <summary>
-/// Looks now and then whether the store's directory is still where it was opened, and ends the engine when it is not: its writes would be lost.
-/// </summary>
+/// <summary>Periodically checks the store directory and fails the engine if it was moved or deleted.</summary>
 internal static class PlaceWatch
 {
-    /// <summary>Watches until the result is disposed. By the system's clock: it is about the system's files.</summary>
+    /// <summary>Starts a real-time timer that runs until the result is disposed.</summary>
     public static IDisposable Begin(IHeldPlace place, EngineHealth health)
     {
         return new Timer(_ => Look(), null, Limits.StorePlaceLookInterval, Limits.StorePlaceLookInterval);

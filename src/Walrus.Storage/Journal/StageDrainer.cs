@@ -3,8 +3,7 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Copies the stage to the journal file on the thread pool, while appends go on behind it. Only a help: an append that finds the stage full,
-/// and every flush, drain for themselves.
+/// Drains the write buffer on the thread pool. An optimization only: appends and flushes drain it themselves when necessary.
 /// </summary>
 internal sealed class StageDrainer(JournalWriter writer, EngineHealth health) : PoolJob
 {
@@ -17,7 +16,7 @@ internal sealed class StageDrainer(JournalWriter writer, EngineHealth health) : 
         }
         catch (ObjectDisposedException)
         {
-            // The engine was closed, and its closing had drained everything.
+            // The engine was closed and has already drained the buffer.
         }
         catch (Exception fault)
         {

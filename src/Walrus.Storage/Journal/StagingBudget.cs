@@ -3,11 +3,11 @@ using Walrus.Storage.Inspection;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// Bounds the bytes that callers have handed over and the committer has not yet written. Above the bound, <see cref="Take"/> blocks its caller: order is kept
-/// and memory is bounded even when a caller starts appends without awaiting them. A caller that must not block awaits <see cref="WaitForRoomAsync"/> first.
+/// Limits the bytes queued for the committer. <see cref="Take"/> blocks at the hard limit. Async callers should first await
+/// <see cref="WaitForRoomAsync"/>.
 /// </summary>
-/// <param name="queueBytesMax">The bound of <see cref="WaitForRoomAsync"/>, which may be lower than that of <see cref="Take"/> and may change.</param>
-/// <param name="isRingShort">Whether appends should wait for the journal's next file. <see cref="SignalRoom"/> follows when that ends.</param>
+/// <param name="queueBytesMax">The current soft limit.</param>
+/// <param name="isRingShort">True while appends should wait for the next journal file.</param>
 internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingShort)
 {
     private readonly ChangeSignal _room = new();
@@ -23,7 +23,7 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
     {
         while (!TryTake(bytes))
         {
-            // The signal is taken between two looks, so that no return goes unnoticed; and only when there is no room, as it allocates.
+            // Recheck after subscribing to avoid a lost wake-up. Subscribe only when full, because it allocates.
             if (!Fits(Bytes, bytes) && _room.Next() is var returned && !Fits(Bytes, bytes))
             {
                 SyncWait.For(returned);
@@ -42,11 +42,11 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
         }
     }
 
-    /// <summary>Completes when the queue and the ring have room for another append; <see cref="Take"/> will most likely not block then.</summary>
+    /// <summary>Completes when the queue and the journal have capacity, so <see cref="Take"/> is unlikely to block.</summary>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) =>
         IsQueueFull || isRingShort() ? WaitInLineAsync(cancellationToken) : ValueTask.CompletedTask;
 
-    /// <summary>Blocks while the ring is short.</summary>
+    /// <summary>Blocks while the journal is nearly full.</summary>
     public void WaitForRing()
     {
         while (isRingShort())
@@ -55,18 +55,18 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
         }
     }
 
-    /// <summary>Completes when the ring may have room again. The signal is taken before the look, so that no change goes unnoticed.</summary>
+    /// <summary>Completes when journal space may be available. Subscribes before checking, to avoid a lost wake-up.</summary>
     private Task RingChange() => _room.Next() is var change && isRingShort() ? change : Task.CompletedTask;
 
-    /// <summary>What is above the whole budget still goes when it is alone.</summary>
+    /// <summary>An oversized request is admitted when the queue is empty.</summary>
     private static bool Fits(long staged, int bytes) => staged + bytes <= Limits.StagedBytesMax || staged == 0;
 
-    /// <summary>False, too, when another thread changed the count meanwhile.</summary>
+    /// <summary>Also fails on contention.</summary>
     private bool TryTake(int bytes) => Bytes is var staged && Fits(staged, bytes) && Interlocked.CompareExchange(ref _bytes, staged + bytes, staged) == staged;
 
     /// <summary>
-    /// Waiters look at the queue one after the other, because all at once would overfill it by a request each. The first in line goes on after the next group
-    /// without another look, so callers that never had to wait cannot starve it.
+    /// Admits waiters one at a time, in order. The first waiter proceeds after the next commit without rechecking, so new callers cannot
+    /// starve it.
     /// </summary>
     private async ValueTask WaitInLineAsync(CancellationToken cancellationToken)
     {

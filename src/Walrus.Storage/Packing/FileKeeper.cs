@@ -7,19 +7,18 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing;
 
 /// <summary>
-/// Makes history of a full journal file without writing its entries again: the file is made durable, and a pack that has only the indexes of its runs is
-/// written beside it. Publishing that pack is the one step that turns the file from journal into history; before it, a crash leaves a journal file like any
-/// other and an index that no record names.
+/// Retains a full journal file as long-term storage by writing an index-only pack for it. Publishing the pack is the commit point. After an
+/// earlier crash, the file is still part of the journal.
 /// </summary>
 internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSet shelf, Flusher flusher, RecentReads reads)
 {
     private readonly Queue<string> _cached = new();
 
-    /// <summary>Writes the indexes of <paramref name="file"/>, durable with their directory entry but not yet published.</summary>
+    /// <summary>Durably writes the index-only pack, without publishing it.</summary>
     /// <exception cref="StorageException">The disk is full or failed. Nothing is left behind.</exception>
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs)
     {
-        // First of all: the record that publishes the pack must never reach the disk before what the pack stands for.
+        // The data must be durable before the record that publishes its pack.
         flusher.FlushFull(file);
         KeepCached(file);
         _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);
@@ -29,8 +28,8 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
     }
 
     /// <summary>
-    /// The newest kept files stay in the page cache, for followers and consumers that are a little behind. Older ones leave it, and all do while there is no
-    /// reader, because the kernel gives their pages to the next file more cheaply than fresh ones.
+    /// Keeps recent files in the page cache while there are readers, and evicts the rest. Reusing pages is cheaper than allocating new
+    /// ones.
     /// </summary>
     private void KeepCached(JournalFile file)
     {
@@ -58,7 +57,7 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
         return output.End(rows, index);
     }
 
-    /// <summary>The row of a run. Adds to the index an item for each stretch of batches that lie side by side, several for a long one.</summary>
+    /// <summary>Builds a partition's footer row, with one or more index items per contiguous extent.</summary>
     private static PackRun Describe(PartitionId partition, JournalRun run, List<PackIndexItem> index)
     {
         ReadOnlySpan<BatchSlot> slots = run.Slots;

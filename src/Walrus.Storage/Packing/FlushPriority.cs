@@ -3,24 +3,18 @@ using Walrus.Storage.Workers;
 
 namespace Walrus.Storage.Packing;
 
-/// <summary>
-/// Has one background worker leave the disk to a flush of the journal that a caller waits for. A flush goes to the disk and back several times, and would queue
-/// behind a piece of a pack each time.
-/// </summary>
-/// <param name="awaitedFlush">The number of that flush; null when there is none.</param>
-/// <param name="pause">As <see cref="EngineWorker.Pause"/>.</param>
-/// <param name="time">The clock.</param>
+/// <summary>Pauses background I/O while callers wait for a journal flush, so that the flush does not queue behind pack writes.</summary>
 internal sealed class FlushPriority(Func<int?> awaitedFlush, Func<TimeSpan, bool> pause, TimeProvider time)
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(2);
 
     private long? _wentOnAt;
 
-    /// <summary>Where each append is flushed, a flush is nearly always awaited, and the worker does not pause for it.</summary>
+    /// <summary>Never yields if every append is flushed, because a flush is then almost always pending.</summary>
     public static FlushPriority Over(EngineWorker worker, EngineContext context) =>
         new(() => context.FlushesEach ? null : context.Committer.AwaitedFlush, worker.Pause, context.Time);
 
-    /// <summary>Between two pieces: pauses until the flush that is awaited now is done, for <see cref="Limits.FlushPriorityMax"/> at most.</summary>
+    /// <summary>Waits for the pending flush, for at most <see cref="Limits.FlushPriorityMax"/>.</summary>
     public void GiveWay()
     {
         if (awaitedFlush() is not { } flush || (_wentOnAt is { } since && time.GetElapsedTime(since) < Limits.FlushPriorityBreak))

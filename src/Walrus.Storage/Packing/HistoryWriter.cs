@@ -4,23 +4,18 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing;
 
-/// <summary>
-/// Makes history of full journal files: keeps a file as it is where that is good history already (<see cref="HistoryPolicy"/>), else writes its entries into a
-/// pack.
-/// </summary>
+/// <summary>Archives full journal files by retaining or rewriting them, as <see cref="HistoryPolicy"/> decides.</summary>
 internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKeeper keeper, HistoryBounds bounds, bool compresses)
 {
     /// <summary>
-    /// Where each append is flushed, recycled files take three times as many, and nothing is kept. Nor is it while the disk is nearly full: packing frees a
-    /// file, keeping takes a new one.
+    /// Never retain files if every append is flushed (recycled files flush three times faster), or if the disk is nearly full.
     /// </summary>
     private bool MayKeep => !context.FlushesEach && context.Writer.Level >= StoreLevels.KeptFiles && context.Reserve.Refusal is null;
 
     /// <summary>
-    /// Writes what stands for <paramref name="file"/> from its publication on, durable but not yet published. Null when no entry lies there.
-    /// Only a file that <paramref name="isFull"/> may be kept as it is.
+    /// Durably writes an unpublished pack for <paramref name="file"/>. Returns null if the file has no live entries. Only a full file can
+    /// be retained.
     /// </summary>
-    /// <inheritdoc cref="Packer.Write"/>
     /// <exception cref="CheckpointTooLargeException">There are as many packs as the checkpoint can name.</exception>
     public WrittenPack? Write(JournalFile file, Action rest, bool isFull = true)
     {
@@ -42,16 +37,15 @@ internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKe
         }
     }
 
-    /// <summary>The same for the newest file, which is not full: never kept, as the room behind its last record would be lost.</summary>
-    /// <inheritdoc cref="Packer.Write"/>
+    /// <summary>Packs the partly filled active file. Retaining it would waste its unused space.</summary>
     public WrittenPack? WriteLast(JournalFile file) => Write(file, static () => { }, isFull: false);
 
-    /// <summary>The publication of <paramref name="pack"/> is durable: readers find its entries there from now on.</summary>
+    /// <summary>Redirects readers to a pack whose publication is durable.</summary>
     public void Adopt(WrittenPack pack)
     {
         foreach ((PartitionLog log, _) in pack.Runs)
         {
-            int row = pack.Reader.FindRow(log.Id) ?? throw new InvalidOperationException("A pack lacks a run that was just written.");
+            int row = pack.Reader.FindRow(log.Id) ?? throw new InvalidOperationException("The new pack is missing a partition that was just written to it.");
             log.Index.Repack(pack.Body.Generation, new PackedRun(pack.Reader, row));
         }
 
@@ -59,9 +53,7 @@ internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKe
         context.Events.Watched?.Raise(new EngineEvent.PackPublished((long)pack.Body.Pack.Value, (long)pack.Body.Generation.Value, pack.Body.FileBytes));
     }
 
-    /// <summary>
-    /// Takes <paramref name="full"/> out of the journal, once <paramref name="pack"/> is published, or null because nothing in the file is needed.
-    /// </summary>
+    /// <summary>Retains or recycles an archived journal file. <paramref name="pack"/> is null if the file had no live entries.</summary>
     public void Retire(JournalFile full, WrittenPack? pack)
     {
         if (pack is not null)

@@ -5,8 +5,7 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Packing;
 
 /// <summary>
-/// Keeps the ring turning, on a thread of its own: gets the next file ready in time, makes history of full files and frees those that were packed. When the
-/// disk has no room it tells the waiters, and retries.
+/// A background worker that prepares the next journal file and archives full ones. On a full disk, it fails blocked writes and retries.
 /// </summary>
 internal sealed class JournalArchiver : IDisposable
 {
@@ -33,20 +32,17 @@ internal sealed class JournalArchiver : IDisposable
 
     private JournalRing Ring => _context.Ring;
 
-    /// <summary>
-    /// While files are kept, none comes back to the ring, so the next is made before the full one is dealt with: a fast writer fills a file in the time that the
-    /// flushes of both steps take.
-    /// </summary>
+    /// <summary>Retained files are not recycled, so prepare the next file before archiving. A fast writer would otherwise stall.</summary>
     private bool IsNextDue => _context.Writer.IsNextWanted || _context.Committer.IsStarved || (_keptLast && Ring.FullCount > 0 && !Ring.IsLateWithNext);
 
     public void Start()
     {
         LookForRoom();
         _worker.Start();
-        _worker.Wake(); // For the spare file.
+        _worker.Wake(); // Creates the spare journal file.
     }
 
-    /// <summary>After each group: wakes the keeper when there may be something to do. Cheap.</summary>
+    /// <summary>Called after each commit. Wakes the archiver if there may be work.</summary>
     public void Notice(bool isStarved)
     {
         if (isStarved || Ring.FullCount > 0 || (_context.Writer.IsNextWanted && !Ring.IsNextReady))
@@ -55,10 +51,10 @@ internal sealed class JournalArchiver : IDisposable
         }
     }
 
-    /// <summary>Something was to be written and found no room: entries are to be refused. Cheap.</summary>
+    /// <summary>Wakes the archiver to recheck free disk space.</summary>
     public void RoomLacks() => _worker.Wake();
 
-    /// <summary>Ends the thread after what it is at, without further rests; full files that are left are packed after the next open.</summary>
+    /// <summary>Stops after the current file. The remaining files are archived later.</summary>
     public void Stop()
     {
         _stopping = true;
@@ -79,7 +75,7 @@ internal sealed class JournalArchiver : IDisposable
         _worker.Wake();
     }
 
-    /// <summary>Does what there is to do. False when it was the last time.</summary>
+    /// <summary>Runs one archiving pass. Returns false when the worker should exit.</summary>
     private bool Round()
     {
         if (_stopping || _isPaused)
@@ -126,7 +122,7 @@ internal sealed class JournalArchiver : IDisposable
             StorageException? noRoom = PrepareNext();
             if (full is not null)
             {
-                // Also when there was no room for a file more: packing may free one.
+                // Pack even if preparing a file failed, because packing may free one.
                 Pack(full);
                 LookForRoom();
                 continue;
@@ -134,7 +130,7 @@ internal sealed class JournalArchiver : IDisposable
 
             if (Ring.FullCount > 0)
             {
-                continue; // It became full meanwhile.
+                continue; // A file filled up concurrently.
             }
 
             if (noRoom is not null)
@@ -156,7 +152,7 @@ internal sealed class JournalArchiver : IDisposable
         }
     }
 
-    /// <summary>Entries are refused before the volume is full, and taken again once there is space.</summary>
+    /// <summary>Updates the disk-full state and logs changes.</summary>
     private void LookForRoom()
     {
         bool hasChanged = _context.Reserve.Look();
@@ -176,7 +172,7 @@ internal sealed class JournalArchiver : IDisposable
         }
     }
 
-    /// <summary>What is transiently in the way of a next file, null when nothing is.</summary>
+    /// <summary>Prepares the next journal file if due. Returns a transient error, or null.</summary>
     private StorageException? PrepareNext()
     {
         try
@@ -194,21 +190,19 @@ internal sealed class JournalArchiver : IDisposable
         }
     }
 
-    /// <summary>Between two pieces of a pack. Appends do not wait for its end while the ring has another file for them.</summary>
+    /// <summary>Runs between pack writes, so that appends need not wait for the whole pack to get a new journal file.</summary>
     private void BetweenPieces()
     {
         if (_context.Committer.IsRingShort || _context.Committer.IsStarved)
         {
-            _ = PrepareNext(); // What is in its way is met again after the pack.
+            _ = PrepareNext(); // Any error is handled by the retry after this pack.
         }
 
         _flushes.GiveWay();
         Rest();
     }
 
-    /// <summary>
-    /// Leaves the disk to the flushes of the journal for a moment, which wait behind a pack that is written at once. Not when the journal may need the file soon.
-    /// </summary>
+    /// <summary>Throttles packing to keep journal flushes fast, unless the journal needs the file soon.</summary>
     private void Rest()
     {
         bool isNextLacking = _context.Writer.IsNextWanted && !Ring.IsNextReady;
@@ -218,7 +212,7 @@ internal sealed class JournalArchiver : IDisposable
         }
     }
 
-    /// <summary>A file that took longer to fill than its pack takes with rests leaves time for them; under more load the pack is written at once.</summary>
+    /// <summary>True if journal files fill more slowly than throttled packing can process them.</summary>
     private bool HasTime()
     {
         TimeSpan since = _context.Time.GetElapsedTime(_packedAt);
@@ -227,8 +221,7 @@ internal sealed class JournalArchiver : IDisposable
     }
 
     /// <summary>
-    /// Makes the pack's record durable. Files are kept behind a fast writer, and a flush by the committer would stop its appends until the disk has caught up:
-    /// so this thread flushes, beside them.
+    /// Durably publishes a pack. For retained files, flushes on this thread so that the committer keeps accepting appends.
     /// </summary>
     private void Publish(WrittenPack pack)
     {
@@ -252,8 +245,8 @@ internal sealed class JournalArchiver : IDisposable
         }
         else
         {
-            // Nothing to pack, but what says so must be on disk before the file is reused: the checkpoint that replaces its other records, and a cut that
-            // is in force already while its group is still being written. So the flush has its turn behind that group.
+            // No live entries remain, but the checkpoint and any truncation must be durable before the file is reused. Queue the flush so
+            // that it follows a commit in progress.
             JournalCommand flush = JournalCommand.Flush();
             _context.Committer.EnqueueUrgent(flush);
             _ = SyncWait.For(flush.Done);

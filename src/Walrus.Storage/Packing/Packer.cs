@@ -8,19 +8,13 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing;
 
-/// <summary>
-/// Writes the entries of one full journal file into a pack, sorted by partition. Checks every
-/// batch on the way: damage found here is reported, not copied.
-/// </summary>
+/// <summary>Rewrites a full journal file as a pack: an immutable file sorted by partition. Verifies every batch.</summary>
 internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSet shelf, StorageMeter meter)
 {
     /// <summary>
-    /// Writes the pack of <paramref name="file"/>, durable with its directory entry but not yet published, and opens it, so that nothing can go
-    /// wrong any more once it is published: a second pack for the same file would make the store contradict itself.
+    /// Durably writes and opens an unpublished pack. Opening first ensures that no failure after publication can cause a duplicate pack.
+    /// <paramref name="rest"/> is called after each chunk and may block.
     /// </summary>
-    /// <param name="file">A full one.</param>
-    /// <param name="runs">What it holds (<see cref="RunsIn"/>), at least one.</param>
-    /// <param name="rest">Called after each piece of <see cref="Limits.PackWriteBytes"/>; may take its time.</param>
     /// <exception cref="StorageException">The disk is full or failed, or the journal file is damaged. Nothing is left behind.</exception>
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
     {
@@ -40,7 +34,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
         }
     }
 
-    /// <summary>What the partitions have in <paramref name="file"/>, in the order of packs.</summary>
+    /// <summary>Returns each partition's batches in <paramref name="file"/>, ordered by partition id.</summary>
     public static IEnumerable<(PartitionLog Log, JournalRun Run)> RunsIn(JournalFile file, StoreCatalog catalog) =>
         from log in catalog.Partitions
         let run = log.Index.Layout.FindRun(file)
@@ -65,7 +59,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
                 ReadOnlySpan<byte> batch = record[RecordFrame.Bytes..];
                 if (slot.IsCut && BatchCheck.VerifyHeader(batch, out BatchHeader header) == BatchFault.None)
                 {
-                    // Packs hold no entry that was cut before they were written: the next batch holds those offsets anew.
+                    // Drop the truncated entries, whose offsets the next batch reuses.
                     batch = encoding.Before(batch, header, slot.Next, new PackedPlace(source.File.Path, slot.Position, log.Topic));
                 }
 
@@ -95,6 +89,6 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 /// <summary>A pack that is on disk, open, and waits to be published.</summary>
 internal sealed record WrittenPack(PackPublishedBody Body, (PartitionLog Log, JournalRun Run)[] Runs, PackReader Reader)
 {
-    /// <summary>The journal file stays as it is, and the pack has only its indexes.</summary>
+    /// <summary>True for an index-only pack whose data stays in the journal file.</summary>
     public bool IsKept => Reader.IsKept;
 }

@@ -4,7 +4,7 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing;
 
-/// <summary>Records in the journal that a pack now holds a generation's entries. When the record is durable, the journal file may go.</summary>
+/// <summary>Records that a pack replaces a journal generation. Once this is durable, the file can leave the journal.</summary>
 internal sealed class PublishPackCommand(PackPublishedBody body, StoreCatalog catalog, bool flushes) : JournalCommand<bool>
 {
     /// <inheritdoc/>

@@ -4,22 +4,17 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Reads the runs of a pack whose batches lie in a kept journal file. They lie there as they were appended, those of all partitions among one another, and the
-/// pack's indexes name the stretches of each run. A run comes with its row in the pack's footer. Thread-safe; the files stay the caller's.
+/// Reads a partition's interleaved extents from a retained journal file, using the index in its pack. Thread-safe. Does not own the files.
 /// </summary>
-/// <param name="pack">The pack, which has the indexes.</param>
-/// <param name="kept">The journal file, which has the batches.</param>
-/// <param name="rows">How many runs the pack has.</param>
 internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int rows)
 {
     private const int PageBytes = 4096;
 
     private readonly WeakReference<PackIndexItem[]>?[] _stretches = new WeakReference<PackIndexItem[]>?[rows];
 
-    /// <summary>The journal file.</summary>
     public IReadOnlyFile File => kept;
 
-    /// <summary>The journal file must be in the use that the pack stands for.</summary>
+    /// <summary>Verifies that the journal file has the store id and generation that the pack expects.</summary>
     public static void CheckHeader(IReadOnlyFile kept, in PackHeader pack)
     {
         Span<byte> block = stackalloc byte[JournalFileHeader.Bytes];
@@ -28,8 +23,8 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
         if (check != HeaderCheck.Good || header.Store != pack.Store || header.Generation != pack.Source || header.FileBytes > kept.Length)
         {
             throw kept.Corrupt(0, check == HeaderCheck.Good
-                ? $"the journal file was kept as generation {pack.Source}, and says that it is generation {header.Generation} with {header.FileBytes} bytes"
-                : $"the kept journal file's header is not intact ({check})");
+                ? $"the retained journal file has generation {header.Generation} and {header.FileBytes} bytes; expected generation {pack.Source}"
+                : $"the retained journal file's header is corrupt ({check})");
         }
     }
 
@@ -73,7 +68,7 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
         return run.End;
     }
 
-    /// <summary>As <see cref="PackReader.RangesOf"/>: stretches that touch are one range.</summary>
+    /// <summary>Returns the run's byte ranges, coalescing adjacent extents.</summary>
     public IEnumerable<(long Position, long Bytes)> RangesOf(PackRun run, int row)
     {
         PackIndexItem[] items = StretchesOf(run, row);
@@ -89,7 +84,7 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
         }
     }
 
-    /// <summary>Has the kernel read the run between two of its positions, but no whole page that only other partitions use.</summary>
+    /// <summary>Prefetches part of a run, skipping pages that hold only other partitions.</summary>
     public void WillNeed(in PackRun run, int row, long from, long to)
     {
         ReadOnlySpan<PackIndexItem> stretches = StretchesBetween(run, row, from, to);
@@ -110,7 +105,7 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
         }
     }
 
-    /// <summary>As <see cref="PackReader.ReadBatches"/>, from one stretch to the next.</summary>
+    /// <summary>Implements <see cref="PackReader.ReadBatches"/> across extents.</summary>
     public PackBatches ReadBatches(in PackRun run, int row, PackRunWalk walk, long position, Span<byte> into)
     {
         PackIndexItem[] stretches = StretchesOf(run, row);
@@ -143,7 +138,7 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
                 isFull = position < end;
                 if (isFull && stepped < read.Length && position + (read.Length - stepped) == end)
                 {
-                    throw kept.Corrupt(position, $"a batch of partition {run.Partition} goes on where the index says that other records lie");
+                    throw kept.Corrupt(position, $"a batch of partition {run.Partition} extends past its indexed range");
                 }
 
                 if (!isFull)
@@ -156,14 +151,16 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
         }
         catch (StoreCorruptException) when (batches > 0)
         {
-            // Return the intact part before the damage; the next read fails at it.
+            // Return the valid batches. The next read reports the corruption.
         }
 
         int needed = batches == 0 ? walk.PeekPaddedBytes(into) : 0;
         return new PackBatches(into[..used], batches, position, needed);
     }
 
-    /// <summary>A byte that tells whether the run is in the page cache. The ends of a stretch do not, because readers of its neighbours bring them in.</summary>
+    /// <summary>
+    /// Picks a position for probing the page cache. Extent boundaries are unreliable, because other partitions share those pages.
+    /// </summary>
     private static long MiddleOfLongest(ReadOnlySpan<PackIndexItem> stretches, long from, long to)
     {
         (long Begin, long Bytes) longest = (from, 0);
@@ -177,7 +174,7 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
         return longest.Begin + (longest.Bytes / 2);
     }
 
-    /// <summary>The stretches that have bytes between two positions of the run.</summary>
+    /// <summary>Returns the extents that overlap a byte range.</summary>
     private ReadOnlySpan<PackIndexItem> StretchesBetween(in PackRun run, int row, long from, long to)
     {
         if (from >= to)
@@ -195,10 +192,10 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
         int found = Sorted.Find<PackIndexItem, long>(stretches, position, static (in stretch, at) => stretch.End <= at);
         return found < stretches.Length && stretches[found].Position <= position
             ? found
-            : throw pack.Corrupt(0, $"the pack's indexes know no batch at byte {position} of the kept journal file");
+            : throw pack.Corrupt(0, $"the pack index has no batch at byte {position} of the retained journal file");
     }
 
-    /// <summary>The run's index, kept in memory for as long as nothing else needs that.</summary>
+    /// <summary>Loads the run's index and caches it with a weak reference.</summary>
     private PackIndexItem[] StretchesOf(in PackRun run, int row)
     {
         if (Volatile.Read(ref _stretches[row]) is { } known && known.TryGetTarget(out PackIndexItem[]? stretches))
@@ -213,7 +210,7 @@ internal sealed class KeptFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int
         {
             if (item.Position < end || item.Bytes == 0 || item.End > run.End || (count == 0 && item.Position != run.Position))
             {
-                throw pack.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index points outside of its run");
+                throw pack.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index points outside its data range");
             }
 
             stretches[count++] = item;

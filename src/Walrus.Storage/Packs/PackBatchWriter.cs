@@ -4,8 +4,7 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Hands batches to a pack's writer: small consecutive ones of a partition joined into larger ones, and compressed where that pays. Every
-/// batch is checked before it is touched, and what was made of it before it is written. One thread at a time; buffers are pooled until disposed.
+/// Merges small adjacent batches, compresses them if worthwhile, and writes them to a pack. Verifies input and output. Not thread-safe.
 /// </summary>
 internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) : IDisposable
 {
@@ -15,7 +14,7 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
     private int _joinedBytesMax;
     private bool _compresses;
 
-    /// <summary>The batches of the next partition follow, which had ended at <paramref name="first"/> before them.</summary>
+    /// <summary>Starts the next partition, whose previous end offset is <paramref name="first"/>.</summary>
     public void Begin(PartitionId partition, Offset first)
     {
         Flush();
@@ -24,14 +23,11 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
     }
 
     /// <summary>
-    /// Adds a batch of the partition that was begun, in the order of <see cref="PackWriter.Add(PartitionId, ReadOnlySpan{byte})"/> and with its errors. One
-    /// that is compressed already is taken over as it is, without a look inside.
+    /// Adds the partition's next batch. Compressed batches are copied unchanged. <paramref name="isChecked"/> skips the CRC check.
     /// </summary>
-    /// <param name="batch">The batch.</param>
-    /// <param name="isChecked">The caller has just found its checksum right.</param>
     public void Add(ReadOnlySpan<byte> batch, bool isChecked = false)
     {
-        // A checksum is made anew for what is joined, so the old one is looked at here; the writer says what is wrong with a bad one.
+        // Verify the CRC before merging replaces it. PackWriter reports a corrupt batch.
         bool isIntact = isChecked ? BatchHeader.TryRead(batch, out BatchHeader header) : BatchCheck.VerifyHeader(batch, out header) == BatchFault.None;
         if (!_joiner.IsEmpty && isIntact && _joiner.TryAdd(batch, _joinedBytesMax))
         {
@@ -61,7 +57,7 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
         Write(batch);
     }
 
-    /// <summary>Writes what is still held back: to be called after the last batch.</summary>
+    /// <summary>Writes any buffered batch. Call after the last batch.</summary>
     public void Flush()
     {
         if (!_joiner.IsEmpty)

@@ -3,12 +3,12 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>Makes plain records of what was read from a pack or a journal file.</summary>
+/// <summary>Decompresses batches read from a pack or journal file.</summary>
 internal static class PackDecompression
 {
     /// <summary>
-    /// Whether a batch is compressed that reaches beyond <paramref name="from"/>; with <paramref name="mayBeCompressed"/> only one that is ours, or is given in
-    /// part because it reaches beyond the bounds.
+    /// True if a requested batch must be decompressed. With <paramref name="mayBeCompressed"/>, only Brotli batches and partly requested
+    /// batches must be.
     /// </summary>
     public static bool IsNeeded(in PackBatches read, Offset from, Offset until, bool mayBeCompressed)
     {
@@ -26,15 +26,9 @@ internal static class PackDecompression
     }
 
     /// <summary>
-    /// The plain records of the batches that reach beyond <paramref name="from"/>, of which there is one at least: whole ones up to
-    /// <paramref name="bytesMax"/> bytes as plain records, at least one. Batches behind the budget are left for the next read.
+    /// Decompresses batches from offset <paramref name="from"/>, up to <paramref name="bytesMax"/> of output but at least one batch.
     /// </summary>
-    /// <param name="decompressor">Of the engine.</param>
-    /// <param name="read">Checked batches.</param>
-    /// <param name="at">Where they lie.</param>
-    /// <param name="from">The offset that the reader wants.</param>
-    /// <param name="bytesMax">The reader's budget.</param>
-    /// <exception cref="StoreCorruptException">The first of them does not inflate to what it says.</exception>
+    /// <exception cref="StoreCorruptException">The first batch cannot be decompressed.</exception>
     public static PlainRecords Decompress(BatchDecompressor decompressor, in PackBatches read, in PackedPlace at, Offset from, int bytesMax)
     {
         using RecordBuffer records = new();
@@ -69,8 +63,9 @@ internal static class PackDecompression
         return new PlainRecords(records.Detach(), bytes, next, stored);
     }
 
-    /// <summary>An intact batch as a plain one: itself, or what it inflates to in <paramref name="room"/>, which is empty.</summary>
-    /// <exception cref="StoreCorruptException">It does not inflate to what it says.</exception>
+    /// <summary>
+    /// Returns the uncompressed batch, using the empty buffer <paramref name="room"/> if necessary. Throws if the data is corrupt.
+    /// </summary>
     public static ReadOnlySpan<byte> Plain(BatchDecompressor decompressor, ReadOnlySpan<byte> batch, BatchHeader header, RecordBuffer room, PackedPlace at)
     {
         if (!header.IsCompressed)
@@ -101,12 +96,10 @@ internal static class PackDecompression
         at.Path, at.Position, $"a compressed batch (code {(int)header.Compression}) cannot be decompressed ({fault})", at.Topic, header.BaseOffset);
 }
 
-/// <summary>Where batches that were read from a pack begin, and whose they are.</summary>
+/// <summary>The location and topic of a batch, for error messages.</summary>
 internal readonly record struct PackedPlace(string Path, long Position, TopicName Topic);
 
-/// <summary>Plain records in a buffer of the shared pool, which the receiver returns.</summary>
-/// <param name="Buffer">The records stand at its start.</param>
-/// <param name="Bytes">How many bytes of it they are.</param>
-/// <param name="Next">The offset after the last entry.</param>
-/// <param name="StoredBytes">How many bytes of the stored records were used up. In a kept journal file these need not lie side by side.</param>
+/// <summary>
+/// Decompressed records in a pooled buffer that the receiver must return. <paramref name="StoredBytes"/> is the input size consumed.
+/// </summary>
 internal readonly record struct PlainRecords(byte[] Buffer, int Bytes, Offset Next, int StoredBytes);

@@ -3,25 +3,25 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>How this engine writes packs: what compresses them, and whether there is time for it.</summary>
+/// <summary>Holds the compression settings and state for writing packs.</summary>
 internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackPressure> pressure, StorageLog log)
 {
     private readonly BatchDecompressor _decompressor = new(codecs);
     private bool _isDistrusted;
 
-    /// <summary>True while batches are to be compressed. Asked before each, as the ring fills while packs are written.</summary>
+    /// <summary>Checked for each batch, because the backlog can grow while a pack is written.</summary>
     public bool MayCompress => choice.Code != CompressionCode.None && !_isDistrusted && CompressionPolicy.HasTime(pressure());
 
-    /// <summary>Up to so many bytes of plain batches are joined into one.</summary>
+    /// <summary>The maximum uncompressed size of a merged batch.</summary>
     public static int JoinedBytesMax(bool compresses) => compresses ? Limits.PackJoinedBytesMax : Limits.PackJoinedPlainBytesMax;
 
-    /// <summary>What compresses the batches of one pack; null when packs are not compressed. The caller disposes it.</summary>
+    /// <summary>Creates a compressor, or returns null if compression is off. The caller disposes it.</summary>
     public BatchCompressor? NewCompressor() => codecs.Find(choice.Code) is { } codec ? new BatchCompressor(codec, choice.Level) : null;
 
-    /// <summary>What a compressed batch claims to have as a plain one.</summary>
+    /// <summary>Returns a batch's declared uncompressed size.</summary>
     public int PlainBytes(ReadOnlySpan<byte> batch, in BatchHeader header) => _decompressor.ClaimedBytes(batch, header);
 
-    /// <summary>The entries of an intact batch that lie below <paramref name="end"/>, as a plain batch; there is one at least.</summary>
+    /// <summary>Returns an uncompressed batch with the entries below <paramref name="end"/>. At least one must exist.</summary>
     /// <exception cref="StoreCorruptException">Its entries cannot be read.</exception>
     public byte[] Before(ReadOnlySpan<byte> batch, in BatchHeader header, Offset end, in PackedPlace at)
     {
@@ -30,7 +30,7 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
             ?? throw new StoreCorruptException(at.Path, at.Position, "the entries of a batch cannot be read", at.Topic, header.BaseOffset);
     }
 
-    /// <summary>The codec gave something that is not what went in: it is not used any more until the engine is opened again.</summary>
+    /// <summary>Disables compression until the next open, after a failed round-trip check.</summary>
     public void Distrust()
     {
         _isDistrusted = true;

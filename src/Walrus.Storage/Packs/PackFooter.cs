@@ -14,7 +14,6 @@ internal static class PackFooter
     /// <summary>A run has at least one framed batch.</summary>
     private const int RunBytesMin = RecordFrame.Bytes + BatchHeader.Bytes;
 
-    /// <summary>The footer's bytes.</summary>
     public static byte[] Encode(IReadOnlyList<PackRun> runs)
     {
         byte[] footer = new byte[checked(HeadBytes + (runs.Count * PackRun.RowBytes))];
@@ -30,12 +29,9 @@ internal static class PackFooter
     }
 
     /// <summary>
-    /// Reads the rows of a footer at <paramref name="footerPosition"/>; null when they are not whole or do not describe a file in which runs,
-    /// indexes and footer follow one another without a gap. So all positions and sizes of rows that were read lie inside of the file.
+    /// Parses the footer. Returns null unless runs, indexes and footer are contiguous and inside the file. <paramref name="keptBytes"/> is
+    /// the size of the retained journal file, if any.
     /// </summary>
-    /// <param name="footer">The bytes.</param>
-    /// <param name="footerPosition">Where in the pack they stand.</param>
-    /// <param name="keptBytes">Bytes of the kept journal file in which the runs lie; null when the pack has them itself.</param>
     public static PackRun[]? TryDecode(ReadOnlySpan<byte> footer, long footerPosition, long? keptBytes = null)
     {
         SpanReader reader = new(footer);

@@ -2,17 +2,14 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>
-/// Opens pack files when they are read and keeps the most recently used open, <see cref="Limits.OpenPackFilesMax"/> at most but for those that
-/// are being read at the moment: so a store may have any number of packs. Thread-safe.
-/// </summary>
+/// <summary>An LRU cache of pack file handles. Handles in use may exceed <see cref="Limits.OpenPackFilesMax"/>. Thread-safe.</summary>
 internal sealed class PackHandleCache(IFileSystem files) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<Handle> _open = [];
     private volatile bool _isDisposed;
 
-    /// <summary>A pack's file, of the length that it has now. It is opened when it is read, and again after it was closed for others.</summary>
+    /// <summary>Returns a handle that opens the file on demand and reopens it after eviction.</summary>
     /// <exception cref="StorageException">It can not be opened.</exception>
     public IReadOnlyFile Of(string path)
     {
@@ -48,13 +45,13 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
         }
         catch (FileAccessException fault) when (fault.IsTransient)
         {
-            // The process has no descriptor left: ours are the ones to give.
+            // The process may be out of file descriptors. Close idle handles and retry.
             Close(keep: 0);
             return files.Open(path, FileOpening.ExistingReadOnly);
         }
     }
 
-    /// <summary>One file. It is opened and closed under the owner's gate, and read outside of it.</summary>
+    /// <summary>Opened and closed under the cache lock. Reads run outside the lock.</summary>
     private sealed class Handle(PackHandleCache owner, string path, long length) : IReadOnlyFile
     {
         private IFile? _file;
@@ -113,7 +110,7 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
             }
         }
 
-        /// <summary>The pack is gone for good: reads in progress finish, later ones throw <see cref="ObjectDisposedException"/>.</summary>
+        /// <summary>Lets running reads finish. Later reads throw <see cref="ObjectDisposedException"/>.</summary>
         public void Dispose()
         {
             lock (owner._gate)
@@ -123,7 +120,7 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
             }
         }
 
-        /// <summary>Under the owner's gate.</summary>
+        /// <summary>Requires the cache lock.</summary>
         public void CloseIfIdle()
         {
             if (_readers == 0 && _file is { } idle)
@@ -134,7 +131,9 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
             }
         }
 
-        /// <summary>The file, which stays open until <see cref="Return"/>. Null when it is disposed, or closed and not to be opened.</summary>
+        /// <summary>
+        /// Pins the file until <see cref="Return"/>. Returns null if disposed, or if closed and <paramref name="opens"/> is false.
+        /// </summary>
         private IFile? Rent(bool opens)
         {
             lock (owner._gate)

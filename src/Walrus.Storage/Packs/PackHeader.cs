@@ -3,13 +3,10 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// The first block of a pack (docs/formats/pack.md). Little-endian:
-/// <c>0 magic "WALRUSP1", 8 u32 version, 12 store id (16 bytes), 28 u32 salt, 32 u64 pack id, 40 u64 source generation, 48 u32 journal file, 4092 u32
-/// CRC-32C</c>. The journal file stands there in version 2 only, which is that of packs whose batches lie in a kept journal file.
+/// A pack's header (docs/formats/pack.md). Little-endian: <c>0 magic "WALRUSP1", 8 u32 version, 12 store id (16 bytes), 28 u32 salt, 32 u64
+/// pack id, 40 u64 source generation, 48 u32 journal file, 4092 u32 CRC-32C</c>. Only index-only packs (version 2) have the journal file
+/// field. Every frame in the pack carries the source generation.
 /// </summary>
-/// <param name="Store">Whose file it is.</param>
-/// <param name="Id">The number that the file's name says too.</param>
-/// <param name="Source">The journal generation whose batches these are; every frame in the pack carries it.</param>
 internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Generation Source)
 {
     /// <summary>Bytes of the block; the first run begins after it.</summary>
@@ -18,12 +15,12 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
     private const uint OwnBatches = 1;
     private const uint KeptBatches = 2;
 
-    /// <summary>The number in the name of the journal file that has the batches; null when the pack has them itself.</summary>
+    /// <summary>The number of the retained journal file, or null if the pack contains its batches.</summary>
     public int? KeptFile { get; init; }
 
     private static ReadOnlySpan<byte> Magic => "WALRUSP1"u8;
 
-    /// <summary>Reads the block at the start of <paramref name="from"/>. Total; sets the header for <see cref="HeaderCheck.Good"/> only.</summary>
+    /// <summary>Parses the header without throwing. The output is valid only on success.</summary>
     public static HeaderCheck TryRead(ReadOnlySpan<byte> from, out PackHeader header)
     {
         header = default;
@@ -45,7 +42,7 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
         return isPossible ? HeaderCheck.Good : HeaderCheck.BadValue;
     }
 
-    /// <summary>What the checksum of the frame at <paramref name="position"/> starts from: in a kept journal file it is that of the journal.</summary>
+    /// <summary>Returns the checksum seed for a frame. In a retained journal file, the seed depends on the position.</summary>
     public FrameSalt SaltAt(long position) => KeptFile is null ? Store.Salt : Store.Salt.At((int)position);
 
     /// <summary>Writes the block to the first <see cref="Bytes"/> of <paramref name="into"/>.</summary>

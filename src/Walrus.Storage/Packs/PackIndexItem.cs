@@ -3,20 +3,18 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// One item of a run's sparse index: the stretch from one batch to the next item's. The first item is the run's first batch, then the first
-/// batch that begins at least <see cref="Limits.PackIndexStrideBytes"/> further on, and so on.
-/// 24 bytes: <c>i64 base offset, i64 file position, i64 latest time in the stretch</c>. Of a kept journal file, where a partition's batches need not lie side
-/// by side, an item stands for <see cref="Bytes"/> that do: <c>i64 base offset, u32 file position, u32 bytes, i64 latest time</c>.
+/// A sparse index entry, written about every <see cref="Limits.PackIndexStrideBytes"/>: <c>i64 base offset, i64 position, i64 max
+/// timestamp</c>. For a retained journal file, it describes one extent: <c>i64 base offset, u32 position, u32 length, i64 max
+/// timestamp</c>.
 /// </summary>
 internal readonly record struct PackIndexItem(Offset Base, long Position, EntryTimestamp MaxTimestamp)
 {
     /// <summary>Bytes of an item itself.</summary>
     public const int ItemBytes = 3 * sizeof(long);
 
-    /// <summary>Bytes of the batches that it stands for; 0 in a pack that has its batches itself, where it stands for all before the next item's.</summary>
+    /// <summary>The extent length in a retained journal file, otherwise 0.</summary>
     public uint Bytes { get; init; }
 
-    /// <summary>The byte after them.</summary>
     public long End => Position + Bytes;
 
     /// <summary>Reads an item; a negative offset fails the reader.</summary>
@@ -30,7 +28,6 @@ internal readonly record struct PackIndexItem(Offset Base, long Position, EntryT
             : new PackIndexItem(first, place, latest);
     }
 
-    /// <summary>Writes an item.</summary>
     internal void Write(ref SpanWriter writer)
     {
         writer.Int64(Base.Value);

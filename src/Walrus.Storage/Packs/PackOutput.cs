@@ -5,9 +5,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Collects a file's bytes and writes them in order, in pieces of <see cref="Limits.PackWriteBytes"/> at multiples of it; only the last piece
-/// is shorter. One piece may be under way to the disk while the next is collected. Owns its buffers until disposed, which comes before the
-/// file's disposal; the file stays the caller's. After an exception of the file it is of no more use.
+/// Double-buffered sequential output for a pack, in chunks of <see cref="Limits.PackWriteBytes"/>. Does not own the file and must be
+/// disposed first. Unusable after an I/O error.
 /// </summary>
 internal sealed class PackOutput : IDisposable
 {
@@ -18,7 +17,7 @@ internal sealed class PackOutput : IDisposable
     private long _written;
     private bool _isDisposed;
 
-    /// <summary>Begins with the header.</summary>
+    /// <summary>Buffers the pack header.</summary>
     public PackOutput(IFile file, in PackHeader header)
     {
         _file = file;
@@ -32,7 +31,7 @@ internal sealed class PackOutput : IDisposable
     /// <summary>The file's path, for messages.</summary>
     public string Path => _file.Path;
 
-    /// <summary>Adds bytes; writes what is full.</summary>
+    /// <summary>Buffers bytes and writes each full chunk.</summary>
     public void Add(ReadOnlySpan<byte> bytes)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -49,17 +48,14 @@ internal sealed class PackOutput : IDisposable
         }
     }
 
-    /// <summary>Adds zeroes up to the next record's place.</summary>
+    /// <summary>Pads with zeros to the record alignment.</summary>
     public void Align()
     {
         ReadOnlySpan<byte> zeroes = [0, 0, 0, 0, 0, 0, 0, 0];
         Add(zeroes[..(int)(-Position & (RecordFrame.Alignment - 1))]);
     }
 
-    /// <summary>
-    /// Adds the indexes, footer and trailer, and makes the file durable. <paramref name="index"/> has the items of one run after another; the runs are told
-    /// where theirs stand.
-    /// </summary>
+    /// <summary>Writes the indexes, footer and trailer, then flushes. Updates <paramref name="runs"/> with their index positions.</summary>
     public PackSummary End(List<PackRun> runs, List<PackIndexItem> index)
     {
         ReadOnlySpan<PackIndexItem> items = CollectionsMarshal.AsSpan(index);
@@ -77,7 +73,7 @@ internal sealed class PackOutput : IDisposable
         Add(end);
         if (_written == 0)
         {
-            _file.Write(0, _filling.Span[.._buffered]); // One piece is not worth the thread that writes behind the caller.
+            _file.Write(0, _filling.Span[.._buffered]); // A single chunk does not justify starting the write-behind thread.
         }
         else if (_buffered > 0)
         {
@@ -89,7 +85,7 @@ internal sealed class PackOutput : IDisposable
         return new PackSummary(Position, trailer.FooterCrc, runs);
     }
 
-    /// <summary>Frees the buffers, once nothing is under way from them.</summary>
+    /// <summary>Waits for the write in flight, then frees the buffers.</summary>
     public void Dispose()
     {
         if (_isDisposed)
@@ -113,7 +109,7 @@ internal sealed class PackOutput : IDisposable
         }
     }
 
-    /// <summary>Adds the index of a run, and says in the run where it stands.</summary>
+    /// <summary>Writes a run's index and returns the run with the index position and CRC.</summary>
     private PackRun AddIndex(in PackRun run, ReadOnlySpan<PackIndexItem> items)
     {
         Span<byte> encoded = stackalloc byte[PackIndexItem.ItemBytes];

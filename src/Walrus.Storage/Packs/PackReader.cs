@@ -4,14 +4,10 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Reads a published pack. Opening checks header, trailer and footer; indexes and batches are checked when they are read. Anything that is not
-/// as it was written throws <see cref="StoreCorruptException"/> with file and position, never a short answer. Any number of threads may read
-/// at a time: there is no state but the open files.
+/// Reads a pack: an immutable file with one run of batches per partition. Thread-safe. Verifies the header, footer and trailer at open, and
+/// other data on read. Corruption throws <see cref="StoreCorruptException"/>.
 /// </summary>
-/// <remarks>
-/// A pack may have only the indexes of batches that lie in a kept journal file (<see cref="KeptFileReader"/>). This is transparent to readers: positions are
-/// those of the file that has the batches.
-/// </remarks>
+/// <remarks>For an index-only pack, batch positions refer to the retained journal file (<see cref="KeptFileReader"/>).</remarks>
 internal sealed class PackReader : IDisposable
 {
     private readonly IReadOnlyFile _file;
@@ -27,44 +23,36 @@ internal sealed class PackReader : IDisposable
         _kept = kept is null ? null : new KeptFileReader(file, kept, runs.Length);
     }
 
-    /// <summary>Where the file is.</summary>
     public string Path => _file.Path;
 
-    /// <summary>Where the batches are: in the pack itself, or in a kept journal file.</summary>
+    /// <summary>The path of the file that contains the batches.</summary>
     public string BatchesPath => Batches.Path;
 
-    /// <summary>Whether the batches lie in a kept journal file.</summary>
+    /// <summary>True if the batches are in a retained journal file.</summary>
     public bool IsKept => _kept is not null;
 
-    /// <summary>Bytes of the file, and of the kept journal file.</summary>
+    /// <summary>The size on disk, including any retained journal file.</summary>
     public long FileBytes => _file.Length + (_kept?.File.Length ?? 0);
 
-    /// <summary>The pack's number.</summary>
     public PackId Id => _header.Id;
 
-    /// <summary>The journal generation that it stands for.</summary>
+    /// <summary>The newest journal generation archived in this pack.</summary>
     public Generation Source => _header.Source;
 
     /// <summary>Sorted by partition.</summary>
     public IReadOnlyList<PackRun> Runs => _runs;
 
     /// <summary>
-    /// Opens the pack that the journal says was published. Takes over <paramref name="file"/> when it returns; when it throws, the file is still
-    /// the caller's.
+    /// Opens a pack and checks it against its publication record. Takes ownership of <paramref name="file"/> only on success.
+    /// <paramref name="openKept"/> opens a retained journal file by number.
     /// </summary>
-    /// <param name="file">The pack.</param>
-    /// <param name="identity">The store's.</param>
-    /// <param name="id">The pack's number.</param>
-    /// <param name="expectedBytes">The length that was published.</param>
-    /// <param name="expectedFooterCrc">The footer's checksum that was published.</param>
-    /// <param name="openKept">Opens the kept journal file of a number, for a pack whose batches lie there.</param>
     /// <exception cref="StoreCorruptException">The file is not that pack, or not intact.</exception>
     public static PackReader Open(
         IReadOnlyFile file, StoreIdentity identity, PackId id, long expectedBytes, uint expectedFooterCrc, Func<int, IReadOnlyFile>? openKept = null)
     {
         if (file.Length != expectedBytes || expectedBytes < PackHeader.Bytes + PackFooter.HeadBytes + PackTrailer.Bytes)
         {
-            throw file.Corrupt(Math.Min(file.Length, expectedBytes), $"the pack has {file.Length} bytes, {expectedBytes} were published");
+            throw file.Corrupt(Math.Min(file.Length, expectedBytes), $"the pack has {file.Length} bytes; expected {expectedBytes}");
         }
 
         PackHeader header = ReadHeader(file, identity, id);
@@ -99,10 +87,7 @@ internal sealed class PackReader : IDisposable
     /// <summary>The partition's run, or null when the pack has none.</summary>
     public PackRun? FindRun(PartitionId partition) => FindRow(partition) is { } row ? _runs[row] : null;
 
-    /// <summary>
-    /// The position of a batch that holds <paramref name="offset"/> or lies before it, at most about
-    /// <see cref="Limits.PackIndexStrideBytes"/> before; the run's end for an offset past the run. One read, of the run's index.
-    /// </summary>
+    /// <summary>Returns the indexed position at or before <paramref name="offset"/>, or the run's end for a later offset.</summary>
     public long Seek(in PackRun run, Offset offset)
     {
         if (offset >= run.Next)
@@ -125,8 +110,8 @@ internal sealed class PackReader : IDisposable
     }
 
     /// <summary>
-    /// The offset from which on the first entry of the time <paramref name="time"/> or later is found by walking on; the run's end when every
-    /// entry is earlier. Times need not ascend within a run. One read, of the run's index.
+    /// Returns the offset from which to scan for a timestamp at or after <paramref name="time"/>, or the run's end. Timestamps need not be
+    /// ordered.
     /// </summary>
     public Offset SeekTime(in PackRun run, EntryTimestamp time)
     {
@@ -146,10 +131,7 @@ internal sealed class PackReader : IDisposable
         return run.First;
     }
 
-    /// <summary>
-    /// The first offset of the stretch that begins <paramref name="bytes"/> or a little less after the run's beginning: with what lies below it,
-    /// at most that many bytes go. One read, of the run's index.
-    /// </summary>
+    /// <summary>Returns the last indexed offset within the run's first <paramref name="bytes"/> bytes.</summary>
     public Offset SeekBytes(in PackRun run, long bytes)
     {
         Offset found = run.First;
@@ -168,33 +150,29 @@ internal sealed class PackReader : IDisposable
         return CheckFound(run, found);
     }
 
-    /// <summary>Bytes of the run that lie before the place to which <see cref="Seek"/> leads.</summary>
+    /// <summary>Returns the run's size before the position that <see cref="Seek"/> finds.</summary>
     public long BytesBefore(in PackRun run, Offset offset) =>
         _kept?.BytesBefore(run, RowOf(run), offset) ?? Seek(run, offset) - run.Position;
 
-    /// <summary>Bytes of the run from the place on to which <see cref="SeekBehind"/> leads.</summary>
+    /// <summary>Returns the run's size after the position that <see cref="SeekBehind"/> finds.</summary>
     public long BytesBehind(in PackRun run, Offset offset) =>
         _kept?.BytesBehind(run, RowOf(run), offset) ?? run.End - SeekBehind(run, offset);
 
-    /// <summary>The run's own bytes between two of its positions.</summary>
+    /// <summary>Counts the run's bytes between two positions, excluding interleaved records.</summary>
     public long BytesBetween(in PackRun run, long from, long to) => _kept?.BytesBetween(run, RowOf(run), from, to) ?? to - from;
 
-    /// <summary>Where the run goes on after <paramref name="bytes"/> of its own from <paramref name="position"/>; its end when it has no more.</summary>
+    /// <summary>Advances a position by <paramref name="bytes"/> of the run's data, at most to its end.</summary>
     public long PositionAfter(in PackRun run, long position, long bytes) =>
         _kept?.PositionAfter(run, RowOf(run), position, bytes) ?? Math.Min(position + bytes, run.End);
 
-    /// <summary>Where the run's batches lie in the file at <see cref="BatchesPath"/>: side by side within each of these ranges.</summary>
+    /// <summary>Returns the run's contiguous byte ranges in <see cref="BatchesPath"/>.</summary>
     public IEnumerable<(long Position, long Bytes)> RangesOf(PackRun run) =>
         _kept?.RangesOf(run, RowOf(run)) ?? [(run.Position, run.Bytes)];
 
     /// <summary>
-    /// Reads as many whole records from <paramref name="position"/> on as fit into <paramref name="into"/>, at most to the run's end or to
-    /// one that is damaged, and checks each; the damage is thrown when it comes first. When not even the first fits, nothing is read and
-    /// <see cref="PackBatches.BytesNeeded"/> says how much it needs.
+    /// Reads and verifies as many whole records as fit. Stops before a corrupt record, or throws if it is the first. If no record fits,
+    /// sets <see cref="PackBatches.BytesNeeded"/>. May overwrite all of <paramref name="into"/>.
     /// </summary>
-    /// <param name="run">One of <see cref="Runs"/>.</param>
-    /// <param name="position">From <see cref="Seek"/> or <see cref="PackBatches.Next"/>; the run's end reads nothing.</param>
-    /// <param name="into">The caller's buffer; overwritten also past the records that the result holds.</param>
     public PackBatches ReadBatches(in PackRun run, long position, Span<byte> into)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(position, run.Position);
@@ -232,7 +210,7 @@ internal sealed class PackReader : IDisposable
         }
         catch (StoreCorruptException) when (batches > 0)
         {
-            // Return the intact part before the damage; the next read fails at it.
+            // Return the valid batches. The next read reports the corruption.
         }
 
         int needed = batches == 0 ? walk.PeekPaddedBytes(read) : 0;
@@ -240,8 +218,8 @@ internal sealed class PackReader : IDisposable
     }
 
     /// <summary>
-    /// The run's own bytes <paramref name="from"/> to <paramref name="to"/>, counted from <paramref name="position"/>, will be read soon, as far as it has
-    /// them. Never fails.
+    /// Prefetches the run's bytes from <paramref name="from"/> to <paramref name="to"/>, relative to <paramref name="position"/>. Ignores
+    /// errors.
     /// </summary>
     public void WillNeed(in PackRun run, long position, long from, long to)
     {
@@ -260,11 +238,10 @@ internal sealed class PackReader : IDisposable
         }
         catch (Exception fault) when (fault is StorageException or ObjectDisposedException)
         {
-            // The run's index is damaged, or the pack is gone. The read that gets there deals with it.
+            // The index is corrupt or the pack was deleted. The actual read handles that.
         }
     }
 
-    /// <summary>Closes the files.</summary>
     public void Dispose()
     {
         _file.Dispose();
@@ -280,9 +257,9 @@ internal sealed class PackReader : IDisposable
         HeaderCheck check = PackHeader.TryRead(block, out PackHeader header);
         string? reason = check switch
         {
-            not HeaderCheck.Good => $"the pack's header block is not intact ({check})",
+            not HeaderCheck.Good => $"the pack's header block is corrupt ({check})",
             _ when header.Store != identity => $"the pack belongs to store {header.Store.Id}, not to {identity.Id}",
-            _ when header.Id != id => $"the pack says that it is number {header.Id}, not {id}",
+            _ when header.Id != id => $"the pack header has id {header.Id}; expected {id}",
             _ => null,
         };
         return reason is null ? header : throw file.Corrupt(0, reason);
@@ -299,10 +276,10 @@ internal sealed class PackReader : IDisposable
             || trailer.FooterBytes < PackFooter.HeadBytes
             || trailer.FooterPosition != trailerPosition - trailer.FooterBytes)
         {
-            throw file.Corrupt(trailerPosition, "the pack's trailer is not intact, or not the one that was published");
+            throw file.Corrupt(trailerPosition, "the pack's trailer is corrupt or does not match the journal");
         }
 
-        // No more than the file has, and the journal vouches for the file's length.
+        // The allocation is limited by the file size, which was checked against the journal.
         byte[] footer = new byte[trailer.FooterBytes];
         file.ReadExactly(trailer.FooterPosition, footer);
         if (Crc32C.Compute(footer) != trailer.FooterCrc)
@@ -311,14 +288,10 @@ internal sealed class PackReader : IDisposable
         }
 
         return PackFooter.TryDecode(footer, trailer.FooterPosition, keptBytes)
-            ?? throw file.Corrupt(trailer.FooterPosition, "the pack's footer contradicts itself or the file");
+            ?? throw file.Corrupt(trailer.FooterPosition, "the pack's footer is inconsistent");
     }
 
-    /// <summary>
-    /// The position of a batch from which on all entries lie at or behind <paramref name="offset"/>; at most about
-    /// <see cref="Limits.PackIndexStrideBytes"/> later than the first such batch, and the run's end when the index knows none. One read, of the run's
-    /// index.
-    /// </summary>
+    /// <summary>Returns the first indexed position with a base offset at or after <paramref name="offset"/>, or the run's end.</summary>
     private long SeekBehind(in PackRun run, Offset offset)
     {
         foreach (PackIndexItem item in IndexOf(run))
@@ -334,15 +307,15 @@ internal sealed class PackReader : IDisposable
 
     private PackRunIndex IndexOf(in PackRun run) => PackRunIndex.Read(_file, run, IsKept);
 
-    private int RowOf(in PackRun run) => FindRow(run.Partition) ?? throw new InvalidOperationException("A run belongs to the pack that gave it.");
+    private int RowOf(in PackRun run) => FindRow(run.Partition) ?? throw new InvalidOperationException("The partition run belongs to a different pack.");
 
     private long CheckFound(in PackRun run, long found) =>
         found >= run.Position && found < run.End && found % RecordFrame.Alignment == 0
             ? found
-            : throw _file.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index points outside of its run");
+            : throw _file.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index points outside its data range");
 
     private Offset CheckFound(in PackRun run, Offset found) =>
         found >= run.First && found < run.Next
             ? found
-            : throw _file.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index names offsets outside of its run");
+            : throw _file.Corrupt(run.IndexPosition, $"partition {run.Partition}'s index contains out-of-range offsets");
 }

@@ -2,23 +2,20 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>
-/// One partition's batches in a pack, which lie one after another: a row of the footer. 96 bytes, little-endian, in the order of the
-/// parameters but for the two u32 behind the partition and at the end (docs/formats/pack.md).
-/// </summary>
-/// <param name="Partition">Whose; rows are sorted by it.</param>
-/// <param name="First">The offset of the first entry, or that of the hole before it.</param>
-/// <param name="Next">The offset after the last entry.</param>
-/// <param name="Position">Where in the file the first frame begins.</param>
-/// <param name="Bytes">Frames, batches and padding.</param>
-/// <param name="PlainBytes">What <paramref name="Bytes"/> would be without compression.</param>
-/// <param name="Batches">How many.</param>
-/// <param name="Entries">How many in all batches.</param>
-/// <param name="MinTimestamp">The earliest time among the entries; of a batch that was taken over as it came, its first entry's.</param>
-/// <param name="MaxTimestamp">The latest time among the entries.</param>
-/// <param name="IndexPosition">Where in the file the run's sparse index is.</param>
-/// <param name="IndexItems">Items in it, 1 or more.</param>
-/// <param name="IndexCrc">CRC-32C of them.</param>
+/// <summary>A run: one partition's batches in a pack. Stored as a 96-byte footer row (docs/formats/pack.md).</summary>
+/// <param name="Partition">The partition id, by which rows are sorted.</param>
+/// <param name="First">The first offset, including any leading gap.</param>
+/// <param name="Next">The end offset (exclusive).</param>
+/// <param name="Position">The position of the first frame.</param>
+/// <param name="Bytes">The size, including frame headers and padding.</param>
+/// <param name="PlainBytes">The uncompressed size.</param>
+/// <param name="Batches">The batch count.</param>
+/// <param name="Entries">The entry count.</param>
+/// <param name="MinTimestamp">The minimum timestamp. Approximate for batches copied unchanged.</param>
+/// <param name="MaxTimestamp">The maximum timestamp.</param>
+/// <param name="IndexPosition">The position of the sparse index.</param>
+/// <param name="IndexItems">The number of index items, at least 1.</param>
+/// <param name="IndexCrc">The CRC-32C of the index.</param>
 internal readonly record struct PackRun(
     PartitionId Partition,
     Offset First,
@@ -40,7 +37,7 @@ internal readonly record struct PackRun(
     /// <summary>In a kept journal file: bytes of other records between the run's first batch and its last.</summary>
     public uint Between { get; init; }
 
-    /// <summary>Whether other records take more than a third of the room from the run's first batch to its last.</summary>
+    /// <summary>True if other records make up more than a third of the run's byte range.</summary>
     public bool IsInterleaved => Between > Bytes / 2;
 
     /// <summary>The byte after the run.</summary>
@@ -52,7 +49,7 @@ internal readonly record struct PackRun(
     /// <summary>Bytes of the run's sparse index.</summary>
     public long IndexBytes => (long)IndexItems * PackIndexItem.ItemBytes;
 
-    /// <summary>Reads a row; fails the reader where a field is impossible by itself.</summary>
+    /// <summary>Reads a row. A negative offset fails the reader.</summary>
     internal static PackRun Read(ref SpanReader reader)
     {
         PartitionId partition = new(reader.UInt32());
@@ -74,7 +71,6 @@ internal readonly record struct PackRun(
         return run with { Between = reader.UInt32() };
     }
 
-    /// <summary>Writes a row.</summary>
     internal void Write(ref SpanWriter writer)
     {
         writer.UInt32(Partition.Value);

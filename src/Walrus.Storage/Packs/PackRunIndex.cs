@@ -3,10 +3,7 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>
-/// The sparse index of one run, read and checked: the items in the order of offsets, for one <c>foreach</c>, whose end returns the pooled buffer. Allocates
-/// nothing.
-/// </summary>
+/// <summary>A single-use enumerator over a run's verified sparse index. Disposal returns its pooled buffer.</summary>
 internal ref struct PackRunIndex(byte[] rented, int items, bool isKept)
 {
     private SpanReader _reader = new(rented);
@@ -14,13 +11,13 @@ internal ref struct PackRunIndex(byte[] rented, int items, bool isKept)
 
     public PackIndexItem Current { get; private set; }
 
-    /// <summary>Reads the index of <paramref name="run"/> with one read; <paramref name="isKept"/> says that its batches lie in a kept journal file.</summary>
+    /// <summary>Reads and verifies a run's index. <paramref name="isKept"/> selects the format for retained journal files.</summary>
     /// <exception cref="StoreCorruptException">The index is not as it was written.</exception>
     public static PackRunIndex Read(IReadOnlyFile pack, in PackRun run, bool isKept)
     {
         int bytes = checked((int)run.IndexBytes);
         byte[] index = ArrayPool<byte>.Shared.Rent(bytes);
-        pack.ReadExactly(run.IndexPosition, index.AsSpan(0, bytes)); // After a fault the array is the collector's.
+        pack.ReadExactly(run.IndexPosition, index.AsSpan(0, bytes)); // On failure, the array is left to the GC.
         return Crc32C.Compute(index.AsSpan(0, bytes)) == run.IndexCrc
             ? new PackRunIndex(index, run.IndexItems, isKept)
             : throw pack.Corrupt(run.IndexPosition, $"the checksum of partition {run.Partition}'s index does not match");
@@ -40,6 +37,5 @@ internal ref struct PackRunIndex(byte[] rented, int items, bool isKept)
         return true;
     }
 
-    /// <summary>Returns the buffer.</summary>
     public readonly void Dispose() => ArrayPool<byte>.Shared.Return(rented);
 }

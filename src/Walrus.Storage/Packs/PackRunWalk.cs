@@ -7,20 +7,17 @@ namespace Walrus.Storage.Packs;
 /// </summary>
 internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long start)
 {
-    /// <summary>Bytes from which a record's length can be known for sure: what the frame's checksum covers.</summary>
+    /// <summary>The bytes needed to verify a frame header and trust its length.</summary>
     public const int PeekBytes = RecordFrame.Bytes + BatchHeader.PrefixBytes;
 
     private long _position = start;
     private Offset _next = run.First;
     private bool _isNextKnown = start == run.Position;
 
-    /// <summary>Padded bytes of the record at the present position, of which <paramref name="from"/> has the beginning, frame checked.</summary>
+    /// <summary>Verifies the current frame header and returns the padded record size.</summary>
     public readonly int PeekPaddedBytes(ReadOnlySpan<byte> from) => Peek(from).PaddedBytes;
 
-    /// <summary>
-    /// Checks the record at the start of <paramref name="from"/> and goes past it; false when <paramref name="from"/>, which must not be the
-    /// run's last bytes then, ends before the record does.
-    /// </summary>
+    /// <summary>Verifies the next record and advances. Returns false if <paramref name="from"/> holds only part of it.</summary>
     /// <exception cref="StoreCorruptException">The record is not as it was written.</exception>
     public bool TryStep(ReadOnlySpan<byte> from, out int recordBytes)
     {
@@ -41,7 +38,7 @@ internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long star
         BatchFault fault = BatchCheck.VerifyHeader(batch, out BatchHeader header);
         if (fault != BatchFault.None)
         {
-            throw Corrupt($"a batch of partition {run.Partition} is not intact ({fault})");
+            throw Corrupt($"a batch of partition {run.Partition} is corrupt ({fault})");
         }
 
         if (from[frame.Length..frame.PaddedBytes].ContainsAnyExcept((byte)0))
@@ -53,7 +50,7 @@ internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long star
         if (header.BaseOffset < _next
             || (isLast ? header.NextOffset != run.Next : header.NextOffset >= run.Next))
         {
-            throw Corrupt($"a batch with offsets {header.BaseOffset} to {header.LastOffset} is out of its place");
+            throw Corrupt($"the batch with offsets {header.BaseOffset} to {header.LastOffset} is out of order");
         }
 
         recordBytes = frame.PaddedBytes;
@@ -63,7 +60,7 @@ internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long star
         return true;
     }
 
-    /// <summary>Other records lie between the last one and that at <paramref name="position"/>.</summary>
+    /// <summary>Skips interleaved records.</summary>
     public void GoOnAt(long position) => _position = position;
 
     private readonly FrameHeader Peek(ReadOnlySpan<byte> from)
@@ -71,12 +68,12 @@ internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long star
         FrameCheck check = RecordFrame.TryPeek(from, pack.Source, pack.SaltAt(_position), RecordFrame.RecordBytesMax, out FrameHeader frame);
         if (check != FrameCheck.Good)
         {
-            throw Corrupt($"the frame of a batch of partition {run.Partition} is not intact ({check})");
+            throw Corrupt($"a frame header of partition {run.Partition} is corrupt ({check})");
         }
 
         if (frame.Kind != RecordKind.Batch || frame.Partition != run.Partition || frame.PaddedBytes > run.End - _position)
         {
-            throw Corrupt($"a record of kind {frame.Kind}, partition {frame.Partition} and {frame.Length} bytes is out of its place");
+            throw Corrupt($"unexpected {frame.Kind} record (partition {frame.Partition}, {frame.Length} bytes)");
         }
 
         return frame;

@@ -4,11 +4,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>The packs that a store reads from. Thread-safe.</summary>
-/// <param name="files">Opens and deletes them.</param>
-/// <param name="directory">Where they are.</param>
-/// <param name="identity">The store's.</param>
-/// <param name="keptPath">Where the kept journal file of a number is.</param>
+/// <summary>Creates, tracks and deletes a store's packs. Thread-safe.</summary>
 internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity identity, Func<int, string> keptPath) : IDisposable
 {
     private readonly PackHandleCache _handles = new(files);
@@ -17,13 +13,9 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     /// <summary>All packs, those of older generations first. A snapshot.</summary>
     public IReadOnlyList<PackReader> Packs => [.. Volatile.Read(ref _packs).OrderBy(pack => pack.Source.Value)];
 
-    /// <summary>The store's.</summary>
     public StoreIdentity Identity => identity;
 
-    /// <summary>
-    /// Makes the file of a pack with <paramref name="write"/>, durable with its directory entry but not yet published, and opens it. After a failure the file
-    /// is deleted; if that fails too, the next open deletes it, because no record names it.
-    /// </summary>
+    /// <summary>Durably writes and opens an unpublished pack. On failure, the file is deleted here or by the next recovery.</summary>
     public (PackPublishedBody Body, PackReader Reader) Write(PackId id, Generation source, Func<IFile, PackSummary> write)
     {
         string path = Path.Combine(directory, PackFile.Name(id));
@@ -64,14 +56,13 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     }
 
     /// <summary>
-    /// Puts a pack on the shelf, where merging finds it. Only once it is published and the partitions' layouts name it: a pack that was merged
-    /// away before would come back into the layouts with its file gone.
+    /// Makes a pack available for merging. Call only after the partition layouts reference it, or they could receive a pack that was
+    /// already deleted.
     /// </summary>
     public void Add(PackReader pack) => ImmutableInterlocked.Update(ref _packs, all => all.Add(pack));
 
     /// <summary>
-    /// Takes packs away that nothing is read from any more and deletes their files. A reader that still holds one looks again in its partition's layout. A file
-    /// that can not be deleted is left to the next open. First of all the packs are off the shelf: one that the journal calls dead must never be merged again.
+    /// Unregisters packs, so that they cannot be merged again, then deletes their files. Concurrent readers retry with the current layout.
     /// </summary>
     public void Discard(IReadOnlyCollection<PackReader> packs)
     {
@@ -84,8 +75,7 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     }
 
     /// <summary>
-    /// A kept journal file goes first, durably: as long as there is any of the two, the next open finds the pack and knows that the file, in which there may be
-    /// holes, is not to be used again.
+    /// Durably deletes a retained journal file before its pack. Otherwise recovery could recycle a file with punched holes.
     /// </summary>
     private void DeleteOrLeave(PackReader pack)
     {
@@ -101,10 +91,9 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
         }
         catch (StorageException)
         {
-            // The journal does not name it any more: the next open deletes it.
+            // The pack is unreferenced, so the next open deletes it.
         }
     }
 
-    /// <summary>Closes all files.</summary>
     public void Dispose() => _handles.Dispose();
 }

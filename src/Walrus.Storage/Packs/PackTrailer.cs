@@ -19,7 +19,7 @@ internal readonly record struct PackTrailer(long FooterPosition, int FooterBytes
 
     private static ReadOnlySpan<byte> Magic => "WALRUSPE"u8;
 
-    /// <summary>Reads the trailer. False when it is not whole or not intact; its numbers are still to be compared with the file's length.</summary>
+    /// <summary>Parses and verifies the trailer. The caller must check its positions against the file size.</summary>
     public static bool TryRead(ReadOnlySpan<byte> from, out PackTrailer trailer)
     {
         SpanReader reader = new(from);
@@ -29,7 +29,6 @@ internal readonly record struct PackTrailer(long FooterPosition, int FooterBytes
         return !reader.IsFailed && zero == 0 && Crc32C.Compute(from[..CoveredBytes]) == crc && from[MagicAt..].SequenceEqual(Magic);
     }
 
-    /// <summary>Writes <see cref="Bytes"/> bytes.</summary>
     public void Write(Span<byte> into)
     {
         SpanWriter writer = new(into);

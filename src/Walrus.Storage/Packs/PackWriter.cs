@@ -4,9 +4,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Writes a pack from first to last byte: <see cref="Add(PartitionId, ReadOnlySpan{byte})"/> for every batch in the order of partition and
-/// offset, <see cref="Finish"/>. The layout is in docs/formats/pack.md. One thread at a time. After any exception the file is to be deleted: it has no trailer
-/// and opens as no pack. The file stays the caller's to dispose; the directory entry is the caller's to flush.
+/// Writes a pack sequentially (docs/formats/pack.md). Add batches in partition and offset order, then call <see cref="Finish"/>. Not
+/// thread-safe. The caller disposes the file, flushes its directory, and deletes it after any exception.
 /// </summary>
 internal sealed class PackWriter : IDisposable
 {
@@ -22,32 +21,27 @@ internal sealed class PackWriter : IDisposable
     {
         if (file.Length != 0)
         {
-            throw new ArgumentException($"'{file.Path}' has {file.Length} bytes; a pack is written into an empty file.", nameof(file));
+            throw new ArgumentException($"'{file.Path}' has {file.Length} bytes, but a new pack file must be empty.", nameof(file));
         }
 
         _header = new PackHeader(store, id, source);
         _output = new PackOutput(file, _header);
     }
 
-    /// <summary>
-    /// From which offset on the run answers that begins with the next batch: where the partition ended before it. Later batches of the run do not look at it,
-    /// and without it a run begins with its first entry.
-    /// </summary>
+    /// <summary>The first offset of the next run, including any leading gap. Defaults to the base offset of its first batch.</summary>
     public Offset? RunFirst { get; set; }
 
     /// <summary>Bytes that were added so far.</summary>
     public long Position => _output.Position;
 
-    /// <summary>Adds a batch. It is checked to the last entry first, so that damage is never dressed up with a fresh frame.</summary>
-    /// <exception cref="StoreCorruptException">The bytes are no whole and intact batch. The position is the one that it would have had here.</exception>
-    /// <exception cref="InvalidOperationException">The order of partitions or offsets is wrong, or the pack is finished.</exception>
+    /// <summary>Validates every entry and adds the batch, so that corrupt data never gets a valid frame.</summary>
+    /// <exception cref="StoreCorruptException">The batch is corrupt.</exception>
+    /// <exception cref="InvalidOperationException">The batch is out of order, or the pack is finished.</exception>
     public void Add(PartitionId partition, ReadOnlySpan<byte> batch) => Add(partition, batch, batch);
 
     /// <summary>
-    /// Adds <paramref name="batch"/>, checked as above, in the form of <paramref name="stored"/>: the same batch, or the compressed one that is
-    /// known to inflate to it.
+    /// Validates <paramref name="batch"/> and writes <paramref name="stored"/>, which is the same batch or its compressed form.
     /// </summary>
-    /// <inheritdoc cref="Add(PartitionId, ReadOnlySpan{byte})"/>
     public void Add(PartitionId partition, ReadOnlySpan<byte> batch, ReadOnlySpan<byte> stored)
     {
         EntryTimestamp min = new(long.MaxValue);
@@ -70,11 +64,7 @@ internal sealed class PackWriter : IDisposable
         Write(partition, header, stored, batch.Length, min, max);
     }
 
-    /// <summary>Adds a batch that is compressed and was read from a pack. Its checksum is checked, its entries were when they were compressed.</summary>
-    /// <param name="partition">Whose.</param>
-    /// <param name="batch">The compressed batch.</param>
-    /// <param name="plainBytes">What it would have uncompressed.</param>
-    /// <inheritdoc cref="Add(PartitionId, ReadOnlySpan{byte})" path="/exception"/>
+    /// <summary>Adds an already compressed batch after verifying its CRC. <paramref name="plainBytes"/> is its uncompressed size.</summary>
     public void AddCompressed(PartitionId partition, ReadOnlySpan<byte> batch, int plainBytes)
     {
         BatchFault fault = BatchCheck.Verify(batch);
@@ -87,11 +77,7 @@ internal sealed class PackWriter : IDisposable
         AddChecked(partition, batch, header, plainBytes);
     }
 
-    /// <summary>Adds a batch whose checksum the caller has just found right, as it is: its entries were looked at when it came into the store.</summary>
-    /// <param name="partition">Whose.</param>
-    /// <param name="batch">The batch.</param>
-    /// <param name="header">Its header.</param>
-    /// <param name="plainBytes">What it has, or would have uncompressed.</param>
+    /// <summary>Adds a batch whose CRC the caller has verified. <paramref name="plainBytes"/> is its uncompressed size.</summary>
     /// <exception cref="InvalidOperationException">The order of partitions or offsets is wrong, or the pack is finished.</exception>
     public void AddChecked(PartitionId partition, ReadOnlySpan<byte> batch, in BatchHeader header, int plainBytes)
     {
@@ -104,7 +90,7 @@ internal sealed class PackWriter : IDisposable
     {
         if (_isFinished)
         {
-            throw new InvalidOperationException("The pack is finished.");
+            throw new InvalidOperationException("The pack is already finished.");
         }
 
         _isFinished = true;
@@ -126,14 +112,14 @@ internal sealed class PackWriter : IDisposable
     {
         if (_isFinished)
         {
-            throw new InvalidOperationException("The pack is finished.");
+            throw new InvalidOperationException("The pack is already finished.");
         }
 
         if (_runs.Count == 0 || partition > _runs[^1].Partition)
         {
             if (partition == PartitionId.None)
             {
-                throw new InvalidOperationException("A batch belongs to a partition.");
+                throw new InvalidOperationException("A batch requires a partition id.");
             }
 
             Offset first = RunFirst is { } wanted ? Offset.Min(wanted, header.BaseOffset) : header.BaseOffset;
@@ -142,7 +128,7 @@ internal sealed class PackWriter : IDisposable
         else if (partition < _runs[^1].Partition || header.BaseOffset < _runs[^1].Next)
         {
             throw new InvalidOperationException(
-                $"Batches come in order: partition {partition} offset {header.BaseOffset} after partition {_runs[^1].Partition} offset {_runs[^1].Next}.");
+                $"Batch out of order: partition {partition} offset {header.BaseOffset} after partition {_runs[^1].Partition} offset {_runs[^1].Next}.");
         }
 
         _runs[^1] = Count(_runs[^1], header, stored.Length, plainBytes, min, max);
@@ -153,7 +139,7 @@ internal sealed class PackWriter : IDisposable
         _output.Align();
     }
 
-    /// <summary>The run with the batch that is written next, whose entries' times lie between the two; notes it in the sparse index.</summary>
+    /// <summary>Updates the sparse index and the run's statistics for the next batch.</summary>
     private PackRun Count(in PackRun run, in BatchHeader batch, int storedBytes, int plainBytes, EntryTimestamp min, EntryTimestamp max)
     {
         bool beginsStretch = run.IndexItems == 0 || Position - _index[^1].Position >= Limits.PackIndexStrideBytes;
@@ -180,8 +166,5 @@ internal sealed class PackWriter : IDisposable
     }
 }
 
-/// <summary>A pack that was written and flushed: what the record that publishes it says, and what a reader of it would find.</summary>
-/// <param name="FileBytes">The exact length of the file.</param>
-/// <param name="FooterCrc">Identifies the content.</param>
-/// <param name="Runs">Sorted by partition; empty when no batch was added.</param>
+/// <summary>The size, footer CRC and runs of a completed pack.</summary>
 internal sealed record PackSummary(long FileBytes, uint FooterCrc, IReadOnlyList<PackRun> Runs);

@@ -1,9 +1,6 @@
 namespace Walrus.Storage.Packs;
 
-/// <summary>
-/// Holds background work to a rate: says how long to wait before going on. Up to one second's worth may go at once after a rest, and at the
-/// beginning. Pure, time passed in; one thread at a time.
-/// </summary>
+/// <summary>A token bucket with a burst of one second. Starts full. Not thread-safe.</summary>
 internal sealed class RateLimiter(long bytesPerSecond)
 {
     private static readonly TimeSpan RestMin = TimeSpan.FromMilliseconds(1);
@@ -12,8 +9,8 @@ internal sealed class RateLimiter(long bytesPerSecond)
     private TimeSpan _seen;
 
     /// <summary>
-    /// <paramref name="bytes"/> were moved by the time <paramref name="now"/>: how long to rest now, from a millisecond to a second, then ask
-    /// again with no bytes; zero when nothing is owed.
+    /// Charges <paramref name="bytes"/> and returns a delay of at most one second. After waiting, call again with 0 until the delay is
+    /// zero.
     /// </summary>
     public TimeSpan Take(long bytes, TimeSpan now)
     {

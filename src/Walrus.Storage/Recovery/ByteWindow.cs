@@ -4,7 +4,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>A file seen through a buffer that moves along: large reads, little memory. Not thread-safe. The file stays the caller's.</summary>
+/// <summary>A sliding read buffer over a file. Not thread-safe. Does not own the file.</summary>
 internal abstract class ByteWindow(long end) : IDisposable
 {
     protected const int PageBytes = 4096;
@@ -13,7 +13,7 @@ internal abstract class ByteWindow(long end) : IDisposable
     private long _start;
     private int _length;
 
-    /// <summary>Past the last byte that may be looked at.</summary>
+    /// <summary>The end (exclusive) of the readable range.</summary>
     public long End { get; private set; } = end;
 
     /// <summary>
@@ -51,7 +51,7 @@ internal abstract class ByteWindow(long end) : IDisposable
         _length = Read(position, _buffer.AsSpan(0, length));
         if (_length < length)
         {
-            End = position + _length; // Cut short while it was looked at.
+            End = position + _length; // The file was truncated concurrently.
         }
     }
 }

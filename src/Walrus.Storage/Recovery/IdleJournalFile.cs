@@ -2,10 +2,7 @@ using Walrus.Storage.Files.Backends;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>
-/// A journal file of which the header alone was read: it is no part of the journal any more. Kept ones may be thousands, so that none is held open; one that is
-/// free is opened for its next use.
-/// </summary>
+/// <summary>A placeholder for an archived journal file. Avoids holding thousands of retained files open.</summary>
 internal sealed class IdleJournalFile(string path, long length) : IJournalFile
 {
     /// <inheritdoc/>

@@ -3,21 +3,18 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>A journal file as the scan of headers found it.</summary>
+/// <summary>A journal file and its parsed header.</summary>
 internal readonly record struct ScannedFile(IJournalFile File, HeaderCheck Check, JournalFileHeader Header);
 
-/// <summary>A file of the chain, and the byte at which its records end at the latest.</summary>
+/// <summary>A file in the journal and the upper limit of its valid data.</summary>
 internal readonly record struct ChainLink(ScannedFile Scanned, int EndMax);
 
-/// <summary>
-/// Which journal files hold the journal, in order. Pure: headers in, a chain or a reason out. The newest header names the place where the
-/// journal before it ended, that one the place before, and so on; what no header of this chain names is free or was cut off.
-/// </summary>
+/// <summary>Orders the journal files by following each header's link to its predecessor. Unlinked files are free or abandoned.</summary>
 internal static class JournalChain
 {
-    /// <summary>Links the files that have a good header. Empty when none has, as in a new store.</summary>
-    /// <exception cref="StoreCorruptException">A file was cut short.</exception>
-    /// <exception cref="NotAStoreException">Files of different stores lie together.</exception>
+    /// <summary>
+    /// Returns the journal files, oldest first. Empty for a new store. Throws if a file is truncated or belongs to another store.
+    /// </summary>
     public static IReadOnlyList<ChainLink> Link(string directory, IReadOnlyList<ScannedFile> files)
     {
         var good = new Dictionary<Generation, ScannedFile>();
@@ -25,7 +22,7 @@ internal static class JournalChain
         {
             if (file.Check == HeaderCheck.BadVersion)
             {
-                throw new NotAStoreException(directory, $"'{file.File.Path}' has a format version that this program does not know");
+                throw new NotAStoreException(directory, $"'{file.File.Path}' has an unsupported format version");
             }
 
             if (file.Check == HeaderCheck.Good)
@@ -41,13 +38,13 @@ internal static class JournalChain
     {
         if (good.Count > 0 && good.First().Value.Header.Store != file.Header.Store)
         {
-            throw new NotAStoreException(directory, $"'{file.File.Path}' belongs to another store than the files beside it");
+            throw new NotAStoreException(directory, $"'{file.File.Path}' belongs to another store");
         }
 
         if (file.File.Length < file.Header.FileBytes)
         {
             throw new StoreCorruptException(
-                file.File.Path, file.File.Length, $"the file was cut short: it had {file.Header.FileBytes} bytes when it was made");
+                file.File.Path, file.File.Length, $"the file is truncated: it was created with {file.Header.FileBytes} bytes");
         }
 
         if (!good.TryAdd(file.Header.Generation, file))

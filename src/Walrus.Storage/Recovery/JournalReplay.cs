@@ -5,8 +5,7 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// Walks the chain once, record by record, and applies each to <see cref="RecoveredStore"/>. Every record must have a good frame, a good
-/// batch and an offset that its partition has not had; what happens at the first that has not is <see cref="TailPolicy"/>'s to say.
+/// Validates and replays the journal into a <see cref="RecoveredStore"/>. <see cref="TailPolicy"/> classifies the first invalid record.
 /// </summary>
 internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentity identity, StagedTail? tail = null)
 {
@@ -21,8 +20,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
     private bool _mayHaveHoles;
     private StoreInstant? _begun;
 
-    /// <summary>Reads the whole chain.</summary>
-    /// <exception cref="StoreCorruptException">Something that was durable can not be read as it was written.</exception>
+    /// <summary>Replays all files. Throws <see cref="StoreCorruptException"/> if durable data is corrupt.</summary>
     public ReplayResult Run()
     {
         for (int i = 0; i < chain.Count; i++)
@@ -37,7 +35,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         return Result(last.EndPosition, bytesCut: 0, cutAt: null);
     }
 
-    /// <summary>Applies the records of one file. Null when they go to the place where the next file begins.</summary>
+    /// <summary>Replays one file. Returns null if its records reach the expected end.</summary>
     private Failure? Walk(int link)
     {
         ScannedFile scanned = chain[link].Scanned;
@@ -48,7 +46,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         _checkpoint = new CheckpointReader();
         _begun = null;
 
-        // The same object that the runs in it name: the packer looks for them by it.
+        // Runs must reference this instance, because the packer matches files by identity.
         var file = new JournalFile(scanned.File, generation, end);
         _files.Add(file);
         using var window = new JournalWindow(scanned.File, end);
@@ -59,7 +57,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
             FoundRecord record = reader.At(position);
             if (!record.IsGood && isLast && tail is not null && tail.TryTake(position, end, generation, identity.Salt, out FoundRecord staged))
             {
-                // The process that was killed had put the record into the stage only: it goes to the file now.
+                // The crashed process wrote this record only to the write buffer. Copy it to the journal.
                 scanned.File.Write(position, staged.Bytes[..staged.Frame.PaddedBytes]);
                 record = staged;
             }
@@ -81,20 +79,19 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
 
         return position == end && (!isLast || _checkpoint.State == CheckpointState.Complete)
             ? null
-            : new Failure(position, "the journal goes on in the next file before this one's last record ends", WasBegun: true);
+            : new Failure(position, "the last record extends past the end position stored in the next journal file", WasBegun: true);
     }
 
-    /// <summary>
-    /// Nothing is written behind the record of an orderly close: where bytes there name the generation, some number of an older use is the same by chance.
-    /// </summary>
+    /// <summary>Nothing follows a Closed record. Stale bytes may match the generation by chance.</summary>
     private bool IsClosedBefore(int position) => _lastKind == RecordKind.Closed && position > JournalFileHeader.Bytes;
 
-    /// <summary>Why there is no valid record here. A batch that reaches beyond the end of the file's records is no record at all to recovery.</summary>
+    /// <summary>Describes an invalid record. A batch that extends past the valid end counts as truncated.</summary>
     private static string ReasonOf(in FoundRecord record) =>
         record.Frame.Length > record.Bytes.Length ? $"no valid record ({FrameCheck.Truncated})" : record.Reason;
 
-    /// <summary>Applies a record whose checksums are right. One that does not fit is no torn write: it means damage or a defect.</summary>
-    /// <exception cref="StoreCorruptException">The record contradicts what came before it.</exception>
+    /// <summary>
+    /// Applies a verified record. An inconsistency cannot be a torn write, so it throws <see cref="StoreCorruptException"/>.
+    /// </summary>
     private string? Apply(JournalFile file, int position, in FrameHeader frame, ReadOnlySpan<byte> body, bool isFirst)
     {
         if (_checkpoint.State != CheckpointState.Complete)
@@ -125,7 +122,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         _ = BatchHeader.TryRead(batch, out BatchHeader header);
         if (_store.Find(frame.Partition) is not { } partition)
         {
-            return $"a batch is of partition {frame.Partition.Value}, which does not exist";
+            return $"a batch refers to partition {frame.Partition.Value}, which does not exist";
         }
 
         if (header.BaseOffset < partition.End || (!_mayHaveHoles && (header.HasHoles || header.BaseOffset > partition.End)))
@@ -135,7 +132,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
 
         if (_begun is { } begun && partition.TimedIn != frame.Generation)
         {
-            // Nothing was written down since this use of the file began, or it would stand here: it was hardly later.
+            // Without an append-time record in this generation, the batch was written close to the checkpoint's time.
             partition.TimedIn = frame.Generation;
             partition.Times = partition.Times.With(header.BaseOffset, begun.Store);
         }
@@ -145,7 +142,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         return null;
     }
 
-    /// <summary>The walk stopped in file <paramref name="link"/>: decides whether that is the end, a torn end, or damage.</summary>
+    /// <summary>Classifies the point where replay stopped as a clean end, a torn write or corruption.</summary>
     private ReplayResult Conclude(int link, in Failure failure)
     {
         ScannedFile scanned = chain[link].Scanned;
@@ -174,7 +171,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         }
     }
 
-    /// <summary>Whose record seems to stand at the failing place, as far as its damaged frame can tell.</summary>
+    /// <summary>Guesses the partition of a corrupt record from its unverified frame header.</summary>
     private RecoveredPartition? OwnerOf(in ScannedFile scanned, int position)
     {
         Span<byte> frame = stackalloc byte[RecordFrame.Bytes];
@@ -189,7 +186,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
 
     private ReplayResult Result(JournalPosition end, long bytesCut, (string Path, long Position)? cutAt)
     {
-        // A file whose checkpoint never got to the disk whole holds nothing: the journal ends where that file was to take over.
+        // Discard a file with a torn checkpoint. The journal then ends in the preceding file.
         bool isCheckpointTorn = _checkpoint.State != CheckpointState.Complete;
         if (isCheckpointTorn && _files.Count == 1 && chain[0].Scanned.Header.Previous != default)
         {
@@ -210,12 +207,12 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
     private readonly record struct Failure(int Position, string Reason, bool WasBegun);
 }
 
-/// <summary>What the walk found.</summary>
-/// <param name="Store">The state.</param>
-/// <param name="Files">The files walked, oldest first, each ending where its last good record ends.</param>
-/// <param name="End">Where the journal ends for good: the next generation's header cuts it there.</param>
-/// <param name="BytesCut">Bytes behind it that were begun and never durable.</param>
-/// <param name="CutAt">Where they begin.</param>
+/// <summary>The result of replay.</summary>
+/// <param name="Store">The recovered state.</param>
+/// <param name="Files">The replayed files, oldest first.</param>
+/// <param name="End">The valid end, which the next generation's header records.</param>
+/// <param name="BytesCut">The size of the torn tail.</param>
+/// <param name="CutAt">The start of the torn tail.</param>
 internal sealed record ReplayResult(
     RecoveredStore Store, IReadOnlyList<JournalFile> Files, JournalPosition End, long BytesCut, (string Path, long Position)? CutAt)
 {
@@ -227,9 +224,9 @@ internal sealed record ReplayResult(
 
     public bool WasClean { get; init; }
 
-    /// <summary>Up to where records say that the journal was flushed; what lies behind it may be on the disk or not.</summary>
+    /// <summary>The highest flushed position in any record. Later data may not be durable.</summary>
     public JournalPosition FlushedTo { get; init; }
 
-    /// <summary>What stood at <see cref="CutAt"/>; null when nothing was cut.</summary>
+    /// <summary>Why the record at <see cref="CutAt"/> was invalid, or null.</summary>
     public string? CutReason { get; init; }
 }

@@ -5,22 +5,19 @@ using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>
-/// Tells which journal files are kept: history that must never be written to again. A pack says so of a file, when the file is still in the use that the pack
-/// stands for.
-/// </summary>
+/// <summary>Identifies journal files that packs retain. These files must never be recycled.</summary>
 internal sealed class KeptFiles(IFileSystem files, StoreFolders folders, IReadOnlyList<ScannedFile> journal)
 {
     private readonly Dictionary<Generation, ScannedFile> _byUse = journal.Where(file => file.Check == HeaderCheck.Good).ToDictionary(file => file.Header.Generation);
 
     /// <summary>
-    /// The file that <paramref name="pack"/> of this generation keeps; null when the pack has its batches itself, or the file was used again.
+    /// Returns the journal file that <paramref name="pack"/> retains. Returns null for an ordinary pack, or if the file was recycled.
     /// </summary>
     public ScannedFile? Find(PackId pack, Generation? source = null)
     {
         if (source is { } known && !_byUse.ContainsKey(known))
         {
-            return null; // Most packs: nothing is read for them.
+            return null; // The common case, which needs no I/O.
         }
 
         using IFile file = files.Open(Path.Combine(folders.Packs, PackFile.Name(pack)), FileOpening.ExistingReadOnly);

@@ -4,22 +4,19 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>
-/// Finds and checks the records of one generation in a journal file or a pack, for recovery and inspection alike. Total: any bytes give an answer.
-/// With a check of <paramref name="entries"/>, a batch must also parse to its last entry.
+/// Locates and validates one generation's records without throwing on corrupt data. Also validates batch entries if
+/// <paramref name="entries"/> is given.
 /// </summary>
 internal sealed class RecordReader(ByteWindow window, Generation generation, RecordSalt salt, EntryCheck? entries = null)
 {
-    /// <summary>What stands at <paramref name="position"/>. Valid until the window moves.</summary>
+    /// <summary>Reads the record at <paramref name="position"/>. Valid until the next read.</summary>
     public FoundRecord At(long position)
     {
         ReadOnlySpan<byte> bytes = Peek(position, out FrameCheck check, out FrameHeader frame);
         return new FoundRecord(check == FrameCheck.Good ? window.From(position, frame.Length) : bytes, check, frame, entries);
     }
 
-    /// <summary>
-    /// The first place from <paramref name="position"/> on where a frame with a right checksum stands; the window's end when there is none. A batch behind the
-    /// frame is not checked.
-    /// </summary>
+    /// <summary>Returns the position of the next valid frame header, or the end. Does not verify batch bodies.</summary>
     public long FindFrame(long position, out FrameHeader frame)
     {
         while (position + RecordFrame.Bytes <= window.End)
@@ -45,7 +42,9 @@ internal sealed class RecordReader(ByteWindow window, Generation generation, Rec
         return window.End;
     }
 
-    /// <summary>How many bytes on the first place lies whose bytes name one of these generations where a frame would.</summary>
+    /// <summary>
+    /// Returns the first aligned index whose generation field is between <paramref name="first"/> and <paramref name="last"/>.
+    /// </summary>
     public static int NextCandidate(ReadOnlySpan<byte> bytes, Generation first, Generation last)
     {
         int at = 0;
@@ -73,19 +72,18 @@ internal sealed class RecordReader(ByteWindow window, Generation generation, Rec
     }
 }
 
-/// <summary>The bytes at a place where a record may stand, and what its checks gave. Borrows the bytes.</summary>
+/// <summary>A candidate record and its validation result. Does not own the bytes.</summary>
 internal readonly ref struct FoundRecord(ReadOnlySpan<byte> bytes, FrameCheck check, FrameHeader frame, EntryCheck? entries = null)
 {
-    /// <summary>The bytes from that place on; they may end before the record does, or go on behind it.</summary>
+    /// <summary>The bytes from the record's start. May be shorter or longer than the record.</summary>
     public ReadOnlySpan<byte> Bytes { get; } = bytes;
 
-    /// <summary>What the check of the frame gave.</summary>
     public FrameCheck Check { get; } = check;
 
     /// <summary>Set when <see cref="Check"/> is good.</summary>
     public FrameHeader Frame { get; } = frame;
 
-    /// <summary>What is wrong with the batch behind a good frame, whose checksum covers only the batch's first bytes.</summary>
+    /// <summary>The result of validating the batch, which the frame CRC covers only partly.</summary>
     public BatchFault Fault { get; } = check != FrameCheck.Good || frame.Kind != RecordKind.Batch ? BatchFault.None
         : frame.Length > bytes.Length ? BatchFault.Truncated
         : entries?.Verify(bytes[RecordFrame.Bytes..frame.Length]) ?? BatchCheck.Verify(bytes[RecordFrame.Bytes..frame.Length]);
@@ -93,11 +91,9 @@ internal readonly ref struct FoundRecord(ReadOnlySpan<byte> bytes, FrameCheck ch
     /// <summary>True for a whole record whose checksums are right.</summary>
     public bool IsGood => Check == FrameCheck.Good && Fault == BatchFault.None;
 
-    /// <summary>What the frame of a good record frames.</summary>
     public ReadOnlySpan<byte> Body => Bytes[RecordFrame.Bytes..Frame.Length];
 
-    /// <summary>Why the record is not good.</summary>
     public string Reason => Check != FrameCheck.Good ? $"no valid record ({Check})"
-        : Fault == BatchFault.BadEntries ? "a batch's checksum is right, but its entries can not be read"
+        : Fault == BatchFault.BadEntries ? "a batch has a valid checksum but malformed entries"
         : $"a batch does not match its checksum ({Fault})";
 }

@@ -5,14 +5,13 @@ using Walrus.Storage.Topics.Times;
 
 namespace Walrus.Storage.Recovery;
 
-/// <summary>A partition as the journal tells of it.</summary>
+/// <summary>A partition's state during journal replay.</summary>
 internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int number)
 {
     public PartitionId Id { get; } = id;
 
     public TopicName Topic { get; } = topic;
 
-    /// <summary>Its place in the topic, from 0.</summary>
     public int Number { get; } = number;
 
     public Offset Start { get; set; }
@@ -22,7 +21,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
     /// <summary>The number of the oldest segment that is left.</summary>
     public SegmentNumber FirstSegment { get; set; } = SegmentNumber.First;
 
-    /// <summary>That segment's base.</summary>
+    /// <summary>The base offset of the oldest segment.</summary>
     public Offset FirstBase { get; set; }
 
     /// <summary>Ends of the sealed segments that are left, the oldest first.</summary>
@@ -30,16 +29,16 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
 
     public Dictionary<CursorName, Offset> Cursors { get; } = [];
 
-    /// <summary>Its runs in journal files that no published pack stands for.</summary>
+    /// <summary>The partition's batches in unarchived journal files.</summary>
     public List<JournalRun> Runs { get; } = [];
 
-    /// <summary>When its entries were stored.</summary>
+    /// <summary>The recorded append times.</summary>
     public StoredTimes Times { get; set; } = StoredTimes.None;
 
-    /// <summary>The use of a journal file that last said something of that.</summary>
+    /// <summary>The generation that last updated <see cref="Times"/>.</summary>
     public Generation TimedIn { get; set; }
 
-    /// <summary>Takes over a batch, of whose offsets <paramref name="holes"/> have no entry.</summary>
+    /// <summary>Adds a batch. <paramref name="holes"/> is the number of its offsets without an entry.</summary>
     public void AddBatch(JournalFile file, in BatchSlot slot, int holes = 0)
     {
         if (Runs.Count == 0 || !ReferenceEquals(Runs[^1].File, file))
@@ -51,7 +50,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
         End = slot.Next;
     }
 
-    /// <summary>Takes back what lies at or beyond <paramref name="end"/>: entries, and the places of cursors.</summary>
+    /// <summary>Truncates to <paramref name="end"/> and rewinds cursors beyond it.</summary>
     public void CutTo(Offset end)
     {
         End = end;
@@ -74,8 +73,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
         }
     }
 
-    /// <summary>Gives up what lies below the new start: entries, and segments that have none left.</summary>
-    /// <returns>Here and below: null, or why the record does not fit what came before.</returns>
+    /// <summary>Advances the log start and drops empty segments. Like all overloads, returns an error description or null.</summary>
     public string? Apply(in TrimmedBody trimmed)
     {
         if (trimmed.Start < Start || trimmed.Start > End)
@@ -100,7 +98,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
         Offset lowest = Offset.Max(Start, SealedEnds.Count > 0 ? SealedEnds[^1] : FirstBase);
         if (cut.End < lowest || cut.End > End)
         {
-            return $"partition {Id.Value} is cut to {cut.End}, outside of {lowest} to {End}";
+            return $"partition {Id.Value} is truncated to {cut.End}, outside of {lowest} to {End}";
         }
 
         CutTo(cut.End);
@@ -146,7 +144,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
     {
         if (Times.Spans is [.., var before] && before.From >= span.From)
         {
-            return $"the checkpoint has times of partition {Id.Value} out of order";
+            return $"the checkpoint's append times for partition {Id.Value} are out of order";
         }
 
         Times = StoredTimes.Of([.. Times.Spans, span]);

@@ -83,7 +83,7 @@ internal sealed class RecoveredStore
         RecordKind.ValueSet when ValueSetBody.TryRead(body, out ValueSetBody set) => Apply(set),
         RecordKind.Stored when StoredBody.TryRead(body, out StoredBody stored) => Apply(stored.At) ?? this[frame.Partition].Apply(stored, frame.Generation),
         RecordKind.FlushMark or RecordKind.Closed => null,
-        RecordKind.CheckpointPart => "a checkpoint goes on where none is open",
+        RecordKind.CheckpointPart => "unexpected checkpoint record outside a checkpoint",
         _ => Unreadable(frame.Kind),
     };
 
@@ -131,7 +131,7 @@ internal sealed class RecoveredStore
     {
         if (!_topics.TryGetValue(deleted.Name, out TopicCreatedBody created) || created.FirstPartition != deleted.FirstPartition)
         {
-            return $"topic {deleted.Name} is deleted and does not exist";
+            return $"a delete record refers to topic {deleted.Name}, which does not exist";
         }
 
         _ = _topics.Remove(deleted.Name);
@@ -149,7 +149,7 @@ internal sealed class RecoveredStore
         PartitionId first = configured.FirstPartition;
         if (Find(first) is not { } partition || _topics[partition.Topic].FirstPartition != first)
         {
-            return $"a topic whose first partition is {first.Value} is configured and does not exist";
+            return $"a retention record refers to a topic that does not exist (first partition {first.Value})";
         }
 
         _retention[first] = configured.Retention;
@@ -176,7 +176,7 @@ internal sealed class RecoveredStore
         {
             if (_packs.RemoveAll(pack => pack.Pack == id) == 0)
             {
-                return $"pack {id} is replaced and was not published";
+                return $"a merge record refers to unpublished pack {id}";
             }
         }
 
@@ -216,5 +216,5 @@ internal sealed class RecoveredStore
         return null;
     }
 
-    private static string Missing(PartitionId owner) => $"a record names partition {owner.Value}, which does not exist";
+    private static string Missing(PartitionId owner) => $"a record refers to partition {owner.Value}, which does not exist";
 }

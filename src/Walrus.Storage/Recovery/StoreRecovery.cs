@@ -54,14 +54,14 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         {
             if ((file.Check != HeaderCheck.Blank && scan.JournalFiles.Count > 1) || SuspectFile.WasInUse(file))
             {
-                throw new StoreCorruptException(file.File.Path, 0, $"the journal file's header is damaged ({file.Check})");
+                throw new StoreCorruptException(file.File.Path, 0, $"the journal file's header is corrupt ({file.Check})");
             }
         }
 
         if (scan.PackFiles.Count > 0)
         {
             throw new StoreCorruptException(
-                Path.Combine(folders.Packs, PackFile.Name(scan.PackFiles.First())), 0, "there are packs here but no journal that names them");
+                Path.Combine(folders.Packs, PackFile.Name(scan.PackFiles.First())), 0, "pack files exist but the journal is missing");
         }
 
         return new RecoveryOutcome(newIdentity(), null, Generation.First, scan);
@@ -83,7 +83,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
                 if (SuspectFile.WasDurable(file, next, salt))
                 {
                     throw new StoreCorruptException(
-                        file.File.Path, 0, $"the header is damaged ({file.Check}), and the records behind it were durable");
+                        file.File.Path, 0, $"the header is corrupt ({file.Check}), and the file contains flushed records");
                 }
             }
         }
@@ -116,7 +116,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         {
             if (!scan.PackFiles.Contains(pack.Pack))
             {
-                throw new StoreCorruptException(Path.Combine(folders.Packs, PackFile.Name(pack.Pack)), 0, "the pack was published and is missing");
+                throw new StoreCorruptException(Path.Combine(folders.Packs, PackFile.Name(pack.Pack)), 0, "a pack file referenced by the journal is missing");
             }
         }
     }

@@ -142,5 +142,5 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
     }
 
     private StoreCorruptException Missing(RecoveredPartition partition, Offset from, Offset to) => new(
-        folders.Root, 0, $"entries from {from} to {to} (exclusive) are in no pack and no journal file", partition.Topic, from);
+        folders.Root, 0, $"entries from {from} to {to} (exclusive) are missing from all pack and journal files", partition.Topic, from);
 }

@@ -123,7 +123,7 @@ internal sealed class StoreScan(IFileSystem files, StoreFolders folders) : IDisp
         long length = file.Length;
         if (length is < Limits.JournalFileBytesMin or > Limits.JournalFileBytesMax)
         {
-            throw new StoreCorruptException(path, length, $"a journal file can not be {length} bytes long: it was cut short or is not one");
+            throw new StoreCorruptException(path, length, $"invalid journal file size {length}: the file is truncated or is not a journal file");
         }
 
         byte[] block = new byte[JournalFileHeader.Bytes];

@@ -109,7 +109,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
             && (!files.DirectoryExists(Path.Combine(_to.Root, name)) || name == "lost+found" || files.List(Path.Combine(_to.Root, name)).Count == 0));
         if (!isEmpty)
         {
-            throw new ArgumentException($"'{_to.Root}' is not empty: a repair makes a new store in a new place. Choose another directory, or empty it if an earlier repair left it unfinished.");
+            throw new ArgumentException($"The repair target '{_to.Root}' is not empty. Choose another directory, or empty it if an earlier repair left it unfinished.");
         }
     }
 

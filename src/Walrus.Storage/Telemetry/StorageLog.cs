@@ -10,22 +10,22 @@ internal sealed partial class StorageLog(ILogger logger)
     [LoggerMessage(1, LogLevel.Information, "Opened {Directory}: {Topics} topics, {Records} journal records, {Packs} packs in {Milliseconds} ms (closed cleanly before: {WasClean})")]
     private partial void LogOpened(string directory, int topics, long records, int packs, double milliseconds, bool wasClean);
 
-    [LoggerMessage(2, LogLevel.Warning, "Cut {Bytes} bytes of a torn, never acknowledged tail at byte {Position} of {Path}")]
+    [LoggerMessage(2, LogLevel.Warning, "Truncated {Bytes} bytes of a torn write at byte {Position} of {Path}; the data was never acknowledged as durable")]
     private partial void LogCut(long bytes, long position, string path);
 
     [LoggerMessage(3, LogLevel.Warning, "Ignored a file in the data directory that does not belong to the engine: {Path}")]
     private partial void LogForeign(string path);
 
-    [LoggerMessage(4, LogLevel.Error, "The engine has failed and takes no more writes: {Reason}")]
+    [LoggerMessage(4, LogLevel.Error, "The engine has failed and is read-only: {Reason}")]
     public partial void Failed(string reason);
 
     [LoggerMessage(5, LogLevel.Warning, "{Reason} Appends fail until there is space; checking again every second.")]
     public partial void RoomLacks(string reason);
 
-    [LoggerMessage(10, LogLevel.Information, "There is disk space again; appends are accepted")]
+    [LoggerMessage(10, LogLevel.Information, "Disk space is available again; appends are accepted")]
     public partial void RoomIsBack();
 
-    [LoggerMessage(6, LogLevel.Warning, "The journal was not packed at shutdown ({Reason}); it will be after the next start. Nothing is lost.")]
+    [LoggerMessage(6, LogLevel.Warning, "The journal was not archived at shutdown ({Reason}); archiving resumes at the next start. No data is lost.")]
     public partial void NotPacked(string reason);
 
     [LoggerMessage(9, LogLevel.Error, "{Codec} produced a batch that does not decompress to its input; packs are written uncompressed until the next open. Nothing is lost.")]
@@ -45,7 +45,7 @@ internal sealed partial class StorageLog(ILogger logger)
     [LoggerMessage(11, LogLevel.Warning, "This machine's clock is {Days:0.#} days after the newest entry. If it is wrong, correct it now: retention by age is suspended for an hour, then the clock is trusted")]
     public partial void ClockDoubted(double days);
 
-    [LoggerMessage(7, LogLevel.Warning, "Background work on packs failed and will be retried later: {Reason}")]
+    [LoggerMessage(7, LogLevel.Warning, "Pack file maintenance failed and will be retried: {Reason}")]
     public partial void TendingFailed(string reason);
 
     public void Opened(string directory, int topics, RecoveryReport report)

@@ -84,7 +84,7 @@ public sealed partial class PartitionLog
     private byte[] Decompress(in ReadyBatch batch, in BatchHeader header)
     {
         using RecordBuffer plain = new();
-        Invariant.Holds(_context.Decompressor.TryDecompress(batch.Bytes.Span, header, plain) == DecompressFault.None, "a ready batch inflates");
+        Invariant.Holds(_context.Decompressor.TryDecompress(batch.Bytes.Span, header, plain) == DecompressFault.None, "a validated batch can be decompressed");
         return plain.FirstBatch.ToArray();
     }
 

@@ -9,15 +9,14 @@ using Walrus.Storage.Topics.ReadAhead;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// Reads a partition wherever its entries lie. Takes no lock that an appender holds: it copies from the journal file and checks the copy.
-/// When a check fails because the file was packed and recycled meanwhile, the layout has changed and the read starts again; when it has
-/// not, the data is corrupt.
+/// Reads a partition from the journal and packs without blocking appends. Reads are optimistic: if verification fails and the layout has
+/// changed, the read is retried. Otherwise the data is corrupt.
 /// </summary>
 internal sealed partial class PartitionReader(
     PartitionIndex index, TopicName topic, FrameSalt salt, EntryCache cache, BatchDecompressor decompressor, PackReadAhead ahead, RecentReads reads)
 {
     /// <summary>
-    /// Reads what is there. <paramref name="mayBeCompressed"/> leaves whole batches as they are stored; their entries cannot be looked at then.
+    /// Reads from an offset. With <paramref name="mayBeCompressed"/>, batches may stay compressed, so their entries cannot be enumerated.
     /// </summary>
     public ReadResult Read(Offset from, int bytesMax, Visibility visibility, bool mayBeCompressed = false)
     {
@@ -63,7 +62,7 @@ internal sealed partial class PartitionReader(
         Entry[] entries = read.FirstEntries(read.Bytes <= Limits.EntryCacheBatchBytesMax ? int.MaxValue : 1);
         if (entries.Length > 1 && ReferenceEquals(index.Layout.Cuts, cuts))
         {
-            // Read between two looks at the same history, so it is of that one.
+            // No truncation happened during the read, so the entries can be cached.
             cache.Keep(index.Partition, cuts, entries);
         }
 
@@ -83,7 +82,7 @@ internal sealed partial class PartitionReader(
         return null;
     }
 
-    /// <summary>Null when the file was recycled under the read: look again.</summary>
+    /// <summary>Returns null if the file was recycled concurrently. The caller retries.</summary>
     private ReadResult? ReadJournaled(JournalRun run, Offset from, Offset end, int bytesMax, bool mayBeCompressed)
     {
         ReadOnlySpan<BatchSlot> slots = run.Slots;
@@ -102,7 +101,7 @@ internal sealed partial class PartitionReader(
             last++;
             if (slots[last - 1].IsCut)
             {
-                // Its bytes hold entries that the next batch holds anew: a result ends with it.
+                // Stop at a truncated batch, because the next batch reuses its removed offsets.
                 break;
             }
         }
@@ -139,16 +138,14 @@ internal sealed partial class PartitionReader(
 
         ArrayPool<byte>.Shared.Return(buffer);
 
-        // The copy's loads before the layout's: new bytes under an old layout would look like damage (ARM reorders loads).
+        // Read the data before the layout. On ARM, reordered loads could make a recycled file look corrupt.
         Interlocked.MemoryBarrier();
         return index.Layout.FindRun(run.File) is null
             ? null
             : throw new StoreCorruptException(run.File.File.Path, slots[first].Position, "a batch does not match its checksum", topic, slots[first].Base);
     }
 
-    /// <summary>
-    /// The first batches that lie side by side in the file, up to a size that is still in the nearest caches when it is checked after the copy.
-    /// </summary>
+    /// <summary>Returns the leading contiguous batches, limited to a size that stays in the CPU cache.</summary>
     private static ReadOnlySpan<BatchSlot> Stretch(ReadOnlySpan<BatchSlot> slots)
     {
         int start = slots[0].Position;
@@ -166,7 +163,7 @@ internal sealed partial class PartitionReader(
     private static int BytesOf(ReadOnlySpan<BatchSlot> stretch) =>
         stretch.IsEmpty ? 0 : stretch[^1].Position + RecordFrame.PaddedBytes(stretch[^1].RecordBytes) - stretch[0].Position;
 
-    /// <summary>Copies batches that lie side by side; how many of them, from the first on, are what they should be.</summary>
+    /// <summary>Copies contiguous batches and returns the number of leading valid ones.</summary>
     private int CopyChecked(JournalFile file, ReadOnlySpan<BatchSlot> stretch, Span<byte> into)
     {
         if (!TryCopy(file, stretch[0].Position, into))
@@ -185,7 +182,7 @@ internal sealed partial class PartitionReader(
         return stretch.Length;
     }
 
-    /// <summary>False when the file was closed: packed and removed from the ring meanwhile.</summary>
+    /// <summary>Returns false if the file was archived and closed concurrently.</summary>
     private bool TryCopy(JournalFile file, int position, Span<byte> into)
     {
         try
@@ -206,7 +203,7 @@ internal sealed partial class PartitionReader(
         && BatchCheck.VerifyHeader(record[RecordFrame.Bytes..], out BatchHeader header) == BatchFault.None
         && header.BaseOffset == slot.Base;
 
-    /// <summary>Null when the layout was older than the visible end: look again.</summary>
+    /// <summary>Returns null if the layout was stale. The caller retries.</summary>
     private ReadResult? ReadPacked(PackedRun? packed, Offset from, Offset end, int bytesMax, bool mayBeCompressed)
     {
         if (packed is null)
@@ -214,7 +211,7 @@ internal sealed partial class PartitionReader(
             return null;
         }
 
-        // Where damage would begin, as far as was read: entries below it are intact.
+        // The offset to report if corruption is found.
         Offset intactTo = from;
         long wanted = Math.Max(StoredBytes(packed.Run, bytesMax), Limits.PackReadBytesMin);
         byte[] buffer = ArrayPool<byte>.Shared.Rent((int)wanted);
@@ -230,7 +227,7 @@ internal sealed partial class PartitionReader(
                     continue;
                 }
 
-                Invariant.Holds(read.Batches > 0, "a pack's run holds the offsets that its row names");
+                Invariant.Holds(read.Batches > 0, "a pack contains the offsets listed in its footer");
                 if (PackDecompression.IsNeeded(read, from, Offset.Min(packed.Next, end), mayBeCompressed))
                 {
                     PlainRecords plain = PackDecompression.Decompress(decompressor, read, new PackedPlace(packed.Pack.BatchesPath, position, topic), from, bytesMax);
@@ -266,10 +263,10 @@ internal sealed partial class PartitionReader(
         }
     }
 
-    /// <summary>What was read may go beyond what counts of its run, and beyond the end, when a cut went through a batch.</summary>
+    /// <summary>A partly truncated batch can extend past the end of its run or of the log.</summary>
     private static Offset Least(Offset next, Offset ofRun, Offset end) => Offset.Min(next, Offset.Min(ofRun, end));
 
-    /// <summary>A read of <paramref name="packed"/> gave all below <paramref name="next"/>: where a sequential reader will go on.</summary>
+    /// <summary>Caches the next read position and triggers read-ahead.</summary>
     private void GoOn(PackedRun packed, long position, long nextPosition, Offset next)
     {
         packed.LastPlace = new PackPlace(next, nextPosition);
@@ -278,16 +275,16 @@ internal sealed partial class PartitionReader(
         ahead.Note(packed, position, nextPosition, following);
     }
 
-    /// <summary>How many bytes of a run, as it is stored, give about <paramref name="bytesMax"/> plain ones.</summary>
+    /// <summary>Estimates the stored size that decompresses to <paramref name="bytesMax"/>.</summary>
     private static long StoredBytes(in PackRun run, int bytesMax) =>
         Math.Min(run.PlainBytes == run.Bytes ? bytesMax : (long)(bytesMax * ((double)run.Bytes / run.PlainBytes)), run.Bytes);
 
-    /// <summary>Whether the run is still where the partition is read from. What it holds was read before the layout is looked at.</summary>
+    /// <summary>True if the run is still in the layout. The barrier orders this check after the data reads.</summary>
     private bool IsPresent(PackedRun packed)
     {
         Interlocked.MemoryBarrier();
 
-        // A trim moves the start before the layout, and from then on the run's blocks may be given back.
+        // Also check the log start: a trim advances it before the layout, and holes may be punched from then on.
         return packed.Next > index.Start && index.Layout.Packed.Contains(packed);
     }
 

@@ -3,7 +3,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>Batches of one partition that wait for the committer, and how they become part of its log. Reused.</summary>
+/// <summary>The base class of pooled append work items for one partition.</summary>
 internal abstract class QueuedAppend(EngineContext context) : StagedWork
 {
     private PartitionLog? _log;
@@ -15,10 +15,10 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
 
     protected PartitionLog Log => _log!;
 
-    /// <summary>Whether a batch stands in the journal.</summary>
+    /// <summary>True once a batch is written to the journal.</summary>
     protected bool IsWritten { get; private set; }
 
-    /// <summary>What the callers took of the <see cref="StagingBudget"/>.</summary>
+    /// <summary>The bytes charged to the <see cref="StagingBudget"/>.</summary>
     protected int BudgetBytes { get; set; }
 
     /// <inheritdoc/>
@@ -31,20 +31,17 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
         }
     }
 
-    /// <summary>Begins a use.</summary>
+    /// <summary>Initializes this pooled instance.</summary>
     protected void Begin(PartitionLog log, int budgetBytes) => (_log, BudgetBytes, IsWritten) = (log, budgetBytes, false);
 
-    /// <summary>Ends a use: returns the budget, and what else it holds.</summary>
+    /// <summary>Releases the budget and other resources before reuse.</summary>
     protected virtual void Release()
     {
         context.Budget.Return(BudgetBytes);
         _log = null;
     }
 
-    /// <summary>
-    /// Makes room for records of batches that begin at <paramref name="first"/>, and records when they are stored if that is due. False when the journal has no
-    /// room now.
-    /// </summary>
+    /// <summary>Reserves journal space and writes an append-time record if due. Returns false if the journal is full.</summary>
     protected bool TryReserve(JournalWriter writer, int recordBytes, Offset first)
     {
         int timeBytes = context.Times.BytesDue(Log.Index);
@@ -57,9 +54,7 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
         return hasRoom;
     }
 
-    /// <summary>
-    /// Writes the finished batch at the start of <paramref name="batches"/>, for which there is room, and adds it to the partition's index. Returns its bytes.
-    /// </summary>
+    /// <summary>Writes the first batch into reserved space, indexes it and returns its size.</summary>
     protected int Store(JournalWriter writer, ReadOnlySpan<byte> batches)
     {
         Invariant.Holds(BatchHeader.TryRead(batches, out BatchHeader header), "a queued batch has a header");

@@ -3,7 +3,7 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage;
 
-/// <summary>Why a read returned what it did.</summary>
+/// <summary>The status of a read.</summary>
 public enum ReadOutcome
 {
     /// <summary>At least one entry.</summary>
@@ -26,7 +26,7 @@ public sealed class ReadResult : IDisposable
     {
     }
 
-    /// <summary>What happened.</summary>
+    /// <summary>The status of the read.</summary>
     public ReadOutcome Outcome { get; private init; }
 
     /// <summary>The first offset that could be read at the time.</summary>
@@ -38,10 +38,10 @@ public sealed class ReadResult : IDisposable
     /// <summary>The first offset asked for: entries before it in the same batch are not returned.</summary>
     public Offset From { get; private init; }
 
-    /// <summary>Where the next read goes on; <see cref="From"/> when nothing was read.</summary>
+    /// <summary>The offset for the next read. Equals <see cref="From"/> if nothing was read.</summary>
     public Offset Next { get; private set; }
 
-    /// <summary>Bytes read: plain records, the overhead of batches included; what is compressed on disk counts with its plain size.</summary>
+    /// <summary>The uncompressed size of the records read, including batch overhead.</summary>
     public int Bytes => _bytes;
 
     /// <summary>The entries in order. Their memory is valid until <see cref="Dispose"/>.</summary>
@@ -50,7 +50,7 @@ public sealed class ReadResult : IDisposable
     /// <summary>Copies of the entries, which own their memory. To be called before <see cref="Dispose"/>.</summary>
     public Entry[] ToEntries() => FirstEntries(int.MaxValue);
 
-    /// <summary>The same for the first entries only.</summary>
+    /// <summary>Copies at most <paramref name="countMax"/> entries.</summary>
     internal Entry[] FirstEntries(int countMax)
     {
         var entries = new Entry[Math.Min(CountEntries(), countMax)];
@@ -64,7 +64,7 @@ public sealed class ReadResult : IDisposable
         return entries;
     }
 
-    /// <summary>How many entries there are: by the headers of the batches, but for those that are given in part and have holes.</summary>
+    /// <summary>Counts entries from the batch headers. Only batches with offset gaps are parsed.</summary>
     internal int CountEntries()
     {
         ReadOnlySpan<byte> records = _buffer.AsSpan(0, _bytes);
@@ -102,10 +102,10 @@ public sealed class ReadResult : IDisposable
         }
     }
 
-    /// <summary>The records themselves; a caller that changes them reads no entries afterwards.</summary>
+    /// <summary>The raw framed records. Modifying them invalidates <see cref="Entries"/>.</summary>
     internal Memory<byte> Records => _buffer.AsMemory(0, _bytes);
 
-    /// <summary>Lets go of what, but for the first entry, lies at or beyond <paramref name="until"/> or passes so many bytes of keys and values.</summary>
+    /// <summary>Limits the result by offset and by key and value bytes, keeping at least one entry.</summary>
     internal void Clamp(int bytesMax, Offset until)
     {
         if (until < Next)
@@ -116,7 +116,7 @@ public sealed class ReadResult : IDisposable
 
         if (_bytes <= bytesMax)
         {
-            return; // Keys and values are less than the records.
+            return; // Keys and values cannot exceed the total record size.
         }
 
         long bytes = 0;

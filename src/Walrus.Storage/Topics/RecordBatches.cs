@@ -11,10 +11,10 @@ namespace Walrus.Storage;
 /// <remarks>A batch's checksum excludes its first 21 bytes, including offset and length: those rely on the transport's integrity.</remarks>
 public static class RecordBatches
 {
-    /// <summary>True when they are one or more whole, intact batches whose offsets ascend. Those that are compressed are not looked into.</summary>
-    /// <param name="batches">The bytes.</param>
-    /// <param name="range">From the first entry's offset to the one after the last.</param>
-    /// <param name="fault">What is wrong with them; empty when nothing is.</param>
+    /// <summary>Validates one or more batches with ascending offsets. Does not decompress them.</summary>
+    /// <param name="batches">The concatenated batches.</param>
+    /// <param name="range">The first offset and the exclusive end offset.</param>
+    /// <param name="fault">The validation error, or an empty string.</param>
     public static bool TryMeasure(ReadOnlySpan<byte> batches, out (Offset First, Offset Next) range, out string fault)
     {
         range = default;
@@ -65,8 +65,8 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// The whole batches that fit into <paramref name="bytesMax"/>, of bytes that were checked; with <paramref name="hasFirst"/> the first one also when it
-    /// does not.
+    /// Returns the leading validated batches that fit in <paramref name="bytesMax"/>. If <paramref name="hasFirst"/> is true, always
+    /// includes the first batch.
     /// </summary>
     public static ReadOnlyMemory<byte> Within(ReadOnlyMemory<byte> batches, int bytesMax, bool hasFirst)
     {
@@ -127,7 +127,7 @@ public static class RecordBatches
         return next;
     }
 
-    /// <summary>The entries of the first batch that lie below <paramref name="until"/>, as a plain batch; null when there are none.</summary>
+    /// <summary>Returns the first batch's entries below <paramref name="until"/> as an uncompressed batch, or null.</summary>
     private static byte[]? Before(ReadOnlySpan<byte> batches, Offset until)
     {
         if (!BatchHeader.TryRead(batches, out BatchHeader header) || !header.IsCompressed)
@@ -142,7 +142,7 @@ public static class RecordBatches
             : null;
     }
 
-    /// <summary>The whole batches at the beginning, and how many entries they count.</summary>
+    /// <summary>Returns the leading complete batches and their entry count.</summary>
     private static ReadOnlySpan<byte> Whole(ReadOnlySpan<byte> batches, out int count)
     {
         count = 0;
@@ -155,7 +155,7 @@ public static class RecordBatches
         return batches[..^rest.Length];
     }
 
-    /// <summary>Values are copied, or slices of <paramref name="lender"/>, in which <paramref name="batches"/> lie.</summary>
+    /// <summary>Decodes entries. Values are slices of <paramref name="lender"/> if it is given, and copies otherwise.</summary>
     private static List<Entry> Entries(ReadOnlySpan<byte> batches, int countMax, Offset from, Offset until, ReadOnlyMemory<byte>? lender)
     {
         List<Entry> read = new(countMax);

@@ -3,10 +3,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>
-/// Seals a partition's open segment. Its end is read when its turn in the journal comes, so every append before it is inside and every
-/// append behind it belongs to the next segment: the count can not be wrong.
-/// </summary>
+/// <summary>Seals the open segment. Reads the end offset at write time, so the seal is ordered exactly with concurrent appends.</summary>
 internal sealed class SealSegmentCommand(PartitionLog log, SegmentNumber expected, EngineContext context) : JournalCommand<SegmentSpan>
 {
     private Offset _end;

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Topics;
 
-/// <summary>A partition's segments: the sealed ones, whose ends never change, and the open one behind them. Changed under the committer's role.</summary>
+/// <summary>A partition's sealed segments, followed by its open segment. Updates require the committer role.</summary>
 internal sealed class SegmentChain(SegmentNumber first, Offset firstBase)
 {
     private volatile IReadOnlyList<SegmentSpan> _segments = [new SegmentSpan(first, firstBase, null)];
@@ -18,7 +18,7 @@ internal sealed class SegmentChain(SegmentNumber first, Offset firstBase)
         _segments = [.. _segments.SkipLast(1), open with { SealedEnd = end }, new SegmentSpan(open.Number.Next, end, null)];
     }
 
-    /// <summary>Drops the sealed segments that have no entry at <paramref name="start"/> or later; says how many.</summary>
+    /// <summary>Removes sealed segments that end at or before <paramref name="start"/> and returns their count.</summary>
     public int TrimTo(Offset start)
     {
         int dropped = _segments.TakeWhile(segment => segment.SealedEnd <= start).Count();

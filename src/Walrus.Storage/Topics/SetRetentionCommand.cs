@@ -3,7 +3,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>Changes what a topic keeps. Always flushed: a bound that was acknowledged is not forgotten.</summary>
+/// <summary>Durably changes a topic's retention policy.</summary>
 internal sealed class SetRetentionCommand(Topic topic, RetentionPolicy retention, EngineContext context) : JournalCommand<bool>
 {
     /// <inheritdoc/>

@@ -4,8 +4,7 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// A batch under construction: concurrent appends to a partition join it until the committer takes it, and become durable as one.
-/// Filled under the partition's staging gate; written under the committer's role.
+/// A batch that concurrent appends to one partition can join until the committer writes it. Filled under the <see cref="Staging"/> lock.
 /// </summary>
 internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
 {
@@ -22,7 +21,7 @@ internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
     /// <inheritdoc/>
     public override int StagedBytes => BudgetBytes;
 
-    /// <summary>How many barriers had been handed over when it was begun.</summary>
+    /// <summary>The committer's barrier count when this batch was opened.</summary>
     public int Barriers { get; private set; }
 
     /// <summary>Begins a batch for a partition. <paramref name="startedAt"/> is 0 unless durations are measured.</summary>
@@ -33,7 +32,7 @@ internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
         _startedAt = startedAt;
     }
 
-    /// <summary>A caller joins with the <paramref name="count"/> entries it has just added; <paramref name="budgetBytes"/> is what it took.</summary>
+    /// <summary>Registers a waiter for the last <paramref name="count"/> entries and takes over its budget.</summary>
     public AppendRequest Join(int count, int budgetBytes)
     {
         BudgetBytes += budgetBytes;

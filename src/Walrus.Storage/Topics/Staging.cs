@@ -3,10 +3,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>
-/// Where the appends of one partition are encoded while they wait for the committer. Appends that come together share a batch; the order
-/// of appends is the order in which callers get the gate.
-/// </summary>
+/// <summary>A partition's record accumulator. Encodes concurrent appends into shared batches, in lock acquisition order.</summary>
 internal sealed class Staging(PartitionLog log, EngineContext context)
 {
     private readonly Lock _gate = new();
@@ -22,17 +19,12 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     public ValueTask<AppendResult> Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool blocks) => Append(
         new AppendedEntries { HasKey = true, Key = key, Value = value }, CheckSize(BatchBuilder.EntryBytesMax((long)key.Length + value.Length), "The entry"), producer: null, blocks);
 
-    /// <summary>
-    /// Encodes entries that land as one: all in the same batch. Those of a <paramref name="producer"/> share it only with what the same one numbered directly
-    /// before. Nothing is staged when it throws.
-    /// </summary>
-    /// <exception cref="EntryTooLargeException">They are too many, too large, or one has too many headers.</exception>
-    /// <exception cref="ArgumentException">There is no entry, or a header has no name, or one that is no text.</exception>
+    /// <summary>Appends entries atomically in one batch. Queues nothing if an entry is invalid or a limit is exceeded.</summary>
     public ValueTask<AppendResult> Append(ReadOnlySpan<NewEntry> batch, ProducerStamp? producer, bool blocks)
     {
         if (batch.IsEmpty)
         {
-            throw new ArgumentException("A batch has at least one entry.", nameof(batch));
+            throw new ArgumentException("A batch must contain at least one entry.", nameof(batch));
         }
 
         if (batch.Length > Limits.BatchEntriesMax)
@@ -61,7 +53,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
         }
     }
 
-    /// <summary>An append that began at <paramref name="started"/> is acknowledged; 0 says that durations are not measured.</summary>
+    /// <summary>Records append latency, unless <paramref name="started"/> is 0.</summary>
     public void Measured(long started)
     {
         if (started != 0)
@@ -109,7 +101,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
                 }
                 catch
                 {
-                    // All or nothing: what was encoded before the entry that was refused must not land.
+                    // The append is atomic, so discard the entries encoded before the failure.
                     batch.Builder.RollBack(before);
                     context.Budget.Return(bytes);
                     context.Budget.SignalRoom();
@@ -117,7 +109,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
                 }
                 finally
                 {
-                    // Within the gate: a later batch of this partition must not overtake this one on the way to the committer.
+                    // Queue inside the lock to preserve the partition's batch order.
                     if (isNew)
                     {
                         context.Committer.Add(batch);
@@ -127,7 +119,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
         }
         finally
         {
-            // The caller that opened a batch kicks the committer, also for appends that join it, and also when its own entry was refused.
+            // The caller that opened the batch wakes the committer, even if its own entry was rejected.
             if (isNew)
             {
                 context.Committer.Kick(mayRunHere: blocks || context.WritesAtOnce);
@@ -144,7 +136,7 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
         return bytes <= max ? (int)bytes : throw new EntryTooLargeException($"{what}'s size in bytes", bytes, max);
     }
 
-    /// <summary>The batch that takes the entries: the open one while it has room, else a new one, which the caller hands to the committer.</summary>
+    /// <summary>Returns the open batch if the entries can join it. Otherwise opens a new batch, which the caller must queue.</summary>
     private StagedBatch OpenFor(int bytes, int entries, ProducerStamp? producer, out bool isNew)
     {
         int max = Math.Min(Limits.CoalescedBatchBytesMax, context.Writer.RecordBytesMax);

@@ -7,33 +7,30 @@ using Walrus.Storage.Topics.Values;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// All that a store knows besides its entries: topics, partitions, cursors, segments, packs, values, and the next ids. This is what a checkpoint
-/// holds. Changed under the committer's role; read by any thread.
+/// The store's in-memory metadata: topics, partitions, cursors, segments, packs, values and id counters. Also limits the checkpoint size.
+/// Updates require the committer role. Reads are thread-safe.
 /// </summary>
-/// <param name="journalFileBytes">Bytes of each new journal file.</param>
-/// <param name="reserveBytes">What each keeps for records that make room (<see cref="Journal.JournalWriter.ReserveBytes"/>).</param>
 internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
 {
     private readonly ConcurrentDictionary<TopicName, Topic> _topics = new();
     private readonly ConcurrentDictionary<PartitionId, PartitionLog> _partitions = new();
     private readonly long _checkpointBytesMax = Math.Min(journalFileBytes / Limits.CheckpointShareOfFile, BytesWithPacksMax(journalFileBytes, reserveBytes));
 
-    // More than the share above, so that topics and cursors can not take the last room from packs.
+    // A higher limit, so that topics and cursors cannot use up the space that packs need.
     private readonly long _checkpointBytesWithPacksMax = BytesWithPacksMax(journalFileBytes, reserveBytes);
     private long _checkpointBytes;
     private volatile ImmutableList<PackPublishedBody> _packs = [];
     private ulong _nextPack = 1;
 
-    /// <summary>The clock by which entries age; null when ages are not needed.</summary>
+    /// <summary>The retention clock, or null if unused.</summary>
     public StoreClock? Clock { get; init; }
 
-    /// <summary>The durable values.</summary>
     public StoredValues Values { get; } = new();
 
     /// <summary>The id that the next partition gets.</summary>
     public PartitionId NextPartition { get; private set; } = new(1);
 
-    /// <summary>All topics, in no order, and no snapshot.</summary>
+    /// <summary>A live, unordered view of all topics.</summary>
     public IEnumerable<Topic> Unordered => _topics.Select(pair => pair.Value);
 
     /// <summary>All topics, ordered by name.</summary>
@@ -45,10 +42,10 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
 
     public Topic? Find(TopicName name) => _topics.GetValueOrDefault(name);
 
-    /// <summary>Takes the ids of a new topic's partitions.</summary>
+    /// <summary>Allocates partition ids for a new topic.</summary>
     public void TakePartitions(int count) => NextPartition = new PartitionId(NextPartition.Value + (uint)count);
 
-    /// <summary>Takes the id of a new pack. Thread-safe.</summary>
+    /// <summary>Allocates a pack id. Thread-safe.</summary>
     public PackId TakePack() => new(Interlocked.Increment(ref _nextPack) - 1);
 
     /// <summary>Sets the counters that recovery found.</summary>
@@ -74,10 +71,10 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         _topics[topic.Name] = topic;
     }
 
-    /// <summary>The topic's deletion stands in the journal: its name is free. <see cref="Forget"/> follows. Under the committer's role.</summary>
+    /// <summary>Frees a topic's name once its delete record is written. Call <see cref="Forget"/> after the flush.</summary>
     public void Remove(Topic topic) => _ = _topics.TryRemove(new KeyValuePair<TopicName, Topic>(topic.Name, topic));
 
-    /// <summary>The topic's deletion is durable, and nothing reads its partitions any more.</summary>
+    /// <summary>Removes a topic's partitions once its deletion is durable.</summary>
     public void Forget(Topic topic)
     {
         foreach (PartitionLog log in topic.Partitions)
@@ -86,7 +83,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         }
     }
 
-    /// <summary>Packs gave way to another one, or to none.</summary>
+    /// <summary>Applies a pack merge or deletion.</summary>
     public void Replace(in PacksReplacedBody replaced)
     {
         IReadOnlyList<PackId> gone = replaced.Replaced;
@@ -97,8 +94,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     public void Add(in PackPublishedBody pack) => _packs = _packs.Add(pack);
 
     /// <summary>
-    /// Reserves bytes in the checkpoint; false when it would outgrow its share of a journal file. What is essential may take some of the room that is kept for
-    /// packs.
+    /// Reserves checkpoint space, or returns false at the limit. Essential items may use part of the space reserved for packs.
     /// </summary>
     public bool TryTakeCheckpointRoom(int bytes, bool isEssential = false)
     {
@@ -111,8 +107,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         return false;
     }
 
-    /// <summary>Reserves the bytes of one more pack.</summary>
-    /// <exception cref="CheckpointTooLargeException">There are as many as the checkpoint can name.</exception>
+    /// <summary>Reserves checkpoint space for a pack, or throws <see cref="CheckpointTooLargeException"/>.</summary>
     public void TakePackRoom()
     {
         long bytes = Interlocked.Add(ref _checkpointBytes, CheckpointSize.OfPack);
@@ -123,14 +118,13 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         }
     }
 
-    /// <summary>Gives back what <see cref="TryTakeCheckpointRoom"/> or <see cref="TakePackRoom"/> took for something that did not come to be.</summary>
+    /// <summary>Releases reserved checkpoint space.</summary>
     public void ReturnCheckpointRoom(int bytes) => Interlocked.Add(ref _checkpointBytes, -bytes);
 
-    /// <summary>Counts what a recovered store has already; <see cref="CheckCheckpointRoom"/> follows.</summary>
+    /// <summary>Counts recovered items without checking the limit. Call <see cref="CheckCheckpointRoom"/> afterwards.</summary>
     public void TakeCheckpointRoom(int bytes) => Interlocked.Add(ref _checkpointBytes, bytes);
 
-    /// <summary>Nothing while the checkpoint fits into a journal file.</summary>
-    /// <exception cref="CheckpointTooLargeException">It does not.</exception>
+    /// <summary>Throws <see cref="CheckpointTooLargeException"/> if the checkpoint does not fit in a journal file.</summary>
     public void CheckCheckpointRoom()
     {
         long bytes = Interlocked.Read(ref _checkpointBytes);
@@ -140,7 +134,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         }
     }
 
-    /// <summary>Everything, as a checkpoint writes it. Under the committer's role.</summary>
+    /// <summary>Builds a checkpoint. Requires the committer role.</summary>
     public IEnumerable<CheckpointItem> Checkpoint()
     {
         int spansMax = SpansMax();
@@ -150,15 +144,15 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     }
 
     /// <summary>
-    /// What is left of a file beside its header, the largest record (half of it) and the reserve for publications. The options are held to an eighth for that;
-    /// it takes more where a ring that has grown beyond its bound was opened with much smaller files.
+    /// Returns the space left after the header, the largest record and the reserve. The reserve exceeds an eighth only if a journal with
+    /// many files is reopened with a much smaller file size.
     /// </summary>
     private static long BytesWithPacksMax(long fileBytes, int reserveBytes) =>
         Math.Max(0, (fileBytes / 2) - Math.Max(fileBytes / 8, reserveBytes) - JournalFileHeader.Bytes - TimeMarks.RecordBytes);
 
     /// <summary>
-    /// How many times there is room for of each partition: what else a checkpoint holds goes first. With none, entries are as old as they say themselves when
-    /// the store is opened again.
+    /// Returns the number of append-time ranges per partition that fit in the checkpoint. If 0, retention uses entry timestamps after a
+    /// restart.
     /// </summary>
     private int SpansMax()
     {

@@ -2,13 +2,11 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Topics;
 
-/// <summary>
-/// How many bytes a partition's entries take as they are stored, frames included. Of what lies in the middle of a run, whole stretches of it.
-/// </summary>
+/// <summary>Computes start offsets for size-based retention.</summary>
 internal static class StoredBytes
 {
     /// <summary>
-    /// The latest offset from which on at least <paramref name="bytesMax"/> are kept, or a stretch of a run earlier; the start when there are no more.
+    /// Returns the highest start offset that retains at least <paramref name="bytesMax"/>, rounded down to an index boundary.
     /// </summary>
     public static Offset FirstWithin(PartitionIndex index, long bytesMax)
     {
@@ -47,12 +45,10 @@ internal static class StoredBytes
             }
         }
 
-        // Past what was counted, not the present end: what was appended meanwhile stays.
+        // Use the end of the counted data, so that concurrent appends are retained.
         return Offset.Max(at, index.Start);
     }
 
-    /// <summary>
-    /// Without what was cut, which would else count against what is left. A stretch less rather than more; reads the index of a run that was cut.
-    /// </summary>
+    /// <summary>Returns a run's size without truncated data, rounded down. May read the index.</summary>
     private static long BytesOf(PackedRun run) => run.Next < run.Run.Next ? run.Pack.BytesBefore(run.Run, run.Next) : run.Run.Bytes;
 }

@@ -12,23 +12,23 @@ public sealed class Topic
         Partitions = partitions;
     }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The topic name.</summary>
     public TopicName Name { get; }
 
-    /// <summary>Whether its creation is known to be on disk; it is not acknowledged before.</summary>
+    /// <summary>True once the topic's creation record is flushed.</summary>
     internal bool IsDurable
     {
         get => Volatile.Read(ref _isDurable);
         set => Volatile.Write(ref _isDurable, value);
     }
 
-    /// <summary>How much all its partitions hold together.</summary>
+    /// <summary>The total entry count and size of all partitions.</summary>
     public LogStatistics Statistics => Partitions.Aggregate(default(LogStatistics), static (sum, partition) => sum + partition.Statistics);
 
-    /// <summary>Its partitions in order; never empty, never changing.</summary>
+    /// <summary>The partitions in order. The list is fixed and never empty.</summary>
     public IReadOnlyList<PartitionLog> Partitions { get; }
 
-    /// <summary>What it keeps; <see cref="LogEngine.SetRetentionAsync"/> changes it.</summary>
+    /// <summary>The retention policy. Change it with <see cref="LogEngine.SetRetentionAsync"/>.</summary>
     public RetentionPolicy Retention
     {
         get => Volatile.Read(ref _retention);

@@ -4,15 +4,9 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics;
 
 /// <summary>
-/// Gives up a partition's entries below an offset. Always flushed, and seen by readers only then: what was gone never comes back after a
-/// crash, and nothing is freed on disk before it is gone for good.
+/// Advances the log start offset. Takes effect only after the flush, so trimmed entries never reappear. If <paramref name="of"/> is given,
+/// does nothing if the log was truncated after that snapshot.
 /// </summary>
-/// <param name="log">The partition.</param>
-/// <param name="start">The new start.</param>
-/// <param name="context">The engine's.</param>
-/// <param name="of">
-/// The cuts that the start was chosen behind; when there were more by its turn, nothing is given up: other entries lie there. Null for a caller's own choice.
-/// </param>
 internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext context, CutHistory? of = null) : JournalCommand<Offset>
 {
     /// <inheritdoc/>
@@ -37,7 +31,7 @@ internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext 
 
         if (start > index.Next)
         {
-            // It was within the end when it was asked for, and was cut since.
+            // The log was truncated after this trim was requested.
             return Refuse(new OffsetOutOfRangeException(log.Topic, start, index.RecordedStart, index.Next));
         }
 

@@ -1,11 +1,11 @@
 namespace Walrus.Storage.Workers;
 
-/// <summary>Work for the thread pool that is queued once, however often it is asked for meanwhile. A request while it runs queues it again.</summary>
+/// <summary>A thread pool job that coalesces requests. A request during execution queues it again.</summary>
 internal abstract class PoolJob : IThreadPoolWorkItem
 {
     private int _isQueued;
 
-    /// <summary>Allocates nothing.</summary>
+    /// <summary>Queues the job without allocating, unless it is already queued.</summary>
     public void RunSoon()
     {
         if (Volatile.Read(ref _isQueued) == 0 && Interlocked.Exchange(ref _isQueued, 1) == 0)

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Tests.Backends;
 /// <summary>Which backend is taken, and what takes its place.</summary>
 public class JournalBackendsTests
 {
-    private const string OnlyLinux = "only Linux has one page cache for maps and writes";
+    private const string OnlyLinux = "combining mmap reads with pwrite requires Linux";
 
     [Theory]
     [InlineData(null, true, true, true, JournalBackend.MappedReads)]
@@ -36,7 +36,7 @@ public class JournalBackendsTests
     [InlineData(JournalBackend.MappedReads)]
     [InlineData(JournalBackend.IoUring)]
     public void OnNetwork_WhatMaps_IsReplaced(JournalBackend backend) => JournalBackends.OnNetwork(new JournalBackendInUse(backend))
-        .ShouldBe(new JournalBackendInUse(JournalBackend.Positioned, backend, "files on a network volume are not mapped"));
+        .ShouldBe(new JournalBackendInUse(JournalBackend.Positioned, backend, "memory mapping is unsafe on a network volume"));
 
     [Fact]
     public void OnNetwork_Positioned_Stays() => JournalBackends.OnNetwork(new JournalBackendInUse(JournalBackend.Positioned))
@@ -73,7 +73,7 @@ public class JournalBackendsTests
 
         journal.ShouldBeOfType<PositionedJournalFile>();
         files.Backend.Backend.ShouldBe(JournalBackend.Positioned);
-        files.Backend.Because.ShouldBe("the file system has no shared mappings");
+        files.Backend.Because.ShouldBe("the file system does not support shared memory mappings");
     }
 
     [Fact]

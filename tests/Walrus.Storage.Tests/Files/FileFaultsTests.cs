@@ -23,7 +23,7 @@ public class FileFaultsTests
     [InlineData(1, "permission denied", false)]
     [InlineData(30, "read-only file system", false)]
     [InlineData(2, "no such file or directory", false)]
-    [InlineData(20, "a file stands where a directory is needed", false)]
+    [InlineData(20, "a path component is not a directory", false)]
     [InlineData(21, "it is a directory", false)]
     [InlineData(17, "it exists already", false)]
     [InlineData(24, "too many open files; raise the limit (ulimit -n, LimitNOFILE= of the service)", true)]

@@ -37,7 +37,7 @@ public abstract class FileSystemSuite : IDisposable
         foreach (string wanted in (string[])[At("a"), At("a/b/c")])
         {
             FileAccessException e = Should.Throw<FileAccessException>(() => Files.CreateDirectory(wanted));
-            e.Message.ShouldBe($"Cannot create '{At("a")}': a file stands where a directory is needed");
+            e.Message.ShouldBe($"Cannot create '{At("a")}': a path component is not a directory");
             e.IsTransient.ShouldBeFalse();
         }
     }

@@ -6,4 +6,4 @@ namespace Walrus.Storage;
 /// </summary>
 public sealed class CheckpointTooLargeException(long bytes, long max)
     : StorageException(
-        $"The store's topics, cursors, sealed segments and packs need a checkpoint of {bytes} bytes; the journal files have room for {max}. Open the store with larger journal files.");
+        $"The store's metadata checkpoint needs {bytes} bytes, but the limit is {max}. Open the store with larger journal files.");

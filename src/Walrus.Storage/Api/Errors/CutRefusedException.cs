@@ -15,7 +15,7 @@ public enum CutRefusal
 
 /// <summary>A partition cannot be truncated at that offset. Nothing was changed.</summary>
 public sealed class CutRefusedException(TopicName topic, Offset end, CutRefusal reason, Offset endMin)
-    : StorageException($"Topic '{topic}' cannot be cut to {end}: {Why(reason, endMin)}.")
+    : StorageException($"Topic '{topic}' cannot be truncated to offset {end}: {Why(reason, endMin)}.")
 {
     /// <summary>The topic.</summary>
     public TopicName Topic { get; } = topic;
@@ -31,8 +31,8 @@ public sealed class CutRefusedException(TopicName topic, Offset end, CutRefusal 
 
     private static string Why(CutRefusal reason, Offset endMin) => reason switch
     {
-        CutRefusal.BelowStart => $"it starts at {endMin}",
-        CutRefusal.Hole => "the offset before has no entry",
-        _ => $"its segments are sealed as far as {endMin}",
+        CutRefusal.BelowStart => $"the log starts at offset {endMin}",
+        CutRefusal.Hole => "the preceding offset has no entry",
+        _ => $"segments are sealed up to offset {endMin}",
     };
 }

@@ -32,9 +32,9 @@ public sealed class DiskFullException : StorageException
 
     private static string Text(string path, long keptBytes)
     {
-        string kept = keptBytes >= 1024 * 1024 ? $" beside the {keptBytes >> 20} MiB that are kept free for trimming and deleting topics"
-            : keptBytes > 0 ? $" beside the {keptBytes >> 10} KiB that are kept free for trimming and deleting topics"
+        string kept = keptBytes >= 1024 * 1024 ? $" ({keptBytes >> 20} MiB are reserved for trimming and deleting topics)"
+            : keptBytes > 0 ? $" ({keptBytes >> 10} KiB are reserved for trimming and deleting topics)"
             : "";
-        return string.Create(CultureInfo.InvariantCulture, $"No space left for '{path}'{kept}. Free some space on its volume; the refused append left nothing behind.");
+        return string.Create(CultureInfo.InvariantCulture, $"No space left for '{path}'{kept}. Free some space on its volume; the rejected append wrote nothing.");
     }
 }

@@ -5,7 +5,7 @@ namespace Walrus.Storage;
 /// engine never retries. Reopen it, which runs recovery.
 /// </summary>
 public sealed class FlushFailedException(string path, string reason, Exception? inner = null)
-    : StorageException($"Flushing '{path}' failed: {reason}. Check the disk; if the engine takes no more writes, reopen it.", inner)
+    : StorageException($"Flushing '{path}' failed: {reason}. Check the disk, and reopen the engine if it is read-only.", inner)
 {
     /// <summary>The file whose flush failed.</summary>
     public string Path { get; } = path;

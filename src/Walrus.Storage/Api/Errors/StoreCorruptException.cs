@@ -44,9 +44,9 @@ public sealed class StoreCorruptException : StorageException
             _ => string.Empty,
         };
         string store = StoreOf(path);
-        return $"'{path}' is corrupt at byte {position}{whose}: {reason}. Nothing was changed. Restore the file from a backup, or see what is damaged with "
-            + $"`walrus-cli inspect {store}` and salvage what is intact with `walrus-cli repair {store} --to NEW`. A node of a cluster recovers everything from the others: "
-            + "move the folder away and start it with --join and the same --node-id.";
+        return $"'{path}' is corrupt at byte {position}{whose}: {reason}. Nothing was changed. Restore the file from a backup, or list the corruption with "
+            + $"`walrus-cli inspect {store}` and salvage valid data with `walrus-cli repair {store} --to NEW`. To rebuild a cluster node from its peers, "
+            + "move the data directory away and start the node with --join and the same --node-id.";
     }
 
     /// <summary>The store's directory, for the suggested commands: files are in subdirectories of it.</summary>

@@ -5,7 +5,7 @@ namespace Walrus.Storage;
 /// with larger journal files.
 /// </summary>
 public sealed class TooManyTopicsException(TopicName topic)
-    : StorageException($"No room for topic '{topic}' or its cursor: the checkpoint would outgrow the journal file. Use larger journal files.")
+    : StorageException($"Cannot add metadata for topic '{topic}': the checkpoint or cursor limit is reached. Delete topics or cursors, or use larger journal files.")
 {
     /// <summary>The rejected topic.</summary>
     public TopicName Topic { get; } = topic;

@@ -5,7 +5,7 @@ namespace Walrus.Storage;
 /// configured size. The value is unchanged. Remove others, or open the store with larger journal files.
 /// </summary>
 public sealed class TooManyValuesException(ValueName name)
-    : StorageException($"No room for value '{name}': there are {Limits.ValuesMax}, or the checkpoint would outgrow the journal file. Remove others, or use larger journal files.")
+    : StorageException($"Cannot store value '{name}': the limit of {Limits.ValuesMax} values or the checkpoint size limit is reached. Remove values, or use larger journal files.")
 {
     /// <summary>The name of the rejected value.</summary>
     public ValueName Name { get; } = name;

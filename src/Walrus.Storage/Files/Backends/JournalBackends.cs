@@ -23,23 +23,23 @@ internal static class JournalBackends
         {
             chosen = isLinux && mayUseIoUring
                 ? chosen
-                : chosen.Replace(JournalBackend.MappedReads, isLinux ? "io_uring was turned off" : "io_uring is a part of Linux");
+                : chosen.Replace(JournalBackend.MappedReads, isLinux ? "io_uring was turned off" : "io_uring requires Linux");
         }
 
         // Not reported unless a backend was requested: on these systems this is the normal choice.
         return chosen.Backend == JournalBackend.MappedReads && !isLinux
-            ? wanted is null ? new JournalBackendInUse(JournalBackend.Positioned) : chosen.Replace(JournalBackend.Positioned, "only Linux has one page cache for maps and writes")
+            ? wanted is null ? new JournalBackendInUse(JournalBackend.Positioned) : chosen.Replace(JournalBackend.Positioned, "combining mmap reads with pwrite requires Linux")
             : chosen;
     }
 
     /// <summary>Disables mmap on network volumes, where a failed page fetch raises SIGBUS.</summary>
     public static JournalBackendInUse OnNetwork(JournalBackendInUse before) => before.Backend == JournalBackend.Positioned
         ? before
-        : before.Replace(JournalBackend.Positioned, "files on a network volume are not mapped");
+        : before.Replace(JournalBackend.Positioned, "memory mapping is unsafe on a network volume");
 
     /// <summary>Disables mapped writes on copy-on-write file systems, where a full volume raises SIGBUS.</summary>
     public static JournalBackendInUse OnCopying(JournalBackendInUse before) => before.Backend is JournalBackend.Mapped or JournalBackend.IoUring
-        ? before.Replace(JournalBackend.MappedReads, "this file system may need room for what is overwritten")
+        ? before.Replace(JournalBackend.MappedReads, "overwrites on a copy-on-write file system can run out of space")
         : before;
 
     /// <summary>True if mmap failed because the file system does not support it.</summary>

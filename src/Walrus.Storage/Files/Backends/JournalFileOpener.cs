@@ -27,7 +27,7 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
         }
         catch (FileAccessException refusal) when (refusal.InnerException is { } cause && JournalBackends.IsMappingRefused(FileFaults.Classify(cause)))
         {
-            Replace(JournalBackend.Positioned, "the file system has no shared mappings");
+            Replace(JournalBackend.Positioned, "the file system does not support shared memory mappings");
             return new PositionedJournalFile(new OsFile(openHandle(), path), length) { MayLackRoom = _copies };
         }
     }

@@ -114,7 +114,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
             // Older data may be on a bad sector. pread returns an error there, whereas mapped access would crash the process.
             if (_writes.Read(position, into) < into.Length)
             {
-                throw new StoreCorruptException(Path, position, $"the file ends here; it was opened with {Length} bytes");
+                throw new StoreCorruptException(Path, position, $"unexpected end of file; it had {Length} bytes when opened");
             }
 
             return;

@@ -44,7 +44,7 @@ internal sealed class PositionedJournalFile : IJournalFile
         int read = _file.Read(position, into);
         if (read < into.Length)
         {
-            throw new StoreCorruptException(Path, position + read, $"the file ends here; it was opened with {Length} bytes");
+            throw new StoreCorruptException(Path, position + read, $"unexpected end of file; it had {Length} bytes when opened");
         }
     }
 

@@ -17,10 +17,10 @@ internal static unsafe partial class UringCalls
     /// <summary>mmap: MAP_SHARED and MAP_POPULATE.</summary>
     public const int SharedPopulated = 0x8001;
 
-    /// <summary>Where a ring's descriptor shows both rings (IORING_OFF_SQ_RING; IORING_FEAT_SINGLE_MMAP makes it one map).</summary>
+    /// <summary>IORING_OFF_SQ_RING: the mmap offset of both rings, given IORING_FEAT_SINGLE_MMAP.</summary>
     public const long RingsOffset = 0;
 
-    /// <summary>Where a ring's descriptor shows the submission entries (IORING_OFF_SQES).</summary>
+    /// <summary>IORING_OFF_SQES: the mmap offset of the submission entries.</summary>
     public const long EntriesOffset = 0x10000000;
 
     private const int SetupNumber = 425;

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Storage.Files.Uring;
 
-/// <summary>struct io_uring_sqe, 64 bytes: one thing to do.</summary>
+/// <summary>A submission queue entry (struct io_uring_sqe).</summary>
 [StructLayout(LayoutKind.Sequential, Size = 64)]
 internal struct UringEntry
 {
@@ -23,7 +23,7 @@ internal struct UringEntry
     /// <summary>IORING_OP_WRITE_FIXED: from a registered buffer.</summary>
     public const byte WriteFixed = 5;
 
-    /// <summary>IORING_OP_WRITE (5.6): from anywhere.</summary>
+    /// <summary>IORING_OP_WRITE (Linux 5.6): writes from an unregistered buffer.</summary>
     public const byte Write = 23;
 
     /// <summary>IOSQE_IO_LINK: the next entry starts when this one has succeeded in full, and is cancelled otherwise.</summary>
@@ -33,7 +33,7 @@ internal struct UringEntry
     public const uint DataOnly = 1;
 }
 
-/// <summary>struct io_uring_cqe: one thing done; a negative result is an errno.</summary>
+/// <summary>A completion queue entry (struct io_uring_cqe). A negative result is -errno.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct UringCompletion
 {

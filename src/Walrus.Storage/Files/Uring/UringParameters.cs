@@ -2,10 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Storage.Files.Uring;
 
-/// <summary>
-/// What is used of struct io_uring_params (linux/io_uring.h): how many entries the kernel made and what it can do; then where the parts of both rings lie,
-/// in bytes from the start of the map (io_sqring_offsets at 40, io_cqring_offsets at 80).
-/// </summary>
+/// <summary>The used fields of struct io_uring_params, including io_sqring_offsets (at 40) and io_cqring_offsets (at 80).</summary>
 [StructLayout(LayoutKind.Explicit, Size = 120)]
 internal struct UringParameters
 {

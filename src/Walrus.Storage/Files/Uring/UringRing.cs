@@ -5,9 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files.Uring;
 
 /// <summary>
-/// A kernel ring for two linked entries at a time. Every call returns only when all that the kernel took has completed, so nothing is ever
-/// under way between calls and the completion queue cannot overflow. One thread at a time, any thread: the ring is made without
-/// IORING_SETUP_SINGLE_ISSUER because the committer's role changes threads.
+/// An io_uring that runs two linked operations synchronously, so its completion queue cannot overflow. Not thread-safe. Does not use
+/// IORING_SETUP_SINGLE_ISSUER, because different threads commit.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class UringRing : IDisposable
@@ -43,16 +42,16 @@ internal sealed unsafe class UringRing : IDisposable
         }
     }
 
-    /// <summary>True once the kernel did not answer for what it took: memory that it may still read must never be freed.</summary>
+    /// <summary>True if submitted operations may still be in flight after an error. Their buffers must never be freed.</summary>
     public bool IsBroken { get; private set; }
 
-    /// <summary>Makes a ring. False, with the reason as half a sentence, when the kernel or a filter before it does not let this process have one.</summary>
+    /// <summary>Creates a ring, or returns false with the reason.</summary>
     public static bool TryCreate([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out UringRing? ring, out string refusal)
     {
         ring = null;
         if (!Environment.Is64BitProcess)
         {
-            refusal = "io_uring is used by 64-bit processes only";
+            refusal = "io_uring requires a 64-bit process";
             return false;
         }
 
@@ -84,17 +83,15 @@ internal sealed unsafe class UringRing : IDisposable
         }
     }
 
-    /// <summary>Lets the kernel hold on to a buffer's pages (index 0). False when it does not want to, mostly for RLIMIT_MEMLOCK.</summary>
+    /// <summary>Registers a fixed buffer at index 0. May fail because of RLIMIT_MEMLOCK.</summary>
     public bool TryRegister(AlignedBuffer buffer)
     {
         LibC.Vector registered = new() { Start = (byte*)buffer.Address, Length = (nuint)buffer.Span.Length };
         return UringCalls.RegisterBuffer(_ring, &registered) == 0;
     }
 
-    /// <summary>
-    /// Submits two entries, the first linked to the second, and waits for both. A result is null when the kernel did not take the entry.
-    /// </summary>
-    /// <exception cref="IOException">It is not known what the kernel does with them; the ring is broken from now on.</exception>
+    /// <summary>Submits two linked operations and waits for them. A null result means not submitted.</summary>
+    /// <exception cref="IOException">The outcome is unknown and the ring is unusable.</exception>
     public (int? First, int? Second) RunLinked(UringEntry first, UringEntry second)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -107,14 +104,13 @@ internal sealed unsafe class UringRing : IDisposable
         Put(tail + 1, second);
         Volatile.Write(ref Field(_layout.SubmissionTail), tail + 2);
 
-        // What it returns does not matter: the head says what was taken, and waiting goes on below after an interruption.
+        // Ignore the result: the queue head shows what was submitted, and Collect retries an interrupted wait.
         _ = UringCalls.Enter(_ring, submit: EntriesAtOnce, wait: EntriesAtOnce);
         uint taken = Volatile.Read(ref Field(_layout.SubmissionHead)) - tail;
         Volatile.Write(ref Field(_layout.SubmissionTail), tail + taken);
         return Collect((int)taken);
     }
 
-    /// <summary>Closes the ring; nothing is under way in it.</summary>
     public void Dispose()
     {
         if (!_isDisposed)

@@ -2,10 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Storage.Files.Uring;
 
-/// <summary>Whether this process can have an io_uring, asked in the only way that tells: by making one.</summary>
+/// <summary>Detects io_uring support by creating a ring.</summary>
 internal static class UringSupport
 {
-    /// <summary>Makes one; false, with the reason as half a sentence, where there can be none.</summary>
+    /// <summary>Creates a writer, or returns false with the reason.</summary>
     public static bool TryCreate([NotNullWhen(true)] out UringWriter? writer, out string refusal)
     {
         if (OperatingSystem.IsLinux())
@@ -14,7 +14,7 @@ internal static class UringSupport
         }
 
         writer = null;
-        refusal = "io_uring is a part of Linux";
+        refusal = "io_uring requires Linux";
         return false;
     }
 }

@@ -5,8 +5,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files.Uring;
 
 /// <summary>
-/// Writes and flushes in one submission, from a buffer of its own that the kernel knows: bytes of the managed heap never get there, so neither
-/// the collector nor a caller's buffer matters to a write that is under way. Thread-safe, one submission at a time.
+/// Writes and flushes in one io_uring submission. Copies data to a native buffer, so the GC cannot move it in flight. Thread-safe.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class UringWriter : IDisposable
@@ -23,21 +22,19 @@ internal sealed class UringWriter : IDisposable
         _write = mayRegister && ring.TryRegister(_buffer) ? UringEntry.WriteFixed : UringEntry.Write;
     }
 
-    /// <summary>Bytes of the longest submission.</summary>
+    /// <summary>The maximum write size.</summary>
     public static int BytesMax => Limits.JournalStageBytes;
 
-    /// <summary>
-    /// Makes one; see <see cref="UringRing.TryCreate"/>. <paramref name="mayRegister"/> false goes on as if the kernel held no buffer for us.
-    /// </summary>
+    /// <summary>Creates a writer. Uses an unregistered buffer if <paramref name="mayRegister"/> is false.</summary>
     public static bool TryCreate(bool mayRegister, [NotNullWhen(true)] out UringWriter? writer, out string refusal)
     {
         writer = UringRing.TryCreate(out UringRing? ring, out refusal) ? new UringWriter(ring, mayRegister) : null;
         return writer is not null;
     }
 
-    /// <summary>Writes at most <see cref="BytesMax"/> bytes and flushes the file behind them.</summary>
-    /// <exception cref="IOException">It is not known what was done.</exception>
-    /// <exception cref="ObjectDisposedException">The file or this is closed.</exception>
+    /// <summary>
+    /// Writes at most <see cref="BytesMax"/> bytes, then flushes. After an <see cref="IOException"/>, the outcome is unknown.
+    /// </summary>
     public LinkedOutcome WriteAndFlush(SafeFileHandle file, long position, ReadOnlySpan<byte> bytes)
     {
         lock (_gate)

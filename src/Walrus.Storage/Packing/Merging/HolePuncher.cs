@@ -4,17 +4,13 @@ using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Packing.Merging;
 
-/// <summary>
-/// Gives the blocks of dead runs back to the volume while their pack is kept for what is alive in it. A dead run is never read again, so its zeros meet no
-/// checksum. Remembers what it did; after a restart it does it again, which changes nothing.
-/// </summary>
+/// <summary>Frees the disk blocks of deleted runs in packs that still hold live data. Idempotent, so progress is not persisted.</summary>
 internal sealed class HolePuncher(IFileSystem files, MergeBounds bounds)
 {
     private readonly HashSet<(PackId Pack, PartitionId Partition)> _done = [];
     private bool _isUnsupported;
 
-    /// <summary>Punches the runs of <paramref name="pack"/> that are wholly dead; returns the bytes given back.</summary>
-    /// <exception cref="StorageException">The file can not be opened for it, or refuses; what is left is tried again with the next call.</exception>
+    /// <summary>Punches holes for fully deleted runs and returns the bytes freed. After an error, the next call retries the rest.</summary>
     public long Punch(PackReader pack, Func<PartitionId, Offset?> startOf)
     {
         PackRun[] due = _isUnsupported ? [] : [.. pack.Runs.Where(IsDue)];
@@ -27,7 +23,7 @@ internal sealed class HolePuncher(IFileSystem files, MergeBounds bounds)
         long punched = 0;
         foreach (PackRun run in due)
         {
-            // What is scattered over a kept journal file goes when the rest of that is written again.
+            // Smaller extents are reclaimed when the file is rewritten.
             foreach ((long position, long bytes) in pack.RangesOf(run).Where(range => range.Bytes >= bounds.HoleBytesMin))
             {
                 if (!file.PunchHole(position, bytes))
@@ -48,6 +44,5 @@ internal sealed class HolePuncher(IFileSystem files, MergeBounds bounds)
             (startOf(run.Partition) is not { } start || run.Next <= start) && run.Bytes >= bounds.HoleBytesMin && !_done.Contains((pack.Id, run.Partition));
     }
 
-    /// <summary>The pack is gone: forgets it.</summary>
     public void Forget(PackId pack) => _ = _done.RemoveWhere(done => done.Pack == pack);
 }

@@ -1,17 +1,15 @@
 namespace Walrus.Storage.Packing.Merging;
 
-/// <summary>From which numbers and sizes on packs are merged, rewritten and punched.</summary>
-/// <param name="PacksMin">Neighbours of about one size that are worth a merge, at least two.</param>
-/// <param name="HoleBytesMin">Dead bytes worth a rewrite of their pack, or a hole.</param>
+/// <summary>Pack maintenance thresholds: the minimum packs per merge, and the minimum deleted bytes for a rewrite or hole punch.</summary>
 internal sealed record MergeBounds(int PacksMin = Limits.PacksMergedMin, long HoleBytesMin = Limits.PackHoleBytesMin)
 {
-    /// <summary>Packs from which on neighbours are merged whatever their runs are like.</summary>
+    /// <summary>The pack count above which even unfragmented packs are merged.</summary>
     public int PacksLeftMax { get; init; } = Limits.PacksLeftMax;
 
-    /// <summary>What there is room for when neighbours are merged.</summary>
+    /// <summary>The disk space available for a merge.</summary>
     public long MergedBytesMax { get; init; } = Limits.MergedPackBytesMax;
 
-    /// <summary>What there is room for when a mostly dead pack is written again.</summary>
+    /// <summary>The disk space available for rewriting a mostly deleted pack.</summary>
     public long RewrittenBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>Whether so much of a pack is dead that writing the rest again is worth it.</summary>

@@ -3,19 +3,18 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packing.Merging;
 
 /// <summary>
-/// Which packs to replace next. Pure. Wholly dead packs go first, since that frees space for nothing; then packs that are mostly dead are
-/// written again without what is dead; then neighbours of about one size are merged, so that a topic's history lies in long runs and, when there are many, the
-/// number of packs grows with the logarithm of the data. Only neighbours: a partition's runs in them then follow one another.
+/// Selects packs to replace: first fully deleted packs, then mostly deleted packs, then adjacent packs of similar size (size-tiered
+/// merging). Merging only adjacent packs keeps each partition's offsets contiguous.
 /// </summary>
 internal static class MergePlan
 {
-    /// <summary>Packs of which nothing is alive, at most as many as one record names: they go without anything in their place.</summary>
+    /// <summary>Returns packs without live data, up to the limit of one journal record.</summary>
     public static IReadOnlyList<PackId> Dead(IReadOnlyList<PackFacts> packs) =>
         [.. packs.Where(pack => pack.LiveBytes <= 0).Select(pack => pack.Id).Take(Limits.PacksMergedMax)];
 
-    /// <summary>The packs to replace by one, in order; empty when all is well. To be asked when none is wholly dead.</summary>
-    /// <param name="packs">All packs, older generations first.</param>
-    /// <param name="bounds">What is worth it.</param>
+    /// <summary>
+    /// Returns the next packs to merge or rewrite, if any. <paramref name="packs"/> must be oldest first and contain no fully deleted pack.
+    /// </summary>
     public static IReadOnlyList<PackId> Next(IReadOnlyList<PackFacts> packs, MergeBounds bounds)
     {
         foreach (PackFacts pack in packs)
@@ -49,8 +48,8 @@ internal static class MergePlan
         (bytes - packs.Sum(pack => pack.LongRunBytes)) * Limits.PackShortRunShare >= bytes;
 
     /// <summary>
-    /// The most neighbours from <paramref name="first"/> on whose merge stays within bounds and of which none is larger than all others
-    /// together: else that one would be written again and again for the sake of small ones.
+    /// Finds the longest mergeable sequence from <paramref name="first"/>. No pack may be larger than all others combined, which limits
+    /// write amplification.
     /// </summary>
     private static (int Count, long Bytes) LongestFrom(IReadOnlyList<PackFacts> packs, int first, long bytesMax)
     {

@@ -3,32 +3,23 @@ using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Packing.Merging;
 
-/// <summary>What planning needs to know of a pack.</summary>
-/// <param name="Id">Which.</param>
-/// <param name="Bytes">Its file's length.</param>
-/// <param name="DeadBytes">How much of it is no longer readable: trimmed, cut, or of deleted topics.</param>
+/// <summary>Pack statistics for merge planning. <paramref name="DeadBytes"/> counts trimmed, truncated and deleted data.</summary>
 internal readonly record struct PackFacts(PackId Id, long Bytes, long DeadBytes)
 {
-    /// <summary>True for a pack that could not be read to the end: it stays as it is until all of it is dead.</summary>
+    /// <summary>True if the pack had a read error. It is excluded from merges.</summary>
     public bool IsSetAside { get; init; }
 
-    /// <summary>How much of it lies in runs so long that readers would gain nothing from longer ones.</summary>
+    /// <summary>Bytes in runs that are too long to benefit from merging.</summary>
     public long LongRunBytes { get; init; }
 
     /// <summary>Bytes that a merge would write again.</summary>
     public long LiveBytes => Bytes - DeadBytes;
 
-    /// <summary>
-    /// Counts what is dead in a pack, given what of each run is alive; null for nothing. Whole runs exactly, a run that is alive in part by the share of
-    /// its offsets: an estimate, for which nothing is read.
-    /// </summary>
+    /// <summary>Estimates deleted bytes without I/O. Partly deleted runs are prorated by offset.</summary>
     public static PackFacts Of(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) => Count(pack, aliveIn, static (_, run, alive) =>
         Math.Min((long)(run.Bytes * (1 - ((double)alive.Count / (run.Next - run.First)))), run.Bytes - 1));
 
-    /// <summary>
-    /// The same by the indexes of the runs: no more than what writing the pack again would really drop. Else a pack that seems mostly dead and
-    /// is not, one large batch say, would be written again for ever.
-    /// </summary>
+    /// <summary>Computes a lower bound for reclaimable bytes from the indexes. An overestimate would cause endless rewrites.</summary>
     /// <exception cref="StorageException">An index can not be read or is damaged.</exception>
     public static PackFacts ExactlyOf(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) => Count(pack, aliveIn, static (from, run, alive) =>
         (alive.From > run.First ? from.BytesBefore(run, alive.From) : 0) + (alive.To < run.Next ? from.BytesBehind(run, alive.To) : 0));
@@ -53,6 +44,6 @@ internal readonly record struct PackFacts(PackId Id, long Bytes, long DeadBytes)
         return new PackFacts(pack.Id, pack.FileBytes, isAnyAlive ? dead : pack.FileBytes) { LongRunBytes = inLongRuns };
     }
 
-    /// <summary>Whether a kept journal file has the run in many short stretches: reading it is dear until it is written again.</summary>
+    /// <summary>True if the run is fragmented across a retained journal file.</summary>
     private static bool IsScattered(PackReader pack, in PackRun run) => pack.IsKept && run.Bytes / run.IndexItems < Limits.KeptLateStretchBytesMin;
 }

@@ -7,15 +7,15 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing.Merging;
 
 /// <summary>
-/// Replaces packs by one that holds what is alive in them. Every batch is checked on the way, so damage is reported where it is and never
-/// copied. The old files go once the replacement is durable; a crash before leaves a pack that no record names, which the next open deletes.
+/// Merges the live data of packs into a new pack, verifying every batch. Deletes the inputs once the replacement is durable. Recovery
+/// deletes the output of an interrupted merge.
 /// </summary>
 internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, PackSet shelf, Committer committer)
 {
-    /// <summary>Replaces <paramref name="old"/>: neighbours, older generations first. Blocks until it is done.</summary>
-    /// <param name="old">What to replace.</param>
-    /// <param name="breathe">Called for every piece with the bytes that were moved; may wait, and may throw to give up.</param>
-    /// <exception cref="StorageException">Nothing was replaced, as far as is known.</exception>
+    /// <summary>
+    /// Merges adjacent packs, given oldest first. <paramref name="breathe"/> receives each chunk's I/O size and may block to throttle or
+    /// throw to abort.
+    /// </summary>
     public MergedPacks Replace(IReadOnlyList<PackReader> old, Action<long> breathe)
     {
         PartitionLog[] alive = [.. PartitionsIn(old).Where(log => old.Any(pack => IsAliveIn(pack, log)))];
@@ -23,7 +23,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         PackReader? merged = null;
         if (alive.Length > 0)
         {
-            // No room is taken in the checkpoint: the new pack has that of one of those it replaces.
+            // The new pack reuses an input pack's checkpoint space.
             PackId id = catalog.TakePack();
             (published, merged) = shelf.Write(id, old[^1].Source, target => WriteFile(target, id, old, alive, breathe));
         }
@@ -37,7 +37,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         }
         catch (StorageException fault) when (fault.IsTransient && merged is not null)
         {
-            // Refused before it was written: the packs stay as they were. After any other fault the outcome is unknown, and the next open decides.
+            // The record was not written, so discard the output. After other errors the outcome is unknown, and recovery decides.
             shelf.Discard([merged]);
             throw;
         }
@@ -57,7 +57,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         using PackWriter writer = new(target, shelf.Identity, id, old[^1].Source);
         using PackBatchWriter feed = new(writer, encoding);
 
-        // One for all: there may be tens of thousands of partitions, with a few hundred bytes each.
+        // Share one buffer, because there may be tens of thousands of tiny partitions.
         byte[] buffer = new byte[Limits.ReadBytesDefault];
         foreach (PartitionLog log in alive)
         {
@@ -68,7 +68,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         return writer.Finish();
     }
 
-    /// <summary>The partitions that have a run in these packs and still exist, in the order of packs.</summary>
+    /// <summary>Returns the existing partitions with data in these packs, ordered by id.</summary>
     private IEnumerable<PartitionLog> PartitionsIn(IReadOnlyList<PackReader> old) => old
         .SelectMany(pack => pack.Runs)
         .Select(run => run.Partition)
@@ -82,7 +82,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
 
     private void Copy(PartitionLog log, IReadOnlyList<PackReader> old, PackBatchWriter feed, Action<long> breathe, ref byte[] buffer)
     {
-        // One look for all packs: what is cut meanwhile lies at the end of what is copied, where the layout that replaces this one ends earlier.
+        // Use one layout snapshot for all packs. A concurrent truncation is applied when the merged run is installed.
         Offset start = log.Start;
         PartitionLayout layout = log.Index.Layout;
         bool isBegun = false;
@@ -126,7 +126,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
             next = header.NextOffset;
             if (header.BaseOffset < alive.To && next > alive.To)
             {
-                // A cut went through it, and its other entries are of another history than what follows.
+                // The batch was partly truncated. Copy only its valid prefix.
                 feed.Add(encoding.Before(batch, header, alive.To, at));
             }
             else if (header.BaseOffset < alive.To && next > alive.From)
@@ -150,8 +150,5 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
     }
 }
 
-/// <summary>What a merge did.</summary>
-/// <param name="Packs">How many packs were replaced.</param>
-/// <param name="BytesBefore">Their files' bytes.</param>
-/// <param name="BytesAfter">The bytes of the pack in their place; 0 when there is none.</param>
+/// <summary>The result of a merge: the input count, input size and output size.</summary>
 internal readonly record struct MergedPacks(int Packs, long BytesBefore, long BytesAfter);

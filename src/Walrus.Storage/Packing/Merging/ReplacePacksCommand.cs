@@ -4,7 +4,7 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing.Merging;
 
-/// <summary>Records in the journal that packs gave way to another one, or to none. When it completes, their files may go.</summary>
+/// <summary>Records a pack merge or deletion. The old files can be deleted once it completes.</summary>
 internal sealed class ReplacePacksCommand(PacksReplacedBody body, StoreCatalog catalog) : JournalCommand<bool>
 {
     /// <inheritdoc/>
@@ -23,7 +23,7 @@ internal sealed class ReplacePacksCommand(PacksReplacedBody body, StoreCatalog c
 
         catalog.Replace(body);
 
-        // The pack in their place takes the room of one of them.
+        // The merged pack reuses one input's checkpoint space.
         catalog.ReturnCheckpointRoom((body.Replaced.Count - (body.By is null ? 0 : 1)) * CheckpointSize.OfPack);
         return true;
     }

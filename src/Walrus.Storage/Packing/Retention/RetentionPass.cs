@@ -2,10 +2,10 @@ using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Packing.Retention;
 
-/// <summary>Looks at the topics that do not keep everything, and gives up what is due.</summary>
+/// <summary>Applies retention policies.</summary>
 internal static class RetentionPass
 {
-    /// <summary>The partitions that do not keep everything, with what their topic keeps.</summary>
+    /// <summary>Returns the partitions that have a retention limit.</summary>
     public static IEnumerable<(PartitionLog Log, RetentionPolicy Policy)> Bounded(StoreCatalog catalog) =>
         from topic in catalog.Topics
         let policy = topic.Retention
@@ -13,7 +13,7 @@ internal static class RetentionPass
         from log in topic.Partitions
         select (log, policy);
 
-    /// <summary>Trims the partition to where it should start now. May read the disk.</summary>
+    /// <summary>Trims the partition according to its policy. May read the disk.</summary>
     /// <exception cref="StoreCorruptException">What stands at the boundary is damaged.</exception>
     public static void Trim(PartitionLog log, RetentionPolicy policy)
     {
@@ -28,7 +28,7 @@ internal static class RetentionPass
         }
         catch (TopicDeletedException)
         {
-            // Faster than retention.
+            // The topic was deleted concurrently.
         }
     }
 
@@ -39,6 +39,6 @@ internal static class RetentionPass
         Consumed = policy.DropsConsumed ? Slowest(log) : null,
     };
 
-    /// <summary>By what the journal says of the cursors, not by moves that may still fail.</summary>
+    /// <summary>Uses positions written to the journal, because pending moves can still fail.</summary>
     private static Offset? Slowest(PartitionLog log) => log.Cursors.Min(cursor => (Offset?)cursor.Recorded);
 }

@@ -8,8 +8,7 @@ using Walrus.Storage.Workers;
 namespace Walrus.Storage.Packing.Retention;
 
 /// <summary>
-/// Keeps the store in shape beside appends, on a thread of its own: applies retention, gives back what is dead, merges packs. Held to a rate,
-/// and stands back while the journal's keeper is behind with packing. What it leaves undone is due again after the next start.
+/// A rate-limited background worker that applies retention, frees deleted data and merges packs. Yields to journal archiving.
 /// </summary>
 internal sealed class StoreMaintenance : IDisposable
 {
@@ -48,7 +47,7 @@ internal sealed class StoreMaintenance : IDisposable
         Notice();
     }
 
-    /// <summary>A topic's retention was set: from the first one on that does not keep everything, the clock runs.</summary>
+    /// <summary>Starts the retention timer once any topic has a limit.</summary>
     public void RetentionChanged()
     {
         if (!_isClockRunning && _context.Catalog.Topics.Any(topic => !topic.Retention.KeepsAll))
@@ -58,10 +57,10 @@ internal sealed class StoreMaintenance : IDisposable
         }
     }
 
-    /// <summary>A pack was published, or something was given up: there may be something to do. Cheap.</summary>
+    /// <summary>Wakes the worker after a pack is published or data is deleted.</summary>
     public void Notice() => _worker.Wake();
 
-    /// <summary>Ends the thread; a merge that is under way is given up.</summary>
+    /// <summary>Stops the worker and aborts any running merge.</summary>
     public void Stop()
     {
         _isStopping = true;
@@ -82,7 +81,7 @@ internal sealed class StoreMaintenance : IDisposable
         Notice();
     }
 
-    /// <summary>Tends the store once, and rests. False when it was the last time.</summary>
+    /// <summary>Runs one maintenance pass. Returns false when the worker should exit.</summary>
     private bool Round()
     {
         if (_isStopping)
@@ -98,7 +97,7 @@ internal sealed class StoreMaintenance : IDisposable
         }
         catch (OperationCanceledException)
         {
-            // The engine closes, or packing needs the room that a merge was about to take: the next pack wakes the worker again.
+            // Aborted by shutdown, or because archiving needs the disk space. The next pack wakes the worker.
         }
         catch (StorageException fault) when (!IsFinal(fault))
         {
@@ -117,7 +116,7 @@ internal sealed class StoreMaintenance : IDisposable
         return true;
     }
 
-    /// <summary>What frees space comes first and is done whatever else goes wrong.</summary>
+    /// <summary>Steps that free space run first and independently of each other's failures.</summary>
     private void Tend()
     {
         do
@@ -146,7 +145,7 @@ internal sealed class StoreMaintenance : IDisposable
 
         foreach ((PartitionLog log, RetentionPolicy policy) in RetentionPass.Bounded(_context.Catalog))
         {
-            // One by one: damage in one topic must not let all others grow for ever.
+            // Isolate failures, so that one corrupt partition does not block retention for the others.
             Attempt(() => RetentionPass.Trim(log, policy));
             Rest(0);
         }
@@ -163,14 +162,14 @@ internal sealed class StoreMaintenance : IDisposable
 
     private void Punch()
     {
-        // A kept journal file that an opening may still walk must be whole.
+        // Never punch holes in a retained journal file that recovery may still replay.
         foreach (PackReader pack in _context.Packs.Packs.Where(pack => !pack.IsKept || pack.Source < _context.Writer.OldestWalked))
         {
             Rest(_puncher.Punch(pack, StartOf) / BytesPunchedPerByteMoved);
         }
     }
 
-    /// <summary>Rewrites or merges once; false when there is nothing to do, or it failed and has time.</summary>
+    /// <summary>Runs one merge or rewrite. Returns false if there is no work or merging is backing off.</summary>
     private bool MergeNext()
     {
         if (Now < _mergesAgainAt)
@@ -191,8 +190,7 @@ internal sealed class StoreMaintenance : IDisposable
         }
         catch (StorageException fault) when (!IsFinal(fault))
         {
-            // A full disk, or damage in a pack: appends and reads go on, and a read of the damaged place fails. What can not be read is not merged again;
-            // anything else is tried again, but not with each pack that is published.
+            // Exclude an unreadable pack from future merges. Retry other errors, such as a full disk, after a delay.
             _context.Log.TendingFailed(fault.Message);
             PackReader? unreadable = next.Find(pack => PathOf(fault) is { } path && (pack.Path == path || pack.BatchesPath == path));
             if (unreadable is not null)
@@ -225,7 +223,7 @@ internal sealed class StoreMaintenance : IDisposable
         PackFacts facts = PackFacts.Of(pack, AliveIn) with { IsSetAside = _setAside.Contains(pack.Id) };
         if (pack.IsKept && _options.Compresses)
         {
-            facts = facts with { LongRunBytes = 0 }; // There was no time for it: worth another write.
+            facts = facts with { LongRunBytes = 0 }; // The file was retained uncompressed, so it is worth rewriting.
         }
 
         if (facts.IsSetAside || facts.LiveBytes <= 0 || !_options.Bounds.IsMostlyDead(facts))
@@ -251,17 +249,14 @@ internal sealed class StoreMaintenance : IDisposable
         _context.Catalog.FindPartition(run.Partition) is { } log ? log.Index.Layout.AliveIn(pack, run, log.Start) : null;
 
     /// <summary>
-    /// What holes are punched by: only what is durably gone. What a cut took is not asked for, as it is in force before it is durable; it goes when
-    /// its pack is written again, which a record behind the cut's says.
+    /// Hole punching uses only the durable log start. Truncation takes effect before it is durable, so only a rewrite reclaims truncated
+    /// data.
     /// </summary>
     private Offset? StartOf(PartitionId partition) => _context.Catalog.FindPartition(partition)?.Start;
 
     private TimeSpan Now => _context.Time.GetElapsedTime(0);
 
-    /// <summary>
-    /// Between two pieces of work that takes room and the disk's time: stands back while packing is behind, gives up when packing itself finds
-    /// no room (what was written so far then goes), keeps to the rate, and lets an awaited flush go first.
-    /// </summary>
+    /// <summary>Throttles a merge. Yields to archiving and pending flushes, and aborts if archiving runs out of disk space.</summary>
     private void Breathe(long bytes)
     {
         while (_context.Ring.FullCount > 1)
@@ -276,7 +271,7 @@ internal sealed class StoreMaintenance : IDisposable
         _flushes.GiveWay();
     }
 
-    /// <summary>Keeps to the rate; gives up when the engine closes.</summary>
+    /// <summary>Applies the rate limit. Throws on shutdown.</summary>
     private void Rest(long bytes)
     {
         TimeSpan rest = _pace.Take(bytes, Now);
@@ -286,7 +281,7 @@ internal sealed class StoreMaintenance : IDisposable
         }
     }
 
-    /// <summary>A look at many packs and topics costs time, and each trim asks for one: at most a tenth of a core goes into it.</summary>
+    /// <summary>Sleeps in proportion to the last pass, to keep maintenance near a tenth of a core.</summary>
     private void RestFrom(TimeSpan worked)
     {
         TimeSpan rest = worked * RestShare;
@@ -301,12 +296,12 @@ internal sealed class StoreMaintenance : IDisposable
         }
         catch (StorageException fault) when (!IsFinal(fault))
         {
-            // Tried again with the next pack, trim or look.
+            // Retried in the next pass.
             _context.Log.TendingFailed(fault.Message);
         }
     }
 
-    /// <summary>Whether the engine has ended. A flush of the journal that failed has ended it, one of a pack that is being merged has not.</summary>
+    /// <summary>True if the engine has failed or closed. A failed flush of a merge's output is not fatal.</summary>
     private bool IsFinal(StorageException fault) => fault is EngineFailedException or EngineClosedException || _context.Health.Failure is not null;
 
     private static string? PathOf(StorageException fault) => fault switch
@@ -317,9 +312,5 @@ internal sealed class StoreMaintenance : IDisposable
     };
 }
 
-/// <summary>What the engine's options say about maintenance.</summary>
-/// <param name="Bounds">From which sizes on packs are merged and holes punched.</param>
-/// <param name="Compresses">Whether packs are compressed.</param>
-/// <param name="RetentionInterval">How often retention is checked.</param>
-/// <param name="BytesPerSecond">What merges may read and write.</param>
+/// <summary>The engine options that control retention checks and pack merging.</summary>
 internal sealed record MaintenanceOptions(MergeBounds Bounds, bool Compresses, TimeSpan RetentionInterval, long BytesPerSecond);

@@ -3,14 +3,9 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics.ReadAhead;
 
 /// <summary>
-/// Finds readers that go through packs in order, and has the kernel read on before they ask: packs are written past the page cache, so their
-/// first reader meets a cold file. What is in the page cache already costs one short system call for each half of a window. Remembers
-/// <see cref="Limits.ReadAheadStreams"/> readers, whatever the number of partitions. Thread-safe.
+/// Detects sequential pack readers and prefetches for them. Packs are written with direct I/O, so they start uncached. Thread-safe.
 /// </summary>
-/// <param name="isWanted">
-/// False where the kernel reads far enough by itself, which brings in larger pages. The kernel cannot follow a run that is interleaved with others, so such a
-/// run is read ahead in any case.
-/// </param>
+/// <param name="isWanted">False if kernel read-ahead is sufficient. Interleaved runs are always prefetched.</param>
 internal sealed class PackReadAhead(bool isWanted)
 {
     private const int Ways = 4;
@@ -19,11 +14,9 @@ internal sealed class PackReadAhead(bool isWanted)
     private readonly Stream[] _streams = new Stream[Limits.ReadAheadStreams];
     private long _clock;
 
-    /// <summary>A reader has read <paramref name="run"/> from byte <paramref name="from"/> to <paramref name="to"/> of the file.</summary>
-    /// <param name="run">Where.</param>
-    /// <param name="from">Where the first record began.</param>
-    /// <param name="to">Where the next record begins; the run's end after the last.</param>
-    /// <param name="following">The partition's next run in a pack, needed when the end of this one is near.</param>
+    /// <summary>
+    /// Records a read between two file positions. Prefetching continues into <paramref name="following"/> near the end of the run.
+    /// </summary>
     public void Note(PackedRun run, long from, long to, PackedRun? following)
     {
         if (!isWanted && !run.Run.IsInterleaved)
@@ -51,7 +44,7 @@ internal sealed class PackReadAhead(bool isWanted)
         }
     }
 
-    /// <summary>The reader's place in the set, or the one that was not used for longest.</summary>
+    /// <summary>Returns the reader's slot, or the least recently used slot.</summary>
     private static int Find(ReadOnlySpan<Stream> set, PackedRun run, long from)
     {
         int oldest = 0;
@@ -68,32 +61,24 @@ internal sealed class PackReadAhead(bool isWanted)
         return oldest;
     }
 
-    /// <summary>
-    /// One reader: where it will go on, how much beyond was asked for, and when it was seen. Keyed by pack id, so that a removed pack and its table are not
-    /// kept in memory.
-    /// </summary>
+    /// <summary>A sequential reader's state. Stores the pack id so that it does not keep a deleted pack in memory.</summary>
     private readonly record struct Stream(PackId Pack, long Next, long AheadBytes, long Used)
     {
         public bool IsAt(PackedRun run, long from) => Pack == run.Pack.Id && Next == from;
     }
 }
 
-/// <summary>
-/// What to ask the kernel for: bytes <paramref name="From"/> to <paramref name="To"/> beyond the reader's place; nothing when they are equal.
-/// </summary>
+/// <summary>A byte range to prefetch, relative to the read position.</summary>
 internal readonly record struct ReadAheadStep(long From, long To)
 {
-    /// <summary>The step as far as the runs at hand reach. What lies beyond is left to a later step, so short runs are read ahead, too.</summary>
+    /// <summary>Clamps the range to the available bytes.</summary>
     public ReadAheadStep Within(long bytes) => new(Math.Min(From, bytes), Math.Min(To, bytes));
 }
 
-/// <summary>How much of what a sequential reader will want next to ask for after each read. Pure.</summary>
+/// <summary>Decides how much to prefetch after each sequential read.</summary>
 internal static class ReadAheadPolicy
 {
-    /// <summary>
-    /// A reader went on by <paramref name="bytes"/>; before, <paramref name="ahead"/> bytes beyond its place had been asked for. Half a window is
-    /// always under way while the reader works on the other half.
-    /// </summary>
+    /// <summary>Refills the read-ahead window once less than half of it remains.</summary>
     public static ReadAheadStep Decide(long ahead, long bytes)
     {
         long left = Math.Max(ahead - bytes, 0);

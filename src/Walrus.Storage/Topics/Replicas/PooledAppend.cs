@@ -3,13 +3,13 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Topics.Replicas;
 
-/// <summary>An append of finished batches with one waiter. Pooled: it is reused after its result is taken, so the result is taken once.</summary>
+/// <summary>A pooled append of encoded batches. Its task must be awaited only once.</summary>
 internal abstract class PooledAppend<T>(EngineContext context) : QueuedAppend(context), IValueTaskSource<T>
 {
     private ManualResetValueTaskSourceCore<T> _core = new() { RunContinuationsAsynchronously = true };
     private byte[] _copy = [];
 
-    /// <summary>The outcome, once it is as durable as the schedule says.</summary>
+    /// <summary>Completes according to the fsync schedule.</summary>
     public ValueTask<T> Task => new(this, _core.Version);
 
     /// <inheritdoc/>
@@ -64,6 +64,5 @@ internal abstract class PooledAppend<T>(EngineContext context) : QueuedAppend(co
         base.Release();
     }
 
-    /// <summary>Returns it to its free list.</summary>
     protected abstract void Recycle();
 }

@@ -4,16 +4,15 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics.Replicas;
 
-/// <summary>
-/// A ready batch that waits to be stored where the log ends when its turn comes. It goes to the journal from the memory that it lies in.
-/// </summary>
+/// <summary>Appends a validated batch without re-encoding it. Assigns the base offset at write time.</summary>
 internal sealed class ReadyAppendWork(EngineContext context) : PooledAppend<AppendResult>(context)
 {
     private ReadyBatch _batch;
     private Offset _first;
 
     /// <summary>
-    /// Takes a batch of <paramref name="recordBytes"/> as a padded record, which the budget has granted. Copies it unless its memory is reference-counted.
+    /// Initializes the append with <paramref name="recordBytes"/> of budget already taken. Copies the batch unless its memory is
+    /// reference-counted.
     /// </summary>
     public void Take(PartitionLog log, in ReadyBatch batch, int recordBytes)
     {

@@ -5,8 +5,7 @@ using Walrus.Storage.Topics.Times;
 namespace Walrus.Storage.Topics.Replicas;
 
 /// <summary>
-/// Batches that were checked and wait to be stored as they are, each as a record of its own: all in one journal file, or none when they do not
-/// go on where the log ends.
+/// Appends validated replica batches unchanged, all to one journal file. Writes nothing unless they continue at the log end.
 /// </summary>
 internal sealed class ReplicaAppendWork(EngineContext context) : PooledAppend<ReplicaAppendResult>(context)
 {
@@ -15,7 +14,7 @@ internal sealed class ReplicaAppendWork(EngineContext context) : PooledAppend<Re
     private ReplicaOrigin _origin;
     private Offset _end;
 
-    /// <summary>Copies the batches, which were checked. As padded records they have <paramref name="recordBytes"/>, which the budget has granted.</summary>
+    /// <summary>Copies the batches. The caller has already taken <paramref name="recordBytes"/> of budget.</summary>
     public void Take(PartitionLog log, Offset expected, ReadOnlySpan<byte> batches, int recordBytes, in ReplicaOrigin origin)
     {
         Begin(log, recordBytes);
@@ -70,12 +69,12 @@ internal sealed class ReplicaAppendWork(EngineContext context) : PooledAppend<Re
 
     protected override void Recycle() => _ = Context.FreeReplicaAppends.Keep(this);
 
-    /// <summary>Makes room for the batches, and records that they are as old as the originals.</summary>
+    /// <summary>Reserves journal space and records the source replica's append times.</summary>
     private bool TryReserve(JournalWriter writer, IReadOnlyList<StoredAge> ages, Offset first)
     {
         if (BudgetBytes + (ages.Count * TimeMarks.RecordBytes) > writer.RecordBytesMax)
         {
-            ages = [ages[^1] with { From = _expected }]; // All look as young as the youngest.
+            ages = [ages[^1] with { From = _expected }]; // Too many ranges. Use the newest age for all entries.
         }
 
         bool hasRoom = writer.TryReserve(BudgetBytes + (ages.Count * TimeMarks.RecordBytes));

@@ -3,23 +3,18 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Topics.Replicas;
 
-/// <summary>What is taken beside plain batches without a gap.</summary>
-/// <param name="MayHaveHoles">Offsets without an entry.</param>
-/// <param name="MayLeaveOut">Such offsets between two batches, too.</param>
-/// <param name="MayBeCompressed">Compressed batches.</param>
+/// <summary>Whether replicated data may have offset gaps within batches, gaps between batches, or compression.</summary>
 internal readonly record struct ReplicaRules(bool MayHaveHoles, bool MayLeaveOut, bool MayBeCompressed);
 
-/// <summary>What is asked of bytes that come from another node before they become part of a log. Pure.</summary>
+/// <summary>Validates batches received from another node.</summary>
 internal static class ReplicaCheck
 {
-    /// <summary>
-    /// Null when <paramref name="batches"/> are one or more whole, intact batches whose offsets ascend; else what is wrong, and where the batch begins.
-    /// </summary>
-    /// <param name="batches">What was sent.</param>
-    /// <param name="rules">What is taken.</param>
-    /// <param name="decompressor">Looks at the entries of compressed batches; null when the other node has done that.</param>
-    /// <param name="recordBytes">What they take in the journal, frames and padding included; at most <see cref="int.MaxValue"/>.</param>
-    /// <param name="position">Where the wrong batch begins.</param>
+    /// <summary>Returns a validation error, or null if all batches are valid and in order.</summary>
+    /// <param name="batches">The concatenated batches.</param>
+    /// <param name="rules">The allowed features.</param>
+    /// <param name="decompressor">Validates compressed entries. Null if the sender has done so.</param>
+    /// <param name="recordBytes">The journal space required.</param>
+    /// <param name="position">The byte position of the invalid batch.</param>
     public static string? Fault(ReadOnlySpan<byte> batches, in ReplicaRules rules, BatchDecompressor? decompressor, out int recordBytes, out int position)
     {
         recordBytes = 0;
@@ -36,7 +31,7 @@ internal static class ReplicaCheck
             ReadOnlySpan<byte> rest = batches[position..];
             if (!BatchHeader.TryRead(rest, out BatchHeader header) || header.TotalBytes > rest.Length)
             {
-                return rest.Length < BatchHeader.Bytes ? "it ends within its header" : "its header is invalid, or the batch is truncated";
+                return rest.Length < BatchHeader.Bytes ? "its header is truncated" : "its header is invalid, or the batch is truncated";
             }
 
             ReadOnlySpan<byte> batch = rest[..header.TotalBytes];
@@ -53,7 +48,7 @@ internal static class ReplicaCheck
 
             if (fault != BatchFault.None)
             {
-                return fault == BatchFault.Compressed ? $"it is compressed, which requires store level {StoreLevels.Compression}: raise the store's level" : $"it is not intact ({fault})";
+                return fault == BatchFault.Compressed ? $"it is compressed, which requires store level {StoreLevels.Compression}: raise the store's level" : $"it is corrupt ({fault})";
             }
 
             if (next is { } wanted && (header.BaseOffset < wanted || (header.BaseOffset > wanted && !rules.MayLeaveOut)))

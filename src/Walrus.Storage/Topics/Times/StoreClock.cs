@@ -3,9 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics.Times;
 
 /// <summary>
-/// The store's own clock, by which entries grow old: it goes on where the store last stood, by what the machine's clock has moved since, and by elapsed time
-/// while the store is open. Setting the machine's clock changes no entry's age. Only where that clock has moved by more than a day since the newest entry, it
-/// is doubted for an hour, in which nothing goes by age, and asked again at the end.
+/// The clock for time-based retention. Advances monotonically while the store is open, and by the wall-clock difference across restarts. A
+/// gap of more than a day suspends time-based retention for an hour, so that a wrong system clock can be corrected.
 /// </summary>
 internal sealed class StoreClock
 {
@@ -16,9 +15,7 @@ internal sealed class StoreClock
     private long _base;
     private volatile bool _isDoubted;
 
-    /// <summary>Begins with the opening of a store.</summary>
-    /// <param name="time">The machine's clocks.</param>
-    /// <param name="last">What the clocks said when the store last wrote them down; null for a new store.</param>
+    /// <summary>Resumes from the last persisted readings, which are null for a new store.</summary>
     public StoreClock(TimeProvider time, StoreInstant? last)
     {
         _time = time;
@@ -30,18 +27,18 @@ internal sealed class StoreClock
         _isDoubted = Gap > Limits.ClockGapMax;
     }
 
-    /// <summary>How long the store had nothing to write down, by the machine's clock, when it was opened.</summary>
+    /// <summary>The wall-clock time between the last persisted reading and this open.</summary>
     public TimeSpan Gap { get; }
 
     public long Now => Volatile.Read(ref _base) + Elapsed;
 
-    /// <summary>What both clocks say.</summary>
+    /// <summary>The current store clock and system clock readings.</summary>
     public StoreInstant Instant => new(Now, Machine.UnixMilliseconds);
 
-    /// <summary>What the machine's clock says.</summary>
+    /// <summary>The current system time.</summary>
     public EntryTimestamp Machine => EntryTimestamp.From(_time.GetUtcNow());
 
-    /// <summary>What the machine's clock would say had it not been set since the store was opened.</summary>
+    /// <summary>The system time at open plus the elapsed time. Ignores clock adjustments.</summary>
     public EntryTimestamp Wall => new(_openedWall + Elapsed);
 
     /// <summary>True while retention by age is suspended: the clock may be wrong, and a warning was logged.</summary>
@@ -50,8 +47,8 @@ internal sealed class StoreClock
     private long Elapsed => (long)_time.GetElapsedTime(_opened).TotalMilliseconds;
 
     /// <summary>
-    /// Ends the doubt when its time is over. What the machine's clock says then is believed. When that is less than before, the store's clock is set back, and
-    /// the result says to when: nothing was stored later.
+    /// Ends the retention suspension when it expires. If the system clock was set back meanwhile, rewinds the store clock and returns its
+    /// new time.
     /// </summary>
     public long? Settle()
     {

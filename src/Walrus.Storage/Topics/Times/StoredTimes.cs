@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Topics.Times;
 
 /// <summary>
-/// When a partition's entries were stored: few spans, finer the younger they are. Entries before the first span have no recorded time; they existed when that
-/// span began. Immutable.
+/// An immutable map from offset ranges to append times, with coarser resolution for older data. Entries before the first range have no
+/// recorded time.
 /// </summary>
 internal sealed class StoredTimes
 {
@@ -12,17 +12,14 @@ internal sealed class StoredTimes
 
     private StoredTimes(StoredSpan[] spans) => _spans = spans;
 
-    /// <summary>Nothing is known.</summary>
     public static StoredTimes None { get; } = new([]);
 
     public IReadOnlyList<StoredSpan> Spans => _spans;
 
-    /// <summary>Puts together what a checkpoint said.</summary>
     public static StoredTimes Of(IEnumerable<StoredSpan> spans) => new([.. spans]);
 
     /// <summary>
-    /// Entries from <paramref name="from"/> on are stored from <paramref name="time"/> on. Those of before that are about as old as one another are told apart
-    /// no more.
+    /// Adds a range that starts at <paramref name="from"/> and <paramref name="time"/>, and merges older ranges of similar age.
     /// </summary>
     public StoredTimes With(Offset from, long time)
     {
@@ -43,7 +40,7 @@ internal sealed class StoredTimes
         return new StoredTimes([.. spans]).Within(Limits.StoredSpansMax);
     }
 
-    /// <summary>Without what says nothing of entries from <paramref name="start"/> on.</summary>
+    /// <summary>Removes the ranges that end at or before <paramref name="start"/>.</summary>
     public StoredTimes From(Offset start)
     {
         int gone = 0;
@@ -55,19 +52,21 @@ internal sealed class StoredTimes
         return gone == 0 ? this : new StoredTimes(_spans[gone..]);
     }
 
-    /// <summary>Without what speaks of entries at and beyond <paramref name="end"/>.</summary>
+    /// <summary>Removes the ranges that start at or after <paramref name="end"/>.</summary>
     public StoredTimes CutTo(Offset end)
     {
         int kept = Array.FindLastIndex(_spans, span => span.From < end) + 1;
         return kept == _spans.Length ? this : new StoredTimes(_spans[..kept]);
     }
 
-    /// <summary>The store's clock was set back: nothing was stored later than <paramref name="now"/>.</summary>
+    /// <summary>Clamps all times to <paramref name="now"/> after the store clock was set back.</summary>
     public StoredTimes NotAfter(long now) => Array.TrueForAll(_spans, span => span.Last <= now)
         ? this
         : new StoredTimes([.. _spans.Select(span => span with { Begin = Math.Min(span.Begin, now), Last = Math.Min(span.Last, now) })]);
 
-    /// <summary>At most so many spans: neighbours become one, which makes entries look younger than they are, never older.</summary>
+    /// <summary>
+    /// Merges adjacent ranges until at most <paramref name="max"/> remain. Entries may then appear newer, but never older.
+    /// </summary>
     public StoredTimes Within(int max)
     {
         StoredSpan[] spans = _spans;
@@ -79,9 +78,7 @@ internal sealed class StoredTimes
         return ReferenceEquals(spans, _spans) ? this : new StoredTimes(spans);
     }
 
-    /// <summary>
-    /// From which offset on entries were stored after <paramref name="time"/>, or may have been; null when none was. Looks only at what is known.
-    /// </summary>
+    /// <summary>Returns the first recorded offset that may have been appended after <paramref name="time"/>, or null.</summary>
     public Offset? FirstAfter(long time)
     {
         int index = Array.FindIndex(_spans, span => span.End > time);

@@ -3,7 +3,7 @@ using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Topics.Values;
 
-/// <summary>Sets or removes a durable value. The last record wins, so a value is whole, whatever crashes.</summary>
+/// <summary>Atomically sets or removes a durable value. The last record wins.</summary>
 internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value, Durability durability, StoreCatalog catalog) : JournalCommand<bool>
 {
     /// <inheritdoc/>

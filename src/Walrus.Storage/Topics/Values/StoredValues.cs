@@ -2,17 +2,17 @@ using System.Collections.Concurrent;
 
 namespace Walrus.Storage.Topics.Values;
 
-/// <summary>The store's durable values as the journal tells of them. Changed under the committer's role; read by any thread.</summary>
+/// <summary>The store's durable key-value pairs. Updates require the committer role. Reads are thread-safe.</summary>
 internal sealed class StoredValues
 {
     private readonly ConcurrentDictionary<ValueName, ReadOnlyMemory<byte>> _values = new();
 
-    /// <summary>All of them. A snapshot.</summary>
+    /// <summary>A snapshot of all values.</summary>
     public IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> All => _values.ToDictionary(pair => pair.Key, pair => pair.Value);
 
     public ReadOnlyMemory<byte>? Find(ValueName name)
     {
-        // Not "found ? value : null": that null would become an empty array first, and a value that is there.
+        // Do not use "found ? value : null": the null would convert to an empty, non-null memory.
         if (!_values.TryGetValue(name, out ReadOnlyMemory<byte> value))
         {
             return null;
@@ -21,7 +21,7 @@ internal sealed class StoredValues
         return value;
     }
 
-    /// <summary>Whether the value may become one of that many.</summary>
+    /// <summary>True if setting <paramref name="name"/> stays within the value count limit.</summary>
     public bool HasPlaceFor(ValueName name) => _values.Count < Limits.ValuesMax || _values.ContainsKey(name);
 
     /// <summary>Sets the value, or removes it when <paramref name="value"/> is empty.</summary>

@@ -62,7 +62,7 @@ public class LinkedOutcomeTests
     [InlineData(13, "io_uring is not permitted here (seccomp filter of a container, or sysctl kernel.io_uring_disabled)")]
     [InlineData(12, "no memory for io_uring (ulimit -l)")]
     [InlineData(24, "too many open files for io_uring")]
-    [InlineData(77, "io_uring answers with error 77")]
+    [InlineData(77, "io_uring failed with errno 77")]
     public void Refusal_OfSetup_IsNamedInPlainWords(int errno, string reason) => UringRefusal.Of(errno).ShouldBe(reason);
 
     [Theory]

@@ -29,7 +29,7 @@ public sealed class DiskReserveTests
         essential.ShouldHold(20, Length);
         (await engine.DeleteTopicAsync(TestStore.Topic).Within()).ShouldBeTrue();
         await UntilTakenAsync(store, (await engine.CreateTopicAsync(new TopicName("next")).Within()).Partitions[0]);
-        await TendedStore.UntilAsync(() => store.Log.Lines.Contains("There is disk space again; appends are accepted"), "the log says so");
+        await TendedStore.UntilAsync(() => store.Log.Lines.Contains("Disk space is available again; appends are accepted"), "the log says so");
     }
 
     [Fact]

@@ -215,7 +215,7 @@ public sealed class ReplicaTests
         {
             byte[] good = At(Samples.GoldenBatch(), 0);
             Refused([]).Reason.ShouldContain("none");
-            Refused(good[..60]).Reason.ShouldContain("within its header");
+            Refused(good[..60]).Reason.ShouldContain("header is truncated");
             Refused(good[..^1]).Reason.ShouldContain("the batch is truncated");
             Refused([.. good, 0]).Position.ShouldBe(good.Length);
             BatchRefusedException hole = Refused([.. good, .. At(good, 4)]);
