@@ -30,7 +30,8 @@ internal static class CarryLessLanes
     public static bool IsSupported => (Sse42.X64.IsSupported && Pclmulqdq.IsSupported) || (System.Runtime.Intrinsics.Arm.Crc32.Arm64.IsSupported && ArmAes.IsSupported);
 
     /// <summary>
-    /// The state after 3 * <paramref name="words"/> words from <paramref name="at"/> on; <paramref name="words"/> is from 1 to <see cref="WordsMax"/>.
+    /// The state after 3 * <paramref name="words"/> words from <paramref name="at"/> on; <paramref name="words"/> is from 1 to
+    /// <see cref="WordsMax"/>.
     /// </summary>
     /// <remarks>Optimized at its first call, because the tier that profiles hot code calls a counter for each turn of the loop.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -1,6 +1,8 @@
 namespace Walrus;
 
-/// <summary>Identifies a cluster: created once, when its first node starts. Nodes of different clusters do not talk to each other.</summary>
+/// <summary>
+/// Identifies a cluster: created once, when its first node starts. Nodes of different clusters do not talk to each other.
+/// </summary>
 public readonly record struct ClusterId(Guid Value)
 {
     /// <summary>No cluster.</summary>

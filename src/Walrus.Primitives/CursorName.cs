@@ -11,7 +11,7 @@ public readonly record struct CursorName
     private readonly string? _value;
 
     /// <summary>Checks and wraps <paramref name="value"/>.</summary>
-    /// <exception cref="ArgumentException">The name breaks the rule above; use <see cref="TryParse"/> for names from outside.</exception>
+    /// <exception cref="ArgumentException">The name is invalid. Use <see cref="TryParse"/> for untrusted input.</exception>
     public CursorName(string value) => _value = NameRules.IsName(value)
         ? value
         : throw new ArgumentException($"'{value}' is not a valid cursor name: use {NameRules.NameRule}.", nameof(value));

@@ -9,7 +9,9 @@ namespace Walrus;
 public readonly record struct EntryTimestamp(long UnixMilliseconds) : IComparable<EntryTimestamp>
 {
     /// <summary>The same instant as a <see cref="DateTimeOffset"/> in UTC.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The number is outside the years 1 to 9999; a foreign producer may send such.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// The number is outside the years 1 to 9999; a foreign producer may send such.
+    /// </exception>
     public DateTimeOffset ToDateTimeOffset() => DateTimeOffset.FromUnixTimeMilliseconds(UnixMilliseconds);
 
     /// <summary>Truncates to the millisecond.</summary>

@@ -35,6 +35,6 @@ public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
     /// <summary>Compares levels numerically.</summary>
     public int CompareTo(FormatLevel other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Returns the value in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// A node's start counter, from 1, persisted before the node sends any message. A restart is a new incarnation; the highest one is the current one.
+/// A node's start counter, from 1, persisted before the node sends any message. A restart is a new incarnation; the highest one is the
+/// current one.
 /// </summary>
 public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
 {
@@ -22,6 +23,6 @@ public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
     /// <summary>Compares incarnations numerically.</summary>
     public int CompareTo(Incarnation other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Returns the value in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -9,7 +9,9 @@ public static partial class Limits
     /// <summary>Maximum queued bytes not yet written to the journal. Further appends wait.</summary>
     public const long StagedBytesMax = 64L * 1024 * 1024;
 
-    /// <summary>Bytes that one group commit writes before it flushes, so that a small durable append does not wait long behind a bulk load.</summary>
+    /// <summary>
+    /// Bytes that one group commit writes before it flushes, so that a small durable append does not wait long behind a bulk load.
+    /// </summary>
     public const long FlushGroupBytesMax = 8L * 1024 * 1024;
 
     /// <summary>Maximum unflushed bytes when appends are not flushed individually.</summary>

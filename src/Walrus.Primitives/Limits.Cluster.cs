@@ -3,7 +3,9 @@ namespace Walrus;
 /// <content>Walrus.Cluster: the metadata machine, placement and rollover.</content>
 public static partial class Limits
 {
-    /// <summary>The largest number that metadata may hold (offset, epoch, incarnation, id, byte count): far from overflow when sums are taken.</summary>
+    /// <summary>
+    /// The largest number that metadata may hold (offset, epoch, incarnation, id, byte count): far from overflow when sums are taken.
+    /// </summary>
     public const long MetadataNumberMax = 1L << 60;
 
     /// <summary>The highest segment number: a partition that rolls over every second gets there in 34 years.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <content>Walrus.Consensus: the Raft core. Ticks are its only clock; the runtime says how long one takes.</content>
+/// <content>Walrus.Consensus: the Raft core, which measures time in ticks.</content>
 public static partial class Limits
 {
     /// <summary>Maximum Raft term and log index. Leaves headroom against overflow.</summary>

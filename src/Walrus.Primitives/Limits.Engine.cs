@@ -15,7 +15,9 @@ public static partial class Limits
     /// <summary>Maximum start offset of a new topic.</summary>
     public const long StartOffsetMax = 1L << 62;
 
-    /// <summary>How long the journal waits for a caller to finish enqueuing a write group: a bug in the caller must not stop the engine.</summary>
+    /// <summary>
+    /// How long the journal waits for a caller to finish enqueuing a write group: a bug in the caller must not stop the engine.
+    /// </summary>
     public static readonly TimeSpan WriteGroupPatience = TimeSpan.FromSeconds(1);
 
     /// <summary>Capacity of each engine event subscriber's queue.</summary>

@@ -12,10 +12,10 @@ public static partial class Limits
     /// <summary>The largest journal file: positions in it are 31 bit.</summary>
     public const long JournalFileBytesMax = 1024L * 1024 * 1024;
 
-    /// <summary>Files in the journal ring by default: 256 MiB in all, which stay in the page cache.</summary>
+    /// <summary>Default number of journal files (256 MiB in total).</summary>
     public const int JournalFilesDefault = 4;
 
-    /// <summary>Fewest files in the ring: one is written while the other is packed.</summary>
+    /// <summary>Minimum number of journal files: one is written while another is archived.</summary>
     public const int JournalFilesMin = 2;
 
     /// <summary>Maximum number of journal files.</summary>

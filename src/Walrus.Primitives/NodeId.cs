@@ -26,6 +26,6 @@ public readonly record struct NodeId(long Value) : IComparable<NodeId>
     /// <summary>Compares ids numerically.</summary>
     public int CompareTo(NodeId other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Returns the value in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -49,6 +49,6 @@ public readonly record struct Offset : IComparable<Offset>
     /// <summary>Compares offsets numerically.</summary>
     public int CompareTo(Offset other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number, as the wire protocol writes it.</summary>
+    /// <summary>Returns the value in decimal, as the wire protocol writes it.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -23,6 +23,6 @@ public readonly record struct PartitionNumber(int Value) : IComparable<Partition
     /// <summary>Compares partition numbers numerically.</summary>
     public int CompareTo(PartitionNumber other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Returns the value in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

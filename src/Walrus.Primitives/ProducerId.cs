@@ -20,7 +20,7 @@ public readonly record struct ProducerId(long Value) : IComparable<ProducerId>
     /// <summary>Compares ids numerically.</summary>
     public int CompareTo(ProducerId other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Returns the value in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 
@@ -42,7 +42,7 @@ public readonly record struct ProducerEpoch(short Value) : IComparable<ProducerE
     /// <summary>Compares epochs numerically.</summary>
     public int CompareTo(ProducerEpoch other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Returns the value in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 

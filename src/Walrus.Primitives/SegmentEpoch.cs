@@ -28,6 +28,6 @@ public readonly record struct SegmentEpoch(long Value) : IComparable<SegmentEpoc
     /// <summary>Compares epochs numerically.</summary>
     public int CompareTo(SegmentEpoch other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Returns the value in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -11,6 +11,6 @@ public readonly record struct SegmentNumber(int Value)
     /// <summary>The segment that a rollover opens after this one.</summary>
     public SegmentNumber Next => new(Value + 1);
 
-    /// <summary>The plain decimal number, as the wire protocol writes it.</summary>
+    /// <summary>Returns the value in decimal, as the wire protocol writes it.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

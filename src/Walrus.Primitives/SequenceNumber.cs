@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// A producer's number of an entry in one partition, from 0 to 2^31 - 1, wrapping to 0 as in Kafka. Sequence numbers therefore have a distance but no order.
+/// A producer's number of an entry in one partition, from 0 to 2^31 - 1, wrapping to 0 as in Kafka. Sequence numbers therefore have a
+/// distance but no order.
 /// </summary>
 public readonly record struct SequenceNumber
 {
@@ -27,6 +28,6 @@ public readonly record struct SequenceNumber
     /// <summary>Returns the forward distance from <paramref name="right"/> to <paramref name="left"/>, modulo 2^31.</summary>
     public static int operator -(SequenceNumber left, SequenceNumber right) => unchecked(left.Value - right.Value) & int.MaxValue;
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Returns the value in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

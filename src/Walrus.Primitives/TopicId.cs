@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>A topic of a cluster, from 1, never reused: a topic that is deleted and created again under its name is another topic.</summary>
+/// <summary>
+/// A topic of a cluster, from 1, never reused: a topic that is deleted and created again under its name is another topic.
+/// </summary>
 public readonly record struct TopicId(long Value) : IComparable<TopicId>
 {
     /// <summary>No topic.</summary>
@@ -29,6 +31,6 @@ public readonly record struct TopicId(long Value) : IComparable<TopicId>
     /// <summary>Compares ids numerically.</summary>
     public int CompareTo(TopicId other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Returns the value in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -14,7 +14,7 @@ public readonly record struct TopicName
     private readonly string? _value;
 
     /// <summary>Checks and wraps <paramref name="value"/>.</summary>
-    /// <exception cref="ArgumentException">The name breaks the rule above; use <see cref="TryParse"/> for names from outside.</exception>
+    /// <exception cref="ArgumentException">The name is invalid. Use <see cref="TryParse"/> for untrusted input.</exception>
     public TopicName(string value) => _value = NameRules.IsName(value)
         ? value
         : throw new ArgumentException($"'{value}' is not a valid topic name: use {NameRules.NameRule}.", nameof(value));
@@ -25,7 +25,9 @@ public readonly record struct TopicName
     /// <summary>True for names that begin with <c>__</c>: a store keeps its own records under such names.</summary>
     public bool IsInternal => Value.StartsWith(InternalPrefix, StringComparison.Ordinal);
 
-    /// <summary>True for names that begin with <c>__walrus_</c>: they are those of the platform's own topics, and clients may not use them.</summary>
+    /// <summary>
+    /// True for names that begin with <c>__walrus_</c>: they are those of the platform's own topics, and clients may not use them.
+    /// </summary>
     public bool IsReserved => Value.StartsWith(ReservedPrefix, StringComparison.Ordinal);
 
     /// <summary>
@@ -34,7 +36,9 @@ public readonly record struct TopicName
     /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 
-    /// <summary>False when <paramref name="value"/> is not a topic name. Internal names parse: to reject them, check <see cref="IsInternal"/>.</summary>
+    /// <summary>
+    /// False when <paramref name="value"/> is not a topic name. Internal names parse: to reject them, check <see cref="IsInternal"/>.
+    /// </summary>
     public static bool TryParse([NotNullWhen(true)] string? value, out TopicName name)
     {
         bool isValid = NameRules.IsName(value);

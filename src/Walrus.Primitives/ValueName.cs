@@ -3,15 +3,15 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus;
 
 /// <summary>
-/// The name of a small durable value that a store keeps beside its topics: 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>. Compared
-/// byte for byte.
+/// The name of a small durable value that a store keeps beside its topics: 1 to 249 of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> or <c>..</c>.
+/// Compared byte for byte.
 /// </summary>
 public readonly record struct ValueName
 {
     private readonly string? _value;
 
     /// <summary>Checks and wraps <paramref name="value"/>.</summary>
-    /// <exception cref="ArgumentException">The name breaks the rule above; use <see cref="TryParse"/> for names from outside.</exception>
+    /// <exception cref="ArgumentException">The name is invalid. Use <see cref="TryParse"/> for untrusted input.</exception>
     public ValueName(string value) => _value = NameRules.IsPlain(value)
         ? value
         : throw new ArgumentException($"'{value}' is not a valid value name: use 1 to {Limits.NameCharsMax} of [a-zA-Z0-9._-], not '.' or '..'.", nameof(value));

@@ -3,7 +3,8 @@ using System.ComponentModel;
 namespace Walrus;
 
 /// <summary>
-/// Wakes all waiters when something changes. A waiter takes <see cref="Next"/>, checks its condition again, then awaits it. Allocates nothing without a waiter.
+/// Wakes all waiters when something changes. A waiter takes <see cref="Next"/>, checks its condition again, then awaits it. Allocates
+/// nothing without a waiter.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ChangeSignal
@@ -37,7 +38,8 @@ public sealed class ChangeSignal
     /// <summary>Wakes the present waiters, on the thread pool.</summary>
     public void Raise()
     {
-        // Orders the caller's change before the check for waiters: volatile does not order a store before a later load, and a waiter would miss it.
+        // Orders the caller's change before the check for waiters: volatile does not order a store before a later load, and a waiter would
+        // miss it.
         Interlocked.MemoryBarrier();
         if (Volatile.Read(ref _next) is not null)
         {

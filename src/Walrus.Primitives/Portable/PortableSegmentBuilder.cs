@@ -3,10 +3,10 @@ using System.Buffers.Binary;
 namespace Walrus;
 
 /// <summary>
-/// Tracks the batches of a portable segment as they are written or read, and produces the index and trailer that follow them. A file is verified by adding its
-/// batches again and comparing index and trailer. Memory: 16 bytes for every 64 KiB of batches.
+/// Tracks the batches of a portable segment as they are written or read, and produces the index and trailer that follow them. A file is
+/// verified by adding its batches again and comparing index and trailer. Memory: 16 bytes for every 64 KiB of batches.
 /// </summary>
-/// <param name="segment">What the file's header says.</param>
+/// <param name="segment">The file header.</param>
 public sealed class PortableSegmentBuilder(PortableSegment segment)
 {
     /// <summary>Minimum distance in bytes between indexed batches. The first batch is always indexed.</summary>
@@ -26,8 +26,8 @@ public sealed class PortableSegmentBuilder(PortableSegment segment)
     public long BatchBytes => _so.BatchBytes;
 
     /// <summary>
-    /// Adds the next whole batches. False when they are damaged or do not continue the previous ones; the file must then not be used. A batch may begin before
-    /// <see cref="End"/>, since nodes regroup entries over time: readers skip the entries that they already have.
+    /// Adds the next whole batches. False when they are corrupt or do not continue the previous ones; the file must then not be used. A
+    /// batch may begin before <see cref="End"/>, since nodes regroup entries over time: readers skip the entries that they already have.
     /// </summary>
     public bool TryAdd(ReadOnlySpan<byte> batches)
     {

@@ -12,7 +12,8 @@ public sealed record ConsistencyMode
     private ConsistencyMode(int persistEvery) => PersistEvery = persistEvery;
 
     /// <summary>
-    /// The position is recorded before the entry is returned. A crash may skip entries that the reader had not finished with, but never repeats one.
+    /// The position is recorded before the entry is returned. A crash may skip entries that the reader had not finished with, but never
+    /// repeats one.
     /// </summary>
     public static ConsistencyMode AtMostOnce { get; } = new(0);
 
@@ -21,9 +22,9 @@ public sealed record ConsistencyMode
     public static ConsistencyMode StrictlyAtOnce => AtMostOnce;
 
     /// <summary>
-    /// Entries are returned first and the position is recorded later, so that many reads share one record and flush: after a crash at most <c>persistEvery</c>
-    /// entries are repeated. An entry counts as read when the next one is requested, so a single reader that finishes each entry (or batch) before it asks for
-    /// the next misses none.
+    /// Entries are returned first and the position is recorded later, so that many reads share one record and flush: after a crash at most
+    /// <c>persistEvery</c> entries are repeated. An entry counts as read when the next one is requested, so a single reader that finishes
+    /// each entry (or batch) before it asks for the next misses none.
     /// </summary>
     public int PersistEvery { get; }
 

@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage;
 
 /// <summary>
-/// An event of an engine, as <see cref="LogEngine.WatchAsync"/> yields it. Single appends and reads are not events; the meter counts them. Later versions add
-/// kinds: ignore unknown ones.
+/// An event of an engine, as <see cref="LogEngine.WatchAsync"/> yields it. Single appends and reads are not events; the meter counts them.
+/// Later versions add kinds: ignore unknown ones.
 /// </summary>
 public abstract record EngineEvent
 {

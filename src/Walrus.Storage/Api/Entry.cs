@@ -1,6 +1,8 @@
 namespace Walrus.Storage;
 
-/// <summary>An entry read from the log. It owns its memory, which stays valid, unless the method that returned it says that the value is borrowed.</summary>
+/// <summary>
+/// An entry read from the log. It owns its memory, which stays valid, unless the method that returned it says that the value is borrowed.
+/// </summary>
 public sealed record Entry(Offset Offset, EntryTimestamp Timestamp, ReadOnlyMemory<byte> Value)
 {
     /// <summary>The key; null when the entry has none.</summary>

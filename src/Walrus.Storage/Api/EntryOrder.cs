@@ -4,8 +4,8 @@ namespace Walrus.Storage;
 public static class EntryOrder
 {
     /// <summary>
-    /// The index of the entry at <paramref name="at"/> or, when that offset has none, of the next one; the count when there is no such entry. Offsets in
-    /// <paramref name="entries"/> ascend.
+    /// The index of the entry at <paramref name="at"/> or, when that offset has none, of the next one; the count when there is no such
+    /// entry. Offsets in <paramref name="entries"/> ascend.
     /// </summary>
     public static int Find(IReadOnlyList<Entry> entries, Offset at)
     {

@@ -26,7 +26,7 @@ public sealed record FsyncSchedule
     /// <summary>The interval of <see cref="Every"/>, else null.</summary>
     public TimeSpan? Interval { get; }
 
-    /// <summary>Flushed every <paramref name="interval"/>: a power cut loses at most about that much time of appends.</summary>
+    /// <summary>Flushed every <paramref name="interval"/>: a power loss loses at most about that much time of appends.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The interval is not between 1 ms and 1 hour.</exception>
     public static FsyncSchedule Every(TimeSpan interval)
     {

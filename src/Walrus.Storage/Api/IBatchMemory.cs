@@ -1,6 +1,8 @@
 namespace Walrus.Storage;
 
-/// <summary>Reference-counted memory that holds ready batches. Its owner reuses it after the last reference is released. Thread-safe.</summary>
+/// <summary>
+/// Reference-counted memory that holds ready batches. Its owner reuses it after the last reference is released. Thread-safe.
+/// </summary>
 public interface IBatchMemory
 {
     /// <summary>Adds a reference. The caller must be the owner or already hold one.</summary>

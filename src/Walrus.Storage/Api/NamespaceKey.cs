@@ -41,7 +41,9 @@ public static class NamespaceKey
 
     private static bool IsPlain(char c) => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '_' or '-';
 
-    /// <summary>Names that Windows reserves, with or without an extension ("Naming Files, Paths, and Namespaces", Microsoft Learn).</summary>
+    /// <summary>
+    /// Names that Windows reserves, with or without an extension ("Naming Files, Paths, and Namespaces", Microsoft Learn).
+    /// </summary>
     private static bool IsDeviceName(string key)
     {
         string stem = key.Split('.', 2)[0];

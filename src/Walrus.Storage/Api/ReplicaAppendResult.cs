@@ -25,7 +25,8 @@ public readonly record struct StoredAge(Offset From, TimeSpan Age);
 public readonly record struct ReplicaOrigin
 {
     /// <summary>
-    /// True when offsets that never had an entry may be skipped before the first batch and between batches. False rejects such gaps as missing data.
+    /// True when offsets that never had an entry may be skipped before the first batch and between batches. False rejects such gaps as
+    /// missing data.
     /// </summary>
     public bool MayLeaveOut { get; init; }
 

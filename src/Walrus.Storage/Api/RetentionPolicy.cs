@@ -33,10 +33,10 @@ public sealed record RetentionPolicy
     }
 
     /// <summary>
-    /// Bytes that a partition keeps, as stored (compressed or not). The oldest entries are removed in steps of about <see cref="Limits.PackIndexStrideBytes"/>
-    /// while this many bytes remain, so a little more may stay. Null keeps all.
+    /// Bytes that a partition keeps, as stored (compressed or not). The oldest entries are removed in steps of about
+    /// <see cref="Limits.PackIndexStrideBytes"/> while this many bytes remain, so a little more may stay. Null keeps all.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">Not positive.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not positive.</exception>
     public long? BytesMax
     {
         get => _bytesMax;

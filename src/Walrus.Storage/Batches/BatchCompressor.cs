@@ -24,7 +24,7 @@ internal sealed class BatchCompressor(ICodec codec, int level) : IDisposable
 
     public CompressionCode Code => codec.Code;
 
-    /// <summary>Compresses a whole plain batch; <paramref name="batch"/> is valid until the next call.</summary>
+    /// <summary>Compresses a batch. The output is valid until the next call.</summary>
     public CompressStatus TryCompressBatch(ReadOnlySpan<byte> plain, out ReadOnlySpan<byte> batch)
     {
         batch = default;

@@ -3,41 +3,41 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage;
 
-/// <summary>Why a client's batch is refused.</summary>
+/// <summary>The reason that <see cref="BatchIntake"/> rejected a batch.</summary>
 public enum IntakeFault
 {
-    /// <summary>It is taken.</summary>
+    /// <summary>The batch is valid.</summary>
     None = 0,
 
-    /// <summary>The bytes are not just one batch of version 2 that begins at offset 0.</summary>
+    /// <summary>The input is not exactly one v2 record batch with base offset 0.</summary>
     NoBatch,
 
-    /// <summary>The checksum does not hold.</summary>
+    /// <summary>The CRC does not match.</summary>
     Checksum,
 
-    /// <summary>There is more in it than a batch may have.</summary>
+    /// <summary>The batch exceeds the size limit, before or after decompression.</summary>
     TooLarge,
 
-    /// <summary>The entries do not parse, or are not as many as the header says.</summary>
+    /// <summary>The entries are malformed or do not match the count in the header.</summary>
     Entries,
 
-    /// <summary>It is transactional, has an attribute that only brokers set, or has a producer without epoch or sequence.</summary>
+    /// <summary>The batch is transactional, sets a broker-only attribute, or has a producer id without an epoch or sequence.</summary>
     Marks,
 
-    /// <summary>Entries are newer than they may be.</summary>
+    /// <summary>A timestamp exceeds <see cref="IntakeRules.Newest"/>.</summary>
     Time,
 
-    /// <summary>Entries lack a key.</summary>
+    /// <summary>An entry has no key, but the topic requires one.</summary>
     Key,
 
-    /// <summary>No codec has the number of its compression, or what it holds does not inflate.</summary>
+    /// <summary>The codec is unsupported or decompression failed.</summary>
     Compression,
 }
 
-/// <summary>What a topic wants of its entries.</summary>
+/// <summary>A topic's validation rules for produced batches.</summary>
 public readonly record struct IntakeRules()
 {
-    /// <summary>No entry may be newer.</summary>
+    /// <summary>The maximum allowed timestamp. Ignored if <see cref="AppendTime"/> is set.</summary>
     public EntryTimestamp Newest { get; init; } = new(long.MaxValue);
 
     /// <summary>Each entry must have a key.</summary>
@@ -47,15 +47,15 @@ public readonly record struct IntakeRules()
     public EntryTimestamp? AppendTime { get; init; }
 }
 
-/// <summary>The end of a check.</summary>
-/// <param name="Fault">None when there is a batch.</param>
-/// <param name="Batch">The batch.</param>
-/// <param name="Refused">Indexes in the batch, from 0, of the offending entries; empty when the fault is not in single entries.</param>
+/// <summary>The result of validating a batch.</summary>
+/// <param name="Fault">The error, or <see cref="IntakeFault.None"/>.</param>
+/// <param name="Batch">The validated batch, on success.</param>
+/// <param name="Refused">The zero-based indexes of the rejected entries. Empty for batch-level errors.</param>
 public readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, IReadOnlyList<int> Refused);
 
 /// <summary>
-/// Validates clients' batches once, down to the last entry, before they become part of a log: a malformed batch that was stored would break every later reader.
-/// Memory is bounded, whatever the bytes claim. Thread-safe.
+/// A record batch validator, like Kafka's LogValidator. Checks every entry of a produced batch before it is stored, because a malformed
+/// batch would break readers. Memory use is limited for any input. Thread-safe.
 /// </summary>
 public sealed class BatchIntake : IDisposable
 {
@@ -65,10 +65,10 @@ public sealed class BatchIntake : IDisposable
     private readonly Codecs _codecs = new();
     private readonly BatchDecompressor _decompressor;
 
-    /// <summary>An intake with the codecs of this machine.</summary>
+    /// <summary>Creates a validator.</summary>
     public BatchIntake() => _decompressor = new BatchDecompressor(_codecs);
 
-    /// <summary>Validates <paramref name="bytes"/>. A valid batch borrows them, compressed or not, unless its header had to be changed.</summary>
+    /// <summary>Validates a batch. The result refers to <paramref name="bytes"/>, unless the header had to be rewritten.</summary>
     public IntakeResult Take(ReadOnlyMemory<byte> bytes, in IntakeRules rules)
     {
         ReadOnlySpan<byte> span = bytes.Span;
@@ -105,12 +105,13 @@ public sealed class BatchIntake : IDisposable
     {
         bool hasProducer = header.ProducerId >= 0;
         return header.BaseOffset != Offset.Zero ? IntakeFault.NoBatch
-            : header.Compression == CompressionCode.Brotli ? IntakeFault.Compression // Ours, which no client knows.
+            // Brotli is a Walrus extension that Kafka clients cannot read.
+            : header.Compression == CompressionCode.Brotli ? IntakeFault.Compression
             : (header.Attributes & RejectedAttributes) != 0 || (hasProducer && (header.ProducerEpoch < 0 || header.BaseSequence < 0)) ? IntakeFault.Marks
             : IntakeFault.None;
     }
 
-    /// <summary>Looks at every entry. The largest time in the header is a producer's word, by which searches go: so it is made right.</summary>
+    /// <summary>Validates each entry and corrects the header's maximum timestamp, on which timestamp lookups depend.</summary>
     private static IntakeResult Take(ReadOnlyMemory<byte> bytes, in BatchHeader header, ReadOnlySpan<byte> plain, in IntakeRules rules)
     {
         BatchReader reader = new(plain);

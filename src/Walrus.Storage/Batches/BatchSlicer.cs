@@ -6,8 +6,8 @@ namespace Walrus.Storage.Batches;
 internal static class BatchSlicer
 {
     /// <summary>
-    /// The entries of a plain batch from <paramref name="from"/> to <paramref name="to"/>, exclusive, as a batch; null when it does not parse or
-    /// has none of them.
+    /// Returns the offsets from <paramref name="from"/> to <paramref name="to"/> (exclusive) of an uncompressed batch. Returns null if the
+    /// range is empty or the batch is malformed.
     /// </summary>
     public static byte[]? TrySlice(ReadOnlySpan<byte> batch, Offset from, Offset to)
     {

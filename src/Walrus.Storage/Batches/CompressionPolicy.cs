@@ -16,7 +16,9 @@ internal static class CompressionPolicy
         return free * 2 >= all;
     }
 
-    /// <summary>Whether a compressed batch is worth it: it must save a tenth, or reading it costs more than the disk space is worth.</summary>
+    /// <summary>
+    /// Whether a compressed batch is worth it: it must save a tenth, or reading it costs more than the disk space is worth.
+    /// </summary>
     public static bool IsWorthIt(int plainBytes, int compressedBytes) =>
         compressedBytes <= plainBytes - (plainBytes / Limits.CompressionSavingMinShare);
 }

@@ -30,8 +30,8 @@ public readonly struct ReadyBatch
     public ReadOnlyMemory<byte> Bytes { get; }
 
     /// <summary>
-    /// The memory that holds the bytes, if it is reference-counted: then they are not copied, and their header is modified while they are stored. Null for
-    /// bytes that are only borrowed for the call.
+    /// The memory that holds the bytes, if it is reference-counted: then they are not copied, and their header is modified while they are
+    /// stored. Null for bytes that are only borrowed for the call.
     /// </summary>
     public IBatchMemory? Memory { get; init; }
 
@@ -47,7 +47,9 @@ public readonly struct ReadyBatch
     /// <summary>The producer id, epoch and base sequence, or null for a non-idempotent producer.</summary>
     public ProducerStamp? Producer { get; }
 
-    /// <summary>Accepts a batch that another node of the cluster has already validated. False when the bytes are not a whole batch.</summary>
+    /// <summary>
+    /// Accepts a batch that another node of the cluster has already validated. False when the bytes are not a whole batch.
+    /// </summary>
     public static bool TryTrust(ReadOnlyMemory<byte> bytes, out ReadyBatch batch)
     {
         bool isWhole = BatchHeader.TryRead(bytes.Span, out BatchHeader header) && header.TotalBytes == bytes.Length && header.Count > 0;
@@ -55,6 +57,6 @@ public readonly struct ReadyBatch
         return isWhole;
     }
 
-    /// <summary>The same batch in other memory.</summary>
+    /// <summary>Returns a copy of this batch's metadata that refers to <paramref name="bytes"/>.</summary>
     internal ReadyBatch In(ReadOnlyMemory<byte> bytes) => new(this, bytes);
 }

@@ -37,7 +37,7 @@ internal sealed class RecordBuffer : IDisposable
     /// <summary>Truncates the buffer.</summary>
     public void CutTo(int bytes) => Bytes = bytes;
 
-    /// <summary>Gives the buffer away; the caller returns it to the shared pool.</summary>
+    /// <summary>Transfers the buffer to the caller, which must return it to the shared pool.</summary>
     public byte[] Detach()
     {
         byte[] buffer = _buffer;

@@ -6,8 +6,8 @@ namespace Walrus.Storage.Batches;
 /// <summary>
 /// Reads snappy as Kafka's producers write it: in the framing of snappy-java (<c>82 'S' 'N' 'A' 'P' 'P' 'Y' 0, i32 version, i32 compatible
 /// version</c>, then blocks of <c>i32 big-endian bytes, snappy block</c>), or one bare block as other clients do. A block
-/// (https://github.com/google/snappy/blob/main/format_description.txt) is its plain size as a little-endian base-128 number and then literals
-/// and copies. Never written: the other codecs are better in all respects.
+/// (https://github.com/google/snappy/blob/main/format_description.txt) is its plain size as a little-endian base-128 number and then
+/// literals and copies. Never written: the other codecs are better in all respects.
 /// </summary>
 internal sealed class SnappyCodec : ICodec
 {

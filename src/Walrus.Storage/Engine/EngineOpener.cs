@@ -26,7 +26,9 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
     private readonly EngineWorkers _workers = workers ?? new ThreadWorkers();
     private readonly StoreFolders _folders = new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.StoreDirectory)));
 
-    /// <summary>A new store's identity, from the system's randomness: it must differ between stores, and clients must not know the salt.</summary>
+    /// <summary>
+    /// A new store's identity, from the system's randomness: it must differ between stores, and clients must not know the salt.
+    /// </summary>
     public static StoreIdentity DrawIdentity()
     {
         Span<byte> drawn = stackalloc byte[20];
@@ -224,7 +226,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         context.Ring.AddUnfinished(outcome.Scan.Unfinished);
 
         // The previous process may have died before its new or removed file names were durable, and the file in use now may be one of them.
-        FlushOwnName();
+        FlushParentDirectory();
         files.FlushDirectory(_folders.Root);
         files.FlushDirectory(_folders.Journal);
         Invariant.Holds(context.Ring.TryPrepare(beyondMax: true), "an extra journal file can be created at open");
@@ -244,7 +246,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
     }
 
     /// <summary>Flushes the parent directory to make the store's directory entry durable.</summary>
-    private void FlushOwnName()
+    private void FlushParentDirectory()
     {
         try
         {
@@ -255,7 +257,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         }
         catch (FileAccessException fault) when (!fault.IsTransient)
         {
-            // A directory that this user cannot read cannot be flushed either. Usually another user created the store's directory there long ago.
+            // A directory that this user cannot read cannot be flushed either. Usually another user created the store's directory there
+            // long ago.
         }
     }
 

@@ -6,8 +6,8 @@ namespace Walrus.Storage;
 public sealed partial class LogEngine
 {
     /// <summary>
-    /// Chosen at random when the store was created, and recorded in all its files. A store made by <c>repair</c> has a different id, which tells its owner that
-    /// data may be missing.
+    /// Chosen at random when the store was created, and recorded in all its files. A store made by <c>repair</c> has a different id, which
+    /// tells its owner that data may be missing.
     /// </summary>
     public Guid StoreId => _context.Writer.Store.Id;
 
@@ -27,7 +27,8 @@ public sealed partial class LogEngine
     }
 
     /// <summary>
-    /// Bytes of the largest batch that this store takes, overhead included: <see cref="Limits.BatchBytesMax"/>, or half a journal file if that is less.
+    /// Bytes of the largest batch that this store takes, overhead included: <see cref="Limits.BatchBytesMax"/>, or half a journal file if
+    /// that is less.
     /// </summary>
     public int BatchBytesMax => Math.Min(Limits.BatchBytesMax, _context.Writer.RecordBytesMax);
 }

@@ -10,20 +10,22 @@ namespace Walrus.Storage;
 public sealed partial class LogEngine
 {
     /// <summary>As <see cref="OpenAsync"/>, on the calling thread.</summary>
-    /// <exception cref="DirectoryInUseException">Another engine has it open.</exception>
-    /// <exception cref="StoreCorruptException">Acknowledged data is damaged; nothing was changed.</exception>
+    /// <exception cref="DirectoryInUseException">Another engine has the store open.</exception>
+    /// <exception cref="StoreCorruptException">Acknowledged data is corrupt; nothing was changed.</exception>
     /// <exception cref="NotAStoreException">The directory holds something else, or another format version.</exception>
     /// <exception cref="StorageException">The directory cannot be written, or the disk is full.</exception>
-    /// <exception cref="ArgumentOutOfRangeException">An option is out of its bounds.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     public static LogEngine Open(LogOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         return Opener(options).Open();
     }
 
-    /// <summary>As <see cref="CreateTopicAsync(TopicName, int, CancellationToken)"/>, blocking.</summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="partitions"/> is not from 1 to <see cref="Limits.TopicPartitionsMax"/>.</exception>
-    /// <exception cref="TooManyTopicsException">The store has no room for another.</exception>
+    /// <summary>The synchronous version of <see cref="CreateTopicAsync(TopicName, int, CancellationToken)"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// <paramref name="partitions"/> is not from 1 to <see cref="Limits.TopicPartitionsMax"/>.
+    /// </exception>
+    /// <exception cref="TooManyTopicsException">The checkpoint has no space for another topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public Topic CreateTopic(TopicName name, int partitions = 1)
     {
@@ -31,9 +33,9 @@ public sealed partial class LogEngine
         return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, partitions, Offset.Zero, _context));
     }
 
-    /// <summary>As <see cref="CreateTopicAsync(TopicName, Offset, bool, CancellationToken)"/>, blocking.</summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond <see cref="Limits.StartOffsetMax"/>.</exception>
-    /// <exception cref="TooManyTopicsException">The store has no room for another.</exception>
+    /// <summary>The synchronous version of <see cref="CreateTopicAsync(TopicName, Offset, bool, CancellationToken)"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond <see cref="Limits.StartOffsetMax"/>.</exception>
+    /// <exception cref="TooManyTopicsException">The checkpoint has no space for another topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public Topic CreateTopic(TopicName name, Offset start, bool isEssential = false)
     {
@@ -41,11 +43,11 @@ public sealed partial class LogEngine
         return FindTopic(name) is { IsDurable: true } existing ? existing : Run(new CreateTopicCommand(name, 1, start, _context, isEssential));
     }
 
-    /// <summary>As <see cref="DeleteTopicAsync"/>, blocking.</summary>
+    /// <summary>The synchronous version of <see cref="DeleteTopicAsync"/>.</summary>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public bool DeleteTopic(TopicName name) => Run(new DeleteTopicCommand(name, _context));
 
-    /// <summary>As <see cref="SetRetentionAsync"/>, blocking.</summary>
+    /// <summary>The synchronous version of <see cref="SetRetentionAsync"/>.</summary>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public void SetRetention(Topic topic, RetentionPolicy retention)
     {
@@ -54,8 +56,8 @@ public sealed partial class LogEngine
         _ = Run(new SetRetentionCommand(topic, retention, _context));
     }
 
-    /// <summary>As <see cref="FlushAsync"/>, blocking.</summary>
-    /// <exception cref="FlushFailedException">It is not known what is durable; the engine has failed.</exception>
+    /// <summary>The synchronous version of <see cref="FlushAsync"/>.</summary>
+    /// <exception cref="FlushFailedException">Durability is unknown and the engine has failed.</exception>
     public void Flush() => _ = Run(JournalCommand.Flush());
 
     /// <summary>As <see cref="DisposeAsync"/>, blocking until the directory is free.</summary>

@@ -9,43 +9,47 @@ public sealed partial class LogEngine
     public IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> Values => _context.Catalog.Values.All;
 
     /// <summary>
-    /// The value's latest contents in the journal, or null when it has none; durable once the call that set it has completed. After opening, the last
-    /// acknowledged contents or those of a later call.
+    /// The value's latest contents in the journal, or null when it has none; durable once the call that set it has completed. After
+    /// opening, the last acknowledged contents or those of a later call.
     /// </summary>
     public ReadOnlyMemory<byte>? FindValue(ValueName name) => _context.Catalog.Values.Find(name);
 
     /// <summary>
-    /// Sets a durable value, or removes it when <paramref name="value"/> is empty; completes when that is on the disk, whatever the fsync schedule. The last
-    /// call wins. The bytes are copied before this returns its task. Calls made one after another, awaited or not, are written in that order, and what is
-    /// appended to any partition after this call is ordered after it: if that append survives a crash, so does this value. Cancelling stops only the wait.
+    /// Sets a durable value, or removes it when <paramref name="value"/> is empty; completes when that is on the disk, regardless of the
+    /// fsync schedule. The last call wins. The bytes are copied before this returns its task. Calls made one after another, awaited or not,
+    /// are written in that order, and what is appended to any partition after this call is ordered after it: if that append survives a
+    /// crash, so does this value. Cancelling stops only the wait.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes.</exception>
-    /// <exception cref="TooManyValuesException">There is no room for it: nothing changed.</exception>
+    /// <exception cref="TooManyValuesException">The value count or checkpoint size limit is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public ValueTask SetValueAsync(ValueName name, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
         SetValueAsync(name, value, Durability.Disk, cancellationToken);
 
     /// <summary>
-    /// As <see cref="SetValueAsync(ValueName, ReadOnlyMemory{byte}, CancellationToken)"/>, completing at <paramref name="durability"/>:
-    /// with <see cref="Durability.Kernel"/> it waits for no flush and asks for none. It is durable with whatever is flushed next.
+    /// Sets a value with the given durability. With <see cref="Durability.Kernel"/>, it triggers no flush and becomes durable with the next
+    /// one.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes, or no such durability.</exception>
-    /// <exception cref="TooManyValuesException">There is no room for it: nothing changed.</exception>
+    /// <exception cref="TooManyValuesException">The value count or checkpoint size limit is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask SetValueAsync(ValueName name, ReadOnlyMemory<byte> value, Durability durability, CancellationToken cancellationToken = default) =>
         _ = await RunAsync(NewSetValue(name, value.Span, durability), cancellationToken);
 
-    /// <summary>As <see cref="SetValueAsync(ValueName, ReadOnlyMemory{byte}, Durability, CancellationToken)"/>, blocking.</summary>
+    /// <summary>
+    /// The synchronous version of <see cref="SetValueAsync(ValueName, ReadOnlyMemory{byte}, Durability, CancellationToken)"/>.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes, or no such durability.</exception>
-    /// <exception cref="TooManyValuesException">There is no room for it: nothing changed.</exception>
+    /// <exception cref="TooManyValuesException">The value count or checkpoint size limit is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public void SetValue(ValueName name, ReadOnlySpan<byte> value, Durability durability = Durability.Disk) =>
         _ = Run(NewSetValue(name, value, durability));
 
     /// <summary>
-    /// Calls made on this thread until the result is disposed are written to the journal as one group, in order, with one flush (unless they exceed
-    /// <see cref="Limits.FlushGroupBytesMax"/>, or the journal moves to its next file among them). Use the asynchronous forms and await their tasks after the
-    /// scope. Do not block inside it: the engine stalls until <see cref="Limits.WriteGroupPatience"/> expires, and the group ends.
+    /// Calls made on this thread until the result is disposed are written to the journal as one group, in order, with one flush (unless
+    /// they exceed <see cref="Limits.FlushGroupBytesMax"/>, or the journal moves to its next file among them). Use the asynchronous forms
+    /// and await their tasks after the scope. Do not block inside it: the engine stalls until <see cref="Limits.WriteGroupPatience"/>
+    /// expires, and the group ends.
     /// </summary>
     public WriteGroup BeginGroup() => new(_context.Committer.Together);
 

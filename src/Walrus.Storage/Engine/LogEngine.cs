@@ -51,24 +51,31 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>All topics, ordered by name. A snapshot.</summary>
     public IReadOnlyList<Topic> Topics => _context.Catalog.Topics;
 
-    /// <summary>All topics, unordered and without a copy, for very large stores. A topic created or deleted meanwhile may or may not be included.</summary>
+    /// <summary>
+    /// All topics, unordered and without a copy, for very large stores. A topic created or deleted meanwhile may or may not be included.
+    /// </summary>
     public IEnumerable<Topic> EnumerateTopics() => _context.Catalog.Unordered;
 
     /// <summary>Opens and recovers a store, or creates it if it does not exist.</summary>
-    /// <exception cref="DirectoryInUseException">Another engine has it open.</exception>
-    /// <exception cref="StoreCorruptException">Acknowledged data is damaged; nothing was changed.</exception>
+    /// <exception cref="DirectoryInUseException">Another engine has the store open.</exception>
+    /// <exception cref="StoreCorruptException">Acknowledged data is corrupt; nothing was changed.</exception>
     /// <exception cref="NotAStoreException">The directory holds something else, or another format version.</exception>
     /// <exception cref="StorageException">The directory cannot be written, or the disk is full.</exception>
-    /// <exception cref="ArgumentOutOfRangeException">An option is out of its bounds.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     public static Task<LogEngine> OpenAsync(LogOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
         return Task.Run(Opener(options).Open, cancellationToken);
     }
 
-    /// <summary>Creates the topic, durably whatever the fsync schedule, or returns the one that exists, whatever its number of partitions.</summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="partitions"/> is not from 1 to <see cref="Limits.TopicPartitionsMax"/>.</exception>
-    /// <exception cref="TooManyTopicsException">The store has no room for another.</exception>
+    /// <summary>
+    /// Creates a topic and flushes, regardless of the fsync schedule. An existing topic is returned unchanged, even if its partition count
+    /// differs.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// <paramref name="partitions"/> is not from 1 to <see cref="Limits.TopicPartitionsMax"/>.
+    /// </exception>
+    /// <exception cref="TooManyTopicsException">The checkpoint has no space for another topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask<Topic> CreateTopicAsync(TopicName name, int partitions = 1, CancellationToken cancellationToken = default)
     {
@@ -79,12 +86,11 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Creates a topic of one partition whose first entry gets offset <paramref name="start"/>, durably whatever the fsync schedule, or returns the existing
-    /// one, wherever it starts. An essential topic is created even when the store has no room for others (<see cref="TooManyTopicsException"/>); use that only
-    /// for topics that are needed to delete others.
+    /// Durably creates a single-partition topic that starts at offset <paramref name="start"/>, or returns the existing topic unchanged.
+    /// <paramref name="isEssential"/> allows the use of reserved checkpoint space. Set it only for topics that are needed to delete others.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond <see cref="Limits.StartOffsetMax"/>.</exception>
-    /// <exception cref="TooManyTopicsException">The store has no room for another.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond <see cref="Limits.StartOffsetMax"/>.</exception>
+    /// <exception cref="TooManyTopicsException">The checkpoint has no space for another topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask<Topic> CreateTopicAsync(TopicName name, Offset start, bool isEssential = false, CancellationToken cancellationToken = default)
     {
@@ -95,15 +101,17 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Deletes the topic with its entries, cursors and segments, durably whatever the fsync schedule; false when there is none. Further use of it throws
-    /// <see cref="TopicDeletedException"/>. Its space is freed in the background; on a full disk this works where appends do not.
+    /// Deletes the topic with its entries, cursors and segments, durably regardless of the fsync schedule; false when there is none.
+    /// Further use of it throws <see cref="TopicDeletedException"/>. Its space is freed in the background; on a full disk this works where
+    /// appends do not.
     /// </summary>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public ValueTask<bool> DeleteTopicAsync(TopicName name, CancellationToken cancellationToken = default) =>
         RunAsync(new DeleteTopicCommand(name, _context), cancellationToken);
 
     /// <summary>
-    /// Changes the topic's retention, durably whatever the fsync schedule; it is applied at the next check (<see cref="LogOptions.RetentionInterval"/>).
+    /// Changes the topic's retention, durably regardless of the fsync schedule; it is applied at the next check
+    /// (<see cref="LogOptions.RetentionInterval"/>).
     /// </summary>
     /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
@@ -138,8 +146,8 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) => _context.Events.WatchAsync(cancellationToken);
 
     /// <summary>
-    /// Clean shutdown: finishes what was staged, flushes, packs the journal, and releases the directory. Later appends fail. Never throws for a failed engine:
-    /// what was acknowledged is in the journal.
+    /// Clean shutdown: finishes what was staged, flushes, packs the journal, and releases the directory. Later appends fail. Never throws
+    /// for a failed engine: what was acknowledged is in the journal.
     /// </summary>
     public ValueTask DisposeAsync() => new(CloseAsync());
 

@@ -8,8 +8,8 @@ public sealed partial record LogOptions
 
     /// <summary>
     /// Options as Walrus's environment variables set them: <c>WALRUS_DATA_DIR</c> (<see cref="Directory"/>), <c>WALRUS_INSTANCE_KEY</c>
-    /// (<see cref="InstanceKey"/>) and <c>WALRUS_DISABLE_IO_URING</c> (<see cref="MayUseIoUring"/>; anything but <c>0</c> and <c>false</c> turns it
-    /// off). Blank ones count as unset. Change the rest using <c>with</c>.
+    /// (<see cref="InstanceKey"/>) and <c>WALRUS_DISABLE_IO_URING</c> (<see cref="MayUseIoUring"/>; anything but <c>0</c> and <c>false</c>
+    /// turns it off). Blank ones count as unset. Change the rest using <c>with</c>.
     /// </summary>
     /// <param name="lookup">The value of a variable; null when it is not set.</param>
     public static LogOptions FromEnvironment(Func<string, string?> lookup)

@@ -13,8 +13,8 @@ public sealed partial record LogOptions
     public required string Directory { get; init; }
 
     /// <summary>
-    /// Scopes the store: each key has its own store below <see cref="Directory"/>. Null or empty for none. Any text is a key; <see cref="NamespaceKey"/> maps
-    /// it to a directory name.
+    /// Scopes the store: each key has its own store below <see cref="Directory"/>. Null or empty for none. Any text is a key;
+    /// <see cref="NamespaceKey"/> maps it to a directory name.
     /// </summary>
     public string? InstanceKey { get; init; }
 
@@ -27,7 +27,9 @@ public sealed partial record LogOptions
     /// <summary>When cursors record that entries were read. Default <see cref="ConsistencyMode.AtMostOnce"/>.</summary>
     public ConsistencyMode Consistency { get; init; } = ConsistencyMode.AtMostOnce;
 
-    /// <summary>Bytes of one journal file, a multiple of 4096. Applies to files created from now on; recycled ones are recreated when it changes.</summary>
+    /// <summary>
+    /// Bytes of one journal file, a multiple of 4096. Applies to files created from now on; recycled ones are recreated when it changes.
+    /// </summary>
     public long JournalFileBytes { get; init; } = Limits.JournalFileBytesDefault;
 
     /// <summary>The maximum number of journal files. Appends wait if all are full and not yet archived.</summary>
@@ -53,7 +55,7 @@ public sealed partial record LogOptions
     /// </summary>
     public JournalBackend? Backend { get; init; }
 
-    /// <summary>False keeps the engine from using io_uring, whatever <see cref="Backend"/> says.</summary>
+    /// <summary>Set to false to disable io_uring, regardless of <see cref="Backend"/>.</summary>
     public bool MayUseIoUring { get; init; } = true;
 
     /// <summary>How often retention is checked: expired entries are removed at most about this late.</summary>
@@ -68,7 +70,9 @@ public sealed partial record LogOptions
     /// <summary>Thresholds for retaining journal files instead of rewriting them. Tests lower them.</summary>
     internal Packing.HistoryBounds Keeping { get; init; } = new();
 
-    /// <summary>The bound on unflushed bytes where the engine cannot measure the disk, as on a simulated one. Tests set a small bound.</summary>
+    /// <summary>
+    /// The bound on unflushed bytes where the engine cannot measure the disk, as on a simulated one. Tests set a small bound.
+    /// </summary>
     internal long UnpacedBytesMax { get; init; } = Limits.UnflushedBytesMax;
 
     /// <summary>Injects disk faults, for an application's tests; null for the real disk.</summary>

@@ -12,8 +12,8 @@ internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
         OperatingSystem.IsLinux() && Environment.Is64BitProcess && LibC.OpenDirect is { } flags && LibC.TryOpen(path, flags, out _) is { } opened ? new DirectWrites(opened) : null;
 
     /// <summary>
-    /// Writes the leading whole blocks of the buffer's first <paramref name="count"/> bytes and returns how many bytes they were: 0 where the
-    /// position is not at a block, or the file system refuses. The caller writes the rest through the page cache.
+    /// Writes the leading whole blocks of the buffer's first <paramref name="count"/> bytes and returns how many bytes they were: 0 where
+    /// the position is not at a block, or the file system refuses. The caller writes the rest through the page cache.
     /// </summary>
     /// <exception cref="IOException">The disk is full or failed; untranslated. How much was written is not known.</exception>
     public int Write(long position, AlignedBuffer buffer, int count)

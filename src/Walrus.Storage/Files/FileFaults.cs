@@ -29,14 +29,16 @@ internal static class FileFaults
     /// <summary>True for untranslated I/O errors, as opposed to programming errors.</summary>
     public static bool IsFault(Exception exception) => exception is (IOException or UnauthorizedAccessException) and not StorageException;
 
-    /// <summary>The typed error for a failed <paramref name="operation"/> (a verb, for "Cannot open '…'") on <paramref name="path"/>.</summary>
+    /// <summary>
+    /// The typed error for a failed <paramref name="operation"/> (a verb, for "Cannot open '…'") on <paramref name="path"/>.
+    /// </summary>
     public static StorageException Translate(Exception exception, string operation, string path) =>
         Make(Classify(exception), operation, path, exception);
 
     /// <summary>Translates the errno of a failed libc call.</summary>
     public static StorageException FromErrno(int errno, string operation, string path) => Make(ClassifyErrno(errno), operation, path, null);
 
-    /// <summary>A flush that failed is always this type, whatever the cause: no cause makes repeating it safe.</summary>
+    /// <summary>Wraps any flush error in <see cref="FlushFailedException"/>, because a flush is never safe to retry.</summary>
     public static FlushFailedException FlushFailure(Exception exception, string path) => new(path, Reason(Classify(exception), exception), exception);
 
     /// <summary>Translates the errno of a failed flush.</summary>
@@ -44,7 +46,7 @@ internal static class FileFaults
 
     public static FileFault Classify(Exception exception)
     {
-        // The inner exception first: an UnauthorizedAccessException says "access denied" itself and keeps the errno, EROFS say, in there.
+        // Check the inner exception first: UnauthorizedAccessException stores the real errno, such as EROFS, there.
         FileFault byCode = exception.InnerException is { } inner ? ClassifyCode(inner.HResult) : default;
         if (byCode.Kind == FileFaultKind.Other)
         {

@@ -22,7 +22,9 @@ internal interface IFileSystem
     /// <summary>Renames within one directory, replacing the target in one step. Durable only after <see cref="FlushDirectory"/>.</summary>
     void Rename(string from, string to);
 
-    /// <summary>Makes creations, renames and deletions in <paramref name="directory"/> durable (fsync of the directory, man 2 fsync).</summary>
+    /// <summary>
+    /// Makes creations, renames and deletions in <paramref name="directory"/> durable (fsync of the directory, man 2 fsync).
+    /// </summary>
     void FlushDirectory(string directory);
 
     /// <summary>
@@ -83,7 +85,9 @@ internal static class Leftovers
     }
 }
 
-/// <summary>A directory that is held open, so that its removal can be noticed; <see cref="IFileSystem.Lock"/> returns one where that can happen.</summary>
+/// <summary>
+/// A directory that is held open, so that its removal can be noticed; <see cref="IFileSystem.Lock"/> returns one where that can happen.
+/// </summary>
 internal interface IHeldPlace
 {
     string Directory { get; }

@@ -22,7 +22,7 @@ internal interface IReadOnlyFile : IDisposable
 internal static class ExactReads
 {
     /// <summary>Fills <paramref name="into"/>.</summary>
-    /// <exception cref="StoreCorruptException">The file ends before.</exception>
+    /// <exception cref="StoreCorruptException">The file is too short.</exception>
     public static void ReadExactly(this IReadOnlyFile file, long position, Span<byte> into)
     {
         int read = file.Read(position, into);

@@ -30,7 +30,8 @@ internal static partial class LibC
     public const int PunchHole = 3;
 
     /// <summary>
-    /// O_RDWR, O_DIRECT and O_CLOEXEC for Linux on this processor (O_DIRECT differs: asm/fcntl.h), or null where its value is not known here.
+    /// O_RDWR, O_DIRECT and O_CLOEXEC for Linux on this processor (O_DIRECT differs: asm/fcntl.h), or null where its value is not known
+    /// here.
     /// </summary>
     public static int? OpenDirect => RuntimeInformation.ProcessArchitecture switch
     {
@@ -112,7 +113,9 @@ internal static partial class LibC
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     public static partial int Lock(SafeFileHandle file, int operation);
 
-    /// <summary>man 2 open without its variadic third argument, so it cannot create. Opens directories too, and takes no lock, unlike .NET's.</summary>
+    /// <summary>
+    /// man 2 open without its variadic third argument, so it cannot create. Opens directories too, and takes no lock, unlike .NET's.
+    /// </summary>
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, int flags);
 

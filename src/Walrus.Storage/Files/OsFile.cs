@@ -38,7 +38,8 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
         _ = TryReserve(length);
         try
         {
-            // Blocks that were only reserved are "unwritten" and cost a metadata change at the first flush of each; zeros written now do not.
+            // Blocks that were only reserved are "unwritten" and cost a metadata change at the first flush of each; zeros written now do
+            // not.
             byte[] zeros = new byte[(int)Math.Min(length, ZeroBytes)];
             for (long at = 0; at < length; at += zeros.Length)
             {

@@ -30,14 +30,16 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
     /// <inheritdoc/>
     public bool IsGone => _place is not null && Place() is { } now && now != _place;
 
-    /// <summary>Takes the lock; <see cref="DirectoryInUseException"/> when another process, or another engine of this one, has it.</summary>
+    /// <summary>
+    /// Takes the lock; <see cref="DirectoryInUseException"/> when another process, or another engine of this one, has it.
+    /// </summary>
     public static OsLockFile Take(string path)
     {
         SafeFileHandle handle;
         try
         {
-            // On Unix FileShare.None is flock(LOCK_EX | LOCK_NB) in the runtime; on Windows, Read keeps other writers out and lets the loser read the holder's
-            // process id.
+            // On Unix FileShare.None is flock(LOCK_EX | LOCK_NB) in the runtime; on Windows, Read keeps other writers out and lets the
+            // loser read the holder's process id.
             FileShare share = OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None;
             handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, share);
         }
@@ -50,7 +52,7 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
 
         try
         {
-            InsistOnLock(handle, path);
+            EnsureLocked(handle, path);
             RecordHolder(handle, path);
             return new OsLockFile(handle, path);
         }
@@ -94,7 +96,7 @@ internal sealed class OsLockFile : IDisposable, IHeldPlace
     /// <summary>
     /// Calls flock explicitly, because .NET silently skips locking if it is unsupported or DOTNET_SYSTEM_IO_DISABLEFILELOCKING is set.
     /// </summary>
-    private static void InsistOnLock(SafeFileHandle handle, string path)
+    private static void EnsureLocked(SafeFileHandle handle, string path)
     {
         if (!OperatingSystem.IsWindows() && LibC.ErrorOfLock(handle, LibC.LockExclusive | LibC.LockNonBlocking) is { } errno)
         {

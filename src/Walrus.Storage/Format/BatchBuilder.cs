@@ -12,7 +12,9 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     private const int EmptyBytes = RecordFrame.Bytes + BatchHeader.Bytes;
     private const int BufferBytesFirst = 16 * 1024;
 
-    /// <summary>Attributes, timestamp delta, offset delta, key length, value length, header count, and the length before them all.</summary>
+    /// <summary>
+    /// Attributes, timestamp delta, offset delta, key length, value length, header count, and the length before them all.
+    /// </summary>
     private const int EntryOverheadBytesMax = 1 + VarInt.BytesMax + (5 * VarInt.Int32BytesMax);
 
     /// <summary>The length that encodes a null field.</summary>
@@ -65,11 +67,13 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         PooledBytes.Grow(ref _buffer, Math.Max(_end + bytes, BufferBytesFirst), Count == 0 ? 0 : _end, pool);
 
     /// <summary>Adds an entry without key and headers; copies <paramref name="value"/>.</summary>
-    /// <exception cref="EntryTooLargeException">The batch would pass <see cref="Limits.BatchBytesMax"/> or <see cref="Limits.BatchEntriesMax"/>.</exception>
+    /// <exception cref="EntryTooLargeException">
+    /// The batch would pass <see cref="Limits.BatchBytesMax"/> or <see cref="Limits.BatchEntriesMax"/>.
+    /// </exception>
     public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> value) => Add(timestamp, hasKey: false, default, value, headers: null);
 
     /// <summary>Adds an entry with a key and without headers; copies both.</summary>
-    /// <exception cref="EntryTooLargeException">As above.</exception>
+    /// <exception cref="EntryTooLargeException">The batch would exceed a size or count limit.</exception>
     public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Add(timestamp, hasKey: true, key, value, headers: null);
 
     /// <summary>Copies an entry into the batch. Uses <paramref name="defaultTimestamp"/> if the entry has none.</summary>
@@ -130,8 +134,8 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     public Mark TakeMark() => new(Count, _end, MaxTimestamp);
 
     /// <summary>
-    /// Whether entries of <paramref name="producer"/> may join the batch: entries without a producer join a batch without one, and a producer's entries join
-    /// when their sequence directly follows.
+    /// Whether entries of <paramref name="producer"/> may join the batch: entries without a producer join a batch without one, and a
+    /// producer's entries join when their sequence directly follows.
     /// </summary>
     public bool MayJoin(ProducerStamp? producer) =>
         Producer is { } own

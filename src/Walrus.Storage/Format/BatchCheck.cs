@@ -33,7 +33,9 @@ internal enum BatchFault
 /// </summary>
 internal static class BatchCheck
 {
-    /// <summary>Checks header and checksum of <paramref name="batch"/>, which must be exactly one batch. Does not parse the entries.</summary>
+    /// <summary>
+    /// Checks header and checksum of <paramref name="batch"/>, which must be exactly one batch. Does not parse the entries.
+    /// </summary>
     public static BatchFault Verify(ReadOnlySpan<byte> batch) => VerifyHeader(batch, out _);
 
     /// <summary>Like <see cref="Verify"/>, and also returns the header.</summary>

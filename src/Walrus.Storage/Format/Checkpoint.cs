@@ -12,7 +12,8 @@ internal sealed record Checkpoint(
     public StoreInstant? Clock { get; init; }
 
     /// <summary>
-    /// The items in the order in which recovery needs them: a topic before its partitions, a partition's bounds before its segments and cursors.
+    /// The items in the order in which recovery needs them: a topic before its partitions, a partition's bounds before its segments and
+    /// cursors.
     /// </summary>
     public IReadOnlyList<CheckpointItem> Items() =>
     [

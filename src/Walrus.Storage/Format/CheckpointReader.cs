@@ -20,7 +20,9 @@ internal sealed class CheckpointReader
 
     public CheckpointState State { get; private set; }
 
-    /// <summary>The items of all parts so far, in order; to be used when <see cref="State"/> is <see cref="CheckpointState.Complete"/>.</summary>
+    /// <summary>
+    /// The items of all parts so far, in order; to be used when <see cref="State"/> is <see cref="CheckpointState.Complete"/>.
+    /// </summary>
     public IReadOnlyList<CheckpointItem> Items => _items;
 
     /// <summary>Adds the next part and returns the new state.</summary>

@@ -5,7 +5,9 @@ namespace Walrus.Storage.Format;
 /// <summary>Grows and returns a buffer of a pool, the shared one unless another is given. An empty array stands for no buffer.</summary>
 internal static class PooledBytes
 {
-    /// <summary>Replaces a buffer that has fewer than <paramref name="bytes"/> by a larger one, and copies its first <paramref name="keptBytes"/>.</summary>
+    /// <summary>
+    /// Replaces a buffer that has fewer than <paramref name="bytes"/> by a larger one, and copies its first <paramref name="keptBytes"/>.
+    /// </summary>
     public static void Grow(ref byte[] buffer, int bytes, int keptBytes = 0, ArrayPool<byte>? pool = null)
     {
         if (buffer.Length < bytes)

@@ -80,7 +80,7 @@ public sealed record PackRunInspection
     /// <summary>The total stored size.</summary>
     public required long Bytes { get; init; }
 
-    /// <summary>What <see cref="Bytes"/> would be without compression.</summary>
+    /// <summary>The uncompressed size.</summary>
     public required long PlainBytes { get; init; }
 
     /// <summary>The batch count.</summary>

@@ -111,7 +111,7 @@ internal sealed class PackSurvey(
             }
 
             Offset? first = needed;
-            long from = AskIndex(run, () => reader!.Seek(run, needed), otherwise: run.Position);
+            long from = QueryIndex(run, () => reader!.Seek(run, needed), otherwise: run.Position);
             foreach ((long begin, long end) in RangesOf(reader!, run).Where(range => range.To > from))
             {
                 using var part = new TolerantWindow(file, end, cancellation);
@@ -138,7 +138,7 @@ internal sealed class PackSurvey(
 
     /// <summary>Returns the run's byte ranges, or its full extent if the index is corrupt.</summary>
     private List<(long From, long To)> RangesOf(PackReader reader, PackRun run) =>
-        AskIndex(run, () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(), [(run.Position, run.End)]);
+        QueryIndex(run, () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(), [(run.Position, run.End)]);
 
     /// <summary>Returns the run's first untrimmed offset, or null.</summary>
     private Offset? FirstNeeded(in PackRun run)
@@ -216,7 +216,7 @@ internal sealed class PackSurvey(
     }
 
     /// <summary>Queries the run's index. If the index is corrupt, records that and returns <paramref name="otherwise"/>.</summary>
-    private T AskIndex<T>(PackRun run, Func<T> ask, T otherwise)
+    private T QueryIndex<T>(PackRun run, Func<T> ask, T otherwise)
     {
         try
         {

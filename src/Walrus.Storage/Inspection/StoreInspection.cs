@@ -27,13 +27,13 @@ public sealed record StoreInspection
     /// <summary>The packs by number, a published one that is missing included.</summary>
     public required IReadOnlyList<PackInspection> Packs { get; init; }
 
-    /// <summary>The topics by name, or the one asked for.</summary>
+    /// <summary>The topics ordered by name, or only the requested topic.</summary>
     public required IReadOnlyList<TopicInspection> Topics { get; init; }
 
     /// <summary>The durable values, by name.</summary>
     public IReadOnlyList<ValueInspection> Values { get; init; } = [];
 
-    /// <summary>Everything that is damaged or missing; empty for an intact store.</summary>
+    /// <summary>Everything that is corrupt or missing; empty for an intact store.</summary>
     public required IReadOnlyList<StoreDamage> Damages { get; init; }
 
     /// <summary>Files that are not the engine's.</summary>

@@ -5,17 +5,17 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Inspects a store without opening it: its contents, its damage, and what opening would do. Nothing is written, no lock is kept, and a store that another
-/// process has open can be inspected too, though it changes meanwhile. For tools and tests; not needed to use a log.
+/// Inspects a store's contents and integrity without opening or modifying it. Also works on a store that is in use. Intended for tools and
+/// tests.
 /// </summary>
 public static class StoreInspections
 {
     /// <summary>
-    /// Inspects the store. Blocks while it reads: the journal always, with <see cref="InspectionOptions.Verify"/> every pack. Damage is a finding,
-    /// not an exception. Memory is bounded by the numbers of files, partitions and runs and by the journal, not by the store's size.
+    /// Reads the journal, and all packs if <see cref="InspectionOptions.Verify"/> is set. Blocks until done. Corruption is reported in the
+    /// result, not thrown.
     /// </summary>
     /// <exception cref="NotAStoreException">There is no store, or one of a later format version.</exception>
-    /// <exception cref="StorageException">The directory can not be read.</exception>
+    /// <exception cref="StorageException">The directory cannot be read.</exception>
     public static StoreInspection Inspect(InspectionOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -27,7 +27,7 @@ public static class StoreInspections
     /// <summary>
     /// Enumerates all valid batches: packs first, then the journal. Skips corrupt data. A batch stored in both is returned twice.
     /// </summary>
-    /// <exception cref="StorageException">As of <see cref="Inspect"/>.</exception>
+    /// <exception cref="StorageException">See <see cref="Inspect"/>.</exception>
     public static IEnumerable<BatchInspection> Batches(InspectionOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -36,14 +36,14 @@ public static class StoreInspections
     }
 
     /// <summary>
-    /// All intact entries, a batch at a time: by topic, partition and offset. Where offsets jump, entries are missing. Intact entries after a torn tail are
-    /// included. Reads the store twice. No engine can open it until the enumeration ends.
+    /// All intact entries, a batch at a time: by topic, partition and offset. Where offsets jump, entries are missing. Intact entries after
+    /// a torn tail are included. Reads the store twice. No engine can open it until the enumeration ends.
     /// </summary>
     /// <param name="directory">The store's. Nothing in it is changed.</param>
     /// <param name="topics">The topics, in this order; unknown ones are skipped. Null for all, by name.</param>
     /// <param name="cancellationToken">Ends the enumeration.</param>
     /// <exception cref="DirectoryInUseException">An engine has the store open: read through it.</exception>
-    /// <exception cref="StorageException">As of <see cref="Inspect"/>.</exception>
+    /// <exception cref="StorageException">See <see cref="Inspect"/>.</exception>
     public static IEnumerable<FoundEntries> Entries(string directory, IReadOnlyList<TopicName>? topics, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(directory);

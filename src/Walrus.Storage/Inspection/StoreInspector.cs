@@ -8,7 +8,7 @@ namespace Walrus.Storage.Inspection;
 internal sealed class StoreInspector(IFileSystem files, InspectionOptions options)
 {
     /// <summary>An open store is scanned up to this many times, because concurrent writes can look like corruption.</summary>
-    private const int LooksAtMovingStore = 3;
+    private const int LiveStoreScansMax = 3;
 
     private readonly StoreFolders _folders = new(Path.GetFullPath(options.Directory));
 
@@ -16,17 +16,17 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
     public StoreInspection Run(bool isInUse, int? holder, CancellationToken cancellation)
     {
         StoreInspection found = Look(cancellation);
-        for (int look = 1; isInUse && !found.IsIntact && look < LooksAtMovingStore; look++)
+        for (int look = 1; isInUse && !found.IsIntact && look < LiveStoreScansMax; look++)
         {
             StoreInspection again = Look(cancellation);
             found = again with { Damages = [.. again.Damages.Intersect(found.Damages)] };
         }
 
-        return (isInUse && found.IsIntact ? Believed(found) : found) with { IsInUse = isInUse, HolderProcessId = holder };
+        return (isInUse && found.IsIntact ? WithoutTransientErrors(found) : found) with { IsInUse = isInUse, HolderProcessId = holder };
     }
 
     /// <summary>Clears verdicts that were based on transient errors.</summary>
-    private static StoreInspection Believed(StoreInspection found) => found with
+    private static StoreInspection WithoutTransientErrors(StoreInspection found) => found with
     {
         Opening = found.Opening.Opens ? found.Opening : new OpeningInspection(Opens: true, null, null),
         Journal = [.. found.Journal.Select(file => file.Verdict == JournalVerdict.Corrupt ? file with { Verdict = null, Evidence = null } : file)],

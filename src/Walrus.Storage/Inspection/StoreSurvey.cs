@@ -125,7 +125,7 @@ internal sealed class StoreSurvey(IFileSystem files, StoreFolders folders, Cance
         }
     }
 
-    /// <summary>A file's first block, shorter when the file is; null when it can not be opened at all.</summary>
+    /// <summary>A file's first block, shorter when the file is; null when it cannot be opened at all.</summary>
     private byte[]? TryReadBlock(string path, out long length)
     {
         length = 0;

@@ -63,7 +63,7 @@ internal sealed class TolerantReplay
                 break;
             case RecordKind.Cut when CutBody.TryRead(body, out CutBody cut):
                 Reach(frame.Partition, cut.End);
-                TakeBack(frame, cut.End);
+                Truncate(frame, cut.End);
                 break;
         }
 
@@ -78,7 +78,7 @@ internal sealed class TolerantReplay
         {
             // Assume that a truncate record was lost. The later batch wins.
             contradiction = $"the batch at offset {batch.BaseOffset} overlaps an earlier batch";
-            TakeBack(frame, batch.BaseOffset);
+            Truncate(frame, batch.BaseOffset);
             partition.CutTo(Offset.Max(batch.BaseOffset, partition.Start));
         }
 
@@ -122,7 +122,7 @@ internal sealed class TolerantReplay
         return refusal;
     }
 
-    private void TakeBack(in FrameHeader frame, Offset end)
+    private void Truncate(in FrameHeader frame, Offset end)
     {
         PiecesOf(frame.Partition).CutTo(end);
         Limit(frame.Partition, frame.Generation, end);

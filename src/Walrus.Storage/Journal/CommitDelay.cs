@@ -8,8 +8,8 @@ internal sealed class CommitDelay
 {
     private long _target;
     private long _seen;
-    private TimeSpan _patience;
-    private int _looksInVain;
+    private TimeSpan _timeout;
+    private int _idlePolls;
     private int _groupsToSkip;
     private int _skipNext = 1;
     private bool _hasGrown;
@@ -31,8 +31,8 @@ internal sealed class CommitDelay
         // Wait for half of the load, so that one half is flushed while the other half prepares its next appends.
         _target = (stagedBytes + groupBytes) / 2;
         _seen = stagedBytes;
-        _patience = groupTime;
-        _looksInVain = 0;
+        _timeout = groupTime;
+        _idlePolls = 0;
         _hasGrown = false;
         return true;
     }
@@ -46,7 +46,7 @@ internal sealed class CommitDelay
             return false;
         }
 
-        if (waited >= _patience)
+        if (waited >= _timeout)
         {
             return EndLate();
         }
@@ -55,11 +55,11 @@ internal sealed class CommitDelay
         {
             _seen = stagedBytes;
             _hasGrown = true;
-            _looksInVain = 0;
+            _idlePolls = 0;
             return true;
         }
 
-        return ++_looksInVain < Limits.GatherLooksMax || EndLate();
+        return ++_idlePolls < Limits.GatherLooksMax || EndLate();
     }
 
     private bool EndLate()

@@ -3,8 +3,8 @@ namespace Walrus.Storage.Journal;
 /// <content>The committer role is the journal's write lock. Callers can take it to bypass the queue.</content>
 internal sealed partial class Committer
 {
-    private static readonly TimeSpan RolePatience = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan OpenBatchLookInterval = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan OpenBatchPollInterval = TimeSpan.FromMilliseconds(1);
 
     private Action? _closeBatch;
 
@@ -21,7 +21,7 @@ internal sealed partial class Committer
     /// <remarks>Waits briefly for the lock, because one caller that falls back to the queue forces all others onto it.</remarks>
     public bool TryTakeRole()
     {
-        if (_hasQueued || _isGroupRunning || !_role.TryEnter(RolePatience))
+        if (_hasQueued || _isGroupRunning || !_role.TryEnter(LockTimeout))
         {
             return false;
         }
@@ -72,7 +72,7 @@ internal sealed partial class Committer
     {
         for (int turn = _batchTurns; turn % 2 != 0 && turn == _batchTurns && !_role.IsHeldByCurrentThread;)
         {
-            if (_role.TryEnter(OpenBatchLookInterval))
+            if (_role.TryEnter(OpenBatchPollInterval))
             {
                 CloseBatch();
                 _role.Exit();

@@ -67,8 +67,8 @@ internal sealed partial class Committer : IDisposable
     public int Barriers => Volatile.Read(ref _barriers);
 
     /// <summary>
-    /// Held while a caller enqueues commands that must be committed as one group: no group begins meanwhile, for <see cref="Limits.WriteGroupPatience"/> at
-    /// most.
+    /// Held while a caller enqueues commands that must be committed as one group: no group begins meanwhile, for
+    /// <see cref="Limits.WriteGroupPatience"/> at most.
     /// </summary>
     public Lock Together { get; } = new();
 

@@ -28,7 +28,9 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
     /// <summary>Free bytes above the reserve, or 0 while the disk is full.</summary>
     public long SpareBytes => _refusal is null ? BytesLeft() - bytes : 0;
 
-    /// <summary>Space for operations that free more than they write. Half the reserve stays for packing and for opening the store.</summary>
+    /// <summary>
+    /// Space for operations that free more than they write. Half the reserve stays for packing and for opening the store.
+    /// </summary>
     public long SpareBytesToFreeMore => BytesLeft() - (bytes / 2);
 
     /// <summary>Throws <see cref="DiskFullException"/> if appends must be rejected.</summary>

@@ -63,7 +63,9 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         }
     }
 
-    /// <summary>Waits while <see cref="IsOverdue"/>: for the running flush, and for one more if that was not enough. Under the committer's role.</summary>
+    /// <summary>
+    /// Waits while <see cref="IsOverdue"/>: for the running flush, and for one more if that was not enough. Requires the committer role.
+    /// </summary>
     /// <inheritdoc cref="Flush" path="/exception"/>
     public void AwaitBound()
     {
@@ -94,7 +96,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
 
     /// <summary>On return all that was appended before the call is durable and published as such.</summary>
     /// <exception cref="FlushFailedException">This flush failed.</exception>
-    /// <exception cref="EngineFailedException">An earlier one did.</exception>
+    /// <exception cref="EngineFailedException">An earlier flush failed.</exception>
     public void Flush()
     {
         if (!_turns.TryBegin())
@@ -126,7 +128,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
 
     /// <summary>On return the whole of <paramref name="full"/>, which takes no more records, is durable.</summary>
     /// <exception cref="FlushFailedException">This flush failed.</exception>
-    /// <exception cref="EngineFailedException">An earlier one did.</exception>
+    /// <exception cref="EngineFailedException">An earlier flush failed.</exception>
     public void FlushFull(JournalFile full)
     {
         health.ThrowIfFailed();

@@ -3,7 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Journal;
 
 /// <summary>
-/// A queued change with one waiter that awaits its result: creating a topic, sealing a segment, publishing a pack, a flush. Rare, so it allocates.
+/// A queued change with one waiter that awaits its result: creating a topic, sealing a segment, publishing a pack, a flush. Rare, so it
+/// allocates.
 /// </summary>
 internal abstract class JournalCommand<T> : StagedWork
 {
@@ -19,7 +20,6 @@ internal abstract class JournalCommand<T> : StagedWork
     /// <inheritdoc/>
     public override int Waiters => 1;
 
-    /// <summary>What <see cref="Done"/> completes with.</summary>
     protected abstract T Outcome { get; }
 
     /// <summary>True once the command's record is written.</summary>

@@ -60,7 +60,7 @@ internal sealed class JournalWriter(
     /// <summary>Where in a file <see cref="IsNextWanted"/> becomes true.</summary>
     public long NextWantedFrom => ring.FileBytes / 4;
 
-    /// <summary>Where the next record of the current file begins. For the committer's role only.</summary>
+    /// <summary>Where the next record of the current file begins. Requires the committer role.</summary>
     public int NextPosition => _next;
 
     /// <summary>Returns the bytes reserved in each file for records that free space.</summary>
@@ -92,7 +92,7 @@ internal sealed class JournalWriter(
 
     public StoreIdentity Store => identity;
 
-    /// <summary>The most bytes that one record may have, given the ring's file size: half a file, the rest being checkpoint and reserve.</summary>
+    /// <summary>The maximum record size: half a journal file.</summary>
     public int RecordBytesMax => (int)Math.Min(ring.FileBytes / 2, int.MaxValue);
 
     /// <summary>
@@ -114,7 +114,9 @@ internal sealed class JournalWriter(
     public bool Fits(int recordBytes, JournalReserve reserve = JournalReserve.None) =>
         NextPosition + RecordFrame.PaddedBytes(recordBytes) + KeptFrom(reserve) <= Current.File.Length;
 
-    /// <summary>True when no next file is ready, and <paramref name="queuedBytes"/> more would reach the current one's headroom. Any thread.</summary>
+    /// <summary>
+    /// True when no next file is ready, and <paramref name="queuedBytes"/> more would reach the current one's headroom. Any thread.
+    /// </summary>
     public bool IsRingShort(long queuedBytes) =>
         !ring.IsNextReady && Current.End + queuedBytes + _reserveBytes > ring.FileBytes - (ring.FileBytes / Limits.JournalHeadroomShareOfFile);
 

@@ -10,7 +10,7 @@ namespace Walrus.Storage.Packing;
 /// Retains a full journal file as long-term storage by writing an index-only pack for it. Publishing the pack is the commit point. After an
 /// earlier crash, the file is still part of the journal.
 /// </summary>
-internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSet shelf, Flusher flusher, RecentReads reads)
+internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSet packSet, Flusher flusher, RecentReads reads)
 {
     private readonly Queue<string> _cached = new();
 
@@ -22,8 +22,8 @@ internal sealed class FileKeeper(IFileSystem files, StoreCatalog catalog, PackSe
         flusher.FlushFull(file);
         KeepCached(file);
         _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);
-        var header = new PackHeader(shelf.Identity, catalog.TakePack(), file.Generation) { KeptFile = number };
-        (PackPublishedBody body, PackReader reader) = shelf.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs));
+        var header = new PackHeader(packSet.Identity, catalog.TakePack(), file.Generation) { KeptFile = number };
+        (PackPublishedBody body, PackReader reader) = packSet.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs));
         return new WrittenPack(body, runs, reader);
     }
 

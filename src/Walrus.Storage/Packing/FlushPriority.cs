@@ -6,9 +6,9 @@ namespace Walrus.Storage.Packing;
 /// <summary>Pauses background I/O while callers wait for a journal flush, so that the flush does not queue behind pack writes.</summary>
 internal sealed class FlushPriority(Func<int?> awaitedFlush, Func<TimeSpan, bool> pause, TimeProvider time)
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
 
-    private long? _wentOnAt;
+    private long? _resumedAt;
 
     /// <summary>Never yields if every append is flushed, because a flush is then almost always pending.</summary>
     public static FlushPriority Over(EngineWorker worker, EngineContext context) =>
@@ -17,17 +17,17 @@ internal sealed class FlushPriority(Func<int?> awaitedFlush, Func<TimeSpan, bool
     /// <summary>Waits for the pending flush, for at most <see cref="Limits.FlushPriorityMax"/>.</summary>
     public void GiveWay()
     {
-        if (awaitedFlush() is not { } flush || (_wentOnAt is { } since && time.GetElapsedTime(since) < Limits.FlushPriorityBreak))
+        if (awaitedFlush() is not { } flush || (_resumedAt is { } since && time.GetElapsedTime(since) < Limits.FlushPriorityBreak))
         {
             return;
         }
 
         TimeSpan paused = TimeSpan.Zero;
-        while (awaitedFlush() == flush && paused < Limits.FlushPriorityMax && !pause(LookInterval))
+        while (awaitedFlush() == flush && paused < Limits.FlushPriorityMax && !pause(PollInterval))
         {
-            paused += LookInterval;
+            paused += PollInterval;
         }
 
-        _wentOnAt = time.GetTimestamp();
+        _resumedAt = time.GetTimestamp();
     }
 }

@@ -28,7 +28,7 @@ internal sealed record HistoryBounds(int StretchBytesMin = Limits.KeptStretchByt
 /// </summary>
 internal static class HistoryPolicy
 {
-    /// <summary>True when the file is to be kept.</summary>
+    /// <summary>True to retain the file, false to rewrite it.</summary>
     public static bool Keeps(in HistoryFacts file, HistoryBounds bounds)
     {
         // A mostly empty file is cheap to rewrite and wasteful to retain.

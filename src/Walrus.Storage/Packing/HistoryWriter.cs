@@ -16,7 +16,7 @@ internal sealed class HistoryWriter(EngineContext context, Packer packer, FileKe
     /// Durably writes an unpublished pack for <paramref name="file"/>. Returns null if the file has no live entries. Only a full file can
     /// be retained.
     /// </summary>
-    /// <exception cref="CheckpointTooLargeException">There are as many packs as the checkpoint can name.</exception>
+    /// <exception cref="CheckpointTooLargeException">The checkpoint has no space for another pack.</exception>
     public WrittenPack? Write(JournalFile file, Action rest, bool isFull = true)
     {
         (PartitionLog Log, JournalRun Run)[] runs = [.. Packer.RunsIn(file, context.Catalog)];

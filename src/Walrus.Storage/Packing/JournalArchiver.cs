@@ -37,7 +37,7 @@ internal sealed class JournalArchiver : IDisposable
 
     public void Start()
     {
-        LookForRoom();
+        CheckFreeSpace();
         _worker.Start();
         _worker.Wake(); // Creates the spare journal file.
     }
@@ -86,7 +86,7 @@ internal sealed class JournalArchiver : IDisposable
         try
         {
             Work();
-            LookForRoom();
+            CheckFreeSpace();
         }
         catch (StorageException fault) when (fault.IsTransient)
         {
@@ -124,7 +124,7 @@ internal sealed class JournalArchiver : IDisposable
             {
                 // Pack even if preparing a file failed, because packing may free one.
                 Pack(full);
-                LookForRoom();
+                CheckFreeSpace();
                 continue;
             }
 
@@ -153,7 +153,7 @@ internal sealed class JournalArchiver : IDisposable
     }
 
     /// <summary>Updates the disk-full state and logs changes.</summary>
-    private void LookForRoom()
+    private void CheckFreeSpace()
     {
         bool hasChanged = _context.Reserve.Look();
         if (_context.Reserve.Refusal is { } refusal)

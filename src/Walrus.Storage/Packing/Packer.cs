@@ -9,20 +9,20 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing;
 
 /// <summary>Rewrites a full journal file as a pack: an immutable file sorted by partition. Verifies every batch.</summary>
-internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSet shelf, StorageMeter meter)
+internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSet packSet, StorageMeter meter)
 {
     /// <summary>
     /// Durably writes and opens an unpublished pack. Opening first ensures that no failure after publication can cause a duplicate pack.
     /// <paramref name="rest"/> is called after each chunk and may block.
     /// </summary>
-    /// <exception cref="StorageException">The disk is full or failed, or the journal file is damaged. Nothing is left behind.</exception>
+    /// <exception cref="StorageException">The disk is full or failed, or the journal file is corrupt. Nothing is left behind.</exception>
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
     {
         using Activity? activity = meter.Activities.Pack();
         try
         {
             PackId id = catalog.TakePack();
-            (PackPublishedBody body, PackReader reader) = shelf.Write(id, file.Generation, target => WriteFile(target, id, file, runs, rest));
+            (PackPublishedBody body, PackReader reader) = packSet.Write(id, file.Generation, target => WriteFile(target, id, file, runs, rest));
             _ = activity?.SetTag("walrus.pack.bytes", body.FileBytes);
             meter.Packed(body.FileBytes, reader.Runs.Sum(run => run.PlainBytes));
             return new WrittenPack(body, runs, reader);
@@ -44,7 +44,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 
     private PackSummary WriteFile(IFile target, PackId id, JournalFile source, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
     {
-        using PackWriter writer = new(target, shelf.Identity, id, source.Generation);
+        using PackWriter writer = new(target, packSet.Identity, id, source.Generation);
         using PackBatchWriter feed = new(writer, encoding);
         using RecordBuffer room = new();
         long restAt = Limits.PackWriteBytes;
@@ -78,7 +78,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 
     private void CheckFrame(ReadOnlySpan<byte> record, JournalFile source, in BatchSlot slot, PartitionLog log)
     {
-        if (RecordFrame.TryRead(record, source.Generation, shelf.Identity.Salt.At(slot.Position), record.Length, out FrameHeader frame) != FrameCheck.Good
+        if (RecordFrame.TryRead(record, source.Generation, packSet.Identity.Salt.At(slot.Position), record.Length, out FrameHeader frame) != FrameCheck.Good
             || frame.Partition != log.Id)
         {
             throw new StoreCorruptException(source.File.Path, slot.Position, "a record does not match its checksum", log.Topic, slot.Base);

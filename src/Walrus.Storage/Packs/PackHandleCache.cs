@@ -10,14 +10,16 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
     private volatile bool _isDisposed;
 
     /// <summary>Returns a handle that opens the file on demand and reopens it after eviction.</summary>
-    /// <exception cref="StorageException">It can not be opened.</exception>
+    /// <exception cref="StorageException">It cannot be opened.</exception>
     public IReadOnlyFile Of(string path)
     {
         using IFile file = Open(path);
         return new Handle(this, path, file.Length);
     }
 
-    /// <summary>Closes idle files now, and the others when their reads end. Later reads throw <see cref="ObjectDisposedException"/>.</summary>
+    /// <summary>
+    /// Closes idle files now, and the others when their reads end. Later reads throw <see cref="ObjectDisposedException"/>.
+    /// </summary>
     public void Dispose()
     {
         _isDisposed = true;

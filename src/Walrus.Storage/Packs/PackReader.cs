@@ -46,7 +46,7 @@ internal sealed class PackReader : IDisposable
     /// Opens a pack and checks it against its publication record. Takes ownership of <paramref name="file"/> only on success.
     /// <paramref name="openKept"/> opens a retained journal file by number.
     /// </summary>
-    /// <exception cref="StoreCorruptException">The file is not that pack, or not intact.</exception>
+    /// <exception cref="StoreCorruptException">The file is corrupt or is a different pack.</exception>
     public static PackReader Open(
         IReadOnlyFile file, StoreIdentity identity, PackId id, long expectedBytes, uint expectedFooterCrc, Func<int, IReadOnlyFile>? openKept = null)
     {

@@ -34,7 +34,7 @@ internal readonly record struct PackRun(
     /// <summary>Bytes of a row of the footer.</summary>
     public const int RowBytes = (4 * sizeof(uint)) + (10 * sizeof(long));
 
-    /// <summary>In a kept journal file: bytes of other records between the run's first batch and its last.</summary>
+    /// <summary>The bytes of other records interleaved with this run in a retained journal file.</summary>
     public uint Between { get; init; }
 
     /// <summary>True if other records make up more than a third of the run's byte range.</summary>

@@ -12,7 +12,7 @@ internal ref struct PackRunIndex(byte[] rented, int items, bool isKept)
     public PackIndexItem Current { get; private set; }
 
     /// <summary>Reads and verifies a run's index. <paramref name="isKept"/> selects the format for retained journal files.</summary>
-    /// <exception cref="StoreCorruptException">The index is not as it was written.</exception>
+    /// <exception cref="StoreCorruptException">The index is corrupt.</exception>
     public static PackRunIndex Read(IReadOnlyFile pack, in PackRun run, bool isKept)
     {
         int bytes = checked((int)run.IndexBytes);

@@ -3,7 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Steps through the records of a run, from <paramref name="start"/> inside of it, and checks each: frame, batch, partition, order of offsets, padding.
+/// Steps through the records of a run, from <paramref name="start"/> inside of it, and checks each: frame, batch, partition, order of
+/// offsets, padding.
 /// </summary>
 internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long start)
 {
@@ -18,7 +19,7 @@ internal struct PackRunWalk(string path, PackHeader pack, PackRun run, long star
     public readonly int PeekPaddedBytes(ReadOnlySpan<byte> from) => Peek(from).PaddedBytes;
 
     /// <summary>Verifies the next record and advances. Returns false if <paramref name="from"/> holds only part of it.</summary>
-    /// <exception cref="StoreCorruptException">The record is not as it was written.</exception>
+    /// <exception cref="StoreCorruptException">The record is corrupt.</exception>
     public bool TryStep(ReadOnlySpan<byte> from, out int recordBytes)
     {
         recordBytes = 0;

@@ -40,7 +40,7 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     }
 
     /// <summary>Opens a pack that was published, or is about to be; <see cref="Add"/> follows.</summary>
-    /// <exception cref="StoreCorruptException">It is not what was published.</exception>
+    /// <exception cref="StoreCorruptException">The pack does not match its publication record.</exception>
     public PackReader Open(in PackPublishedBody pack)
     {
         IReadOnlyFile file = _handles.Of(Path.Combine(directory, PackFile.Name(pack.Pack)));

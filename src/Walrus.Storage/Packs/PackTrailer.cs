@@ -3,8 +3,8 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// The last 32 bytes of a pack, from which a reader finds the footer. Little-endian:
-/// <c>0 i64 footer position, 8 i32 footer bytes, 12 u32 footer CRC-32C, 16 u32 zero, 20 u32 CRC-32C of the 20 bytes before, 24 magic "WALRUSPE"</c>.
+/// The last 32 bytes of a pack, from which a reader finds the footer. Little-endian: <c>0 i64 footer position, 8 i32 footer bytes, 12 u32
+/// footer CRC-32C, 16 u32 zero, 20 u32 CRC-32C of the 20 bytes before, 24 magic "WALRUSPE"</c>.
 /// </summary>
 /// <param name="FooterPosition">Bytes from the file's start.</param>
 /// <param name="FooterBytes">The footer ends where the trailer begins.</param>

@@ -56,7 +56,9 @@ internal abstract class ByteWindow(long end) : IDisposable
     }
 }
 
-/// <summary>Recovery's window on a journal file. A read that fails throws, because recovery must not take unreadable bytes for the journal's end.</summary>
+/// <summary>
+/// Recovery's window on a journal file. A read that fails throws, because recovery must not take unreadable bytes for the journal's end.
+/// </summary>
 internal sealed class JournalWindow(IJournalFile file, int end) : ByteWindow(end)
 {
     /// <inheritdoc/>

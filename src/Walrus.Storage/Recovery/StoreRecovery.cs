@@ -11,7 +11,7 @@ namespace Walrus.Storage.Recovery;
 internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Func<StoreIdentity> newIdentity)
 {
     /// <summary>Returns the recovered state.</summary>
-    /// <exception cref="StoreCorruptException">Acknowledged data is damaged or missing.</exception>
+    /// <exception cref="StoreCorruptException">Acknowledged data is corrupt or missing.</exception>
     /// <exception cref="NotAStoreException">The files are of another store or format.</exception>
     public RecoveryOutcome Run()
     {

@@ -10,7 +10,7 @@ namespace Walrus.Storage.Recovery;
 internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, EngineContext context)
 {
     /// <summary>Fills the catalog.</summary>
-    /// <exception cref="StoreCorruptException">A pack is damaged or missing, or entries are.</exception>
+    /// <exception cref="StoreCorruptException">A pack is corrupt, or data is missing.</exception>
     /// <exception cref="CheckpointTooLargeException">The journal files are configured too small for this store.</exception>
     public void Run()
     {

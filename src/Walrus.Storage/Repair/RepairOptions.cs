@@ -1,6 +1,8 @@
 namespace Walrus.Storage;
 
-/// <summary>Which part of a partition keeps the topic's name when entries are missing in its middle. The other parts get topics of their own.</summary>
+/// <summary>
+/// Which part of a partition keeps the topic's name when entries are missing in its middle. The other parts get topics of their own.
+/// </summary>
 public enum RepairKeep
 {
     /// <summary>The entries before the first gap. New entries reuse the offsets from the gap on.</summary>
@@ -13,7 +15,7 @@ public enum RepairKeep
 /// <summary>Options for salvaging a corrupt store.</summary>
 public sealed record RepairOptions
 {
-    /// <summary>The damaged store. Opened for reading only and never changed.</summary>
+    /// <summary>The corrupt store. Opened for reading only and never changed.</summary>
     public required string Directory { get; init; }
 
     /// <summary>The output directory. Must be empty or missing, and outside the corrupt store.</summary>
@@ -23,8 +25,9 @@ public sealed record RepairOptions
     public RepairKeep Keep { get; init; } = RepairKeep.Oldest;
 
     /// <summary>
-    /// Decides from the durable values that were found whether the new store keeps the old <see cref="LogEngine.StoreId"/>. That is only safe if no other node
-    /// relies on entries that this store acknowledged, because some may be missing. Unless this is set, the new store gets a new id.
+    /// Decides from the durable values that were found whether the new store keeps the old <see cref="LogEngine.StoreId"/>. That is only
+    /// safe if no other node relies on entries that this store acknowledged, because some may be missing. Unless this is set, the new store
+    /// gets a new id.
     /// </summary>
     public Func<IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>>, bool> KeepsId { get; init; } = static _ => false;
 }

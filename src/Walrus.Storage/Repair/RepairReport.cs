@@ -1,9 +1,9 @@
 namespace Walrus.Storage;
 
-/// <summary>What a repair saved, and what it could not.</summary>
+/// <summary>The salvaged and lost data of a repair.</summary>
 public sealed record RepairReport
 {
-    /// <summary>The damaged store.</summary>
+    /// <summary>The corrupt store.</summary>
     public required string Directory { get; init; }
 
     /// <summary>The new store: written, flushed, and read back.</summary>
@@ -12,7 +12,7 @@ public sealed record RepairReport
     /// <summary>Which range kept the topic name in partitions with gaps.</summary>
     public required RepairKeep Keep { get; init; }
 
-    /// <summary>Every topic of the damaged store, and those whose name is lost.</summary>
+    /// <summary>Every topic of the corrupt store, and those whose name is lost.</summary>
     public required IReadOnlyList<RepairedTopic> Topics { get; init; }
 
     /// <summary>The corruption found in the source store.</summary>
@@ -40,7 +40,7 @@ public sealed record RepairedPartition
     /// <summary>The zero-based partition number.</summary>
     public required int Number { get; init; }
 
-    /// <summary>The start and end of the partition in the damaged store, as far as they can be determined.</summary>
+    /// <summary>The start and end of the partition in the corrupt store, as far as they can be determined.</summary>
     public required OffsetRange Before { get; init; }
 
     /// <summary>The offsets salvaged under the original topic name. May be empty.</summary>

@@ -12,7 +12,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
     private readonly StoreFolders _from = FoldersAt(options.Directory);
     private readonly StoreFolders _to = FoldersAt(options.To);
 
-    /// <summary>Runs the repair. The damaged store must not be written meanwhile.</summary>
+    /// <summary>Runs the repair. The corrupt store must not be written meanwhile.</summary>
     public RepairReport Run(CancellationToken cancellation)
     {
         CheckTarget();

@@ -15,10 +15,10 @@ public static class StoreRepairs
     /// <param name="options">The source and target directories.</param>
     /// <param name="time">The clock for new file headers.</param>
     /// <param name="cancellationToken">Aborts the repair and removes its output.</param>
-    /// <exception cref="ArgumentException">The target is not empty, or lies inside of the damaged store.</exception>
-    /// <exception cref="DirectoryInUseException">An engine has one of the two open.</exception>
+    /// <exception cref="ArgumentException">The target is not empty, or lies inside of the corrupt store.</exception>
+    /// <exception cref="DirectoryInUseException">The source or target is in use.</exception>
     /// <exception cref="NotAStoreException">There is no store to repair.</exception>
-    /// <exception cref="RepairFailedException">Nothing can be believed, or the new store did not come out whole.</exception>
+    /// <exception cref="RepairFailedException">Nothing is salvageable, or the new store failed verification.</exception>
     /// <exception cref="StorageException">The disk is full or failed.</exception>
     public static RepairReport Repair(RepairOptions options, TimeProvider time, CancellationToken cancellationToken = default)
     {
@@ -31,5 +31,5 @@ public static class StoreRepairs
     }
 }
 
-/// <summary>A repair failed: the damaged store is unchanged, and the partly written new one was removed.</summary>
+/// <summary>A repair failed: the corrupt store is unchanged, and the partly written new one was removed.</summary>
 public sealed class RepairFailedException(string reason) : StorageException(reason);

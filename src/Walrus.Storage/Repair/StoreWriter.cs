@@ -40,8 +40,8 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
     public void Add(PartitionId partition, ReadOnlySpan<byte> batch, Offset to)
     {
         _ = BatchHeader.TryRead(batch, out BatchHeader header);
-        bool goesOn = _isBegun && header.BaseOffset < _next;
-        if (!goesOn && header.NextOffset <= to)
+        bool overlaps = _isBegun && header.BaseOffset < _next;
+        if (!overlaps && header.NextOffset <= to)
         {
             Add(partition, batch);
             return;
@@ -54,7 +54,7 @@ internal sealed class StoreWriter(IFileSystem files, StoreFolders folders, Store
         }
 
         // An unparsable batch is skipped here, and verification then fails the repair.
-        if (BatchSlicer.TrySlice(batch, goesOn ? _next : header.BaseOffset, to) is { } slice)
+        if (BatchSlicer.TrySlice(batch, overlaps ? _next : header.BaseOffset, to) is { } slice)
         {
             Add(partition, slice);
         }

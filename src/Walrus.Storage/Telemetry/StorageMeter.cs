@@ -3,8 +3,8 @@ using System.Diagnostics.Metrics;
 namespace Walrus.Storage;
 
 /// <summary>
-/// The engine's measurements, as <see cref="System.Diagnostics.Metrics"/> instruments of a meter named <see cref="Name"/>. One meter per engine:
-/// its tag <see cref="StorageActivities.DirectoryTag"/> tells the engines of one process apart, and costs nothing per measurement.
+/// The engine's measurements, as <see cref="System.Diagnostics.Metrics"/> instruments of a meter named <see cref="Name"/>. One meter per
+/// engine: its tag <see cref="StorageActivities.DirectoryTag"/> tells the engines of one process apart, and costs nothing per measurement.
 /// </summary>
 internal sealed class StorageMeter : IDisposable
 {

@@ -3,7 +3,9 @@ using Walrus.Storage.Format;
 
 namespace Walrus.Storage;
 
-/// <summary>Batches read from one partition, as bytes, in a pooled buffer that belongs to this result until <see cref="Dispose"/>. Not thread-safe.</summary>
+/// <summary>
+/// Batches read from one partition, as bytes, in a pooled buffer that belongs to this result until <see cref="Dispose"/>. Not thread-safe.
+/// </summary>
 public sealed class BatchReadResult : IDisposable
 {
     private readonly ReadResult _read;

@@ -98,7 +98,9 @@ internal sealed class JournalRun(JournalFile file, Offset first, int countExpect
         return kept;
     }
 
-    /// <summary>The index of the batch that holds <paramref name="offset"/>, or of the first one after it; the count when there is none.</summary>
+    /// <summary>
+    /// The index of the batch that holds <paramref name="offset"/>, or of the first one after it; the count when there is none.
+    /// </summary>
     public static int Find(ReadOnlySpan<BatchSlot> slots, Offset offset) => Sorted.Find(slots, offset, static (in slot, at) => slot.Next <= at);
 }
 

@@ -28,7 +28,9 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
 
     public PartitionId Partition { get; } = partition;
 
-    /// <summary>The offset that the next batch gets; ahead of <see cref="End"/> while a group is being written. For the committer's role only.</summary>
+    /// <summary>
+    /// The offset that the next batch gets; ahead of <see cref="End"/> while a group is being written. Requires the committer role.
+    /// </summary>
     public Offset Next { get; private set; } = end;
 
     /// <summary>The first offset that can be read. Never decreases.</summary>

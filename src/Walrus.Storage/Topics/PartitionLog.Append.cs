@@ -3,9 +3,11 @@ namespace Walrus.Storage;
 /// <content>Further ways to append.</content>
 public sealed partial class PartitionLog
 {
-    /// <summary>Appends one entry with a key. Otherwise as <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.</summary>
-    /// <exception cref="EntryTooLargeException">Nothing was written.</exception>
-    /// <exception cref="StorageException">As there.</exception>
+    /// <summary>
+    /// Appends one entry with a key. Otherwise behaves like <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
+    /// </summary>
+    /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>
+    /// <exception cref="StorageException">The topic was deleted, the disk is full, or the engine has failed or is closed.</exception>
     public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -13,9 +15,9 @@ public sealed partial class PartitionLog
         return Cancellable(Staging.Append(key, value, blocks: false), cancellationToken);
     }
 
-    /// <summary>Appends one entry with a key and blocks. Otherwise as <see cref="Append(ReadOnlySpan{byte})"/>.</summary>
-    /// <exception cref="EntryTooLargeException">Nothing was written.</exception>
-    /// <exception cref="StorageException">As there.</exception>
+    /// <summary>Appends one entry with a key and blocks. Otherwise behaves like <see cref="Append(ReadOnlySpan{byte})"/>.</summary>
+    /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>
+    /// <exception cref="StorageException">The topic was deleted, the disk is full, or the engine has failed or is closed.</exception>
     public AppendResult Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         ThrowIfNotAppendable();
@@ -27,8 +29,8 @@ public sealed partial class PartitionLog
     /// producer's directly preceding sequence numbers. The caller must detect duplicates.
     /// </summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>
-    /// <exception cref="EntryTooLargeException">Nothing was written.</exception>
-    /// <exception cref="StorageException">As there.</exception>
+    /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>
+    /// <exception cref="StorageException">The topic was deleted, the disk is full, or the engine has failed or is closed.</exception>
     public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<NewEntry> batch, ProducerStamp producer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -38,11 +40,11 @@ public sealed partial class PartitionLog
 
     /// <summary>
     /// Appends entries as one batch, all or nothing, and blocks: up to <see cref="Limits.BatchEntriesMax"/> entries and
-    /// <see cref="Limits.BatchBytesMax"/> bytes, and half a journal file. Otherwise as <see cref="Append(ReadOnlySpan{byte})"/>.
+    /// <see cref="Limits.BatchBytesMax"/> bytes, and half a journal file. Otherwise behaves like <see cref="Append(ReadOnlySpan{byte})"/>.
     /// </summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>
-    /// <exception cref="EntryTooLargeException">Nothing was written.</exception>
-    /// <exception cref="StorageException">As there.</exception>
+    /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>
+    /// <exception cref="StorageException">The topic was deleted, the disk is full, or the engine has failed or is closed.</exception>
     public AppendResult Append(ReadOnlySpan<NewEntry> batch)
     {
         ThrowIfNotAppendable();

@@ -18,7 +18,7 @@ public sealed partial class PartitionLog
     /// Gets or creates a cursor. A new cursor begins at <see cref="Start"/>. Returns the same instance until the cursor is deleted.
     /// </summary>
     /// <exception cref="ArgumentException">The name is not plain (<see cref="CursorName.IsPlain"/>).</exception>
-    /// <exception cref="TooManyTopicsException">The partition has no room for another cursor.</exception>
+    /// <exception cref="TooManyTopicsException">The cursor count or checkpoint size limit is reached.</exception>
     public Cursor GetCursor(CursorName name)
     {
         ThrowIfDeleted();
@@ -48,15 +48,15 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Deletes the cursor of that name, durably, whatever the fsync schedule. False when there is none. It no longer holds back retention
-    /// (<see cref="RetentionPolicy.DropsConsumed"/>); readers that still hold it get <see cref="CursorDeletedException"/>; the name may be used again and
-    /// begins at <see cref="Start"/>. Cancelling stops only the wait.
+    /// Deletes the cursor of that name, durably, regardless of the fsync schedule. False when there is none. It no longer holds back
+    /// retention (<see cref="RetentionPolicy.DropsConsumed"/>); readers that still hold it get <see cref="CursorDeletedException"/>; the
+    /// name may be used again and begins at <see cref="Start"/>. Cancelling stops only the wait.
     /// </summary>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public ValueTask<bool> DeleteCursorAsync(CursorName name, CancellationToken cancellationToken = default) =>
         RunAsync(new DeleteCursorCommand(this, name, _context), cancellationToken);
 
-    /// <summary>As <see cref="DeleteCursorAsync"/>, blocking.</summary>
+    /// <summary>The synchronous version of <see cref="DeleteCursorAsync"/>.</summary>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public bool DeleteCursor(CursorName name) => Run(new DeleteCursorCommand(this, name, _context));
 

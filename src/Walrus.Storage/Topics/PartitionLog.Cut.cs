@@ -14,15 +14,15 @@ public sealed partial class PartitionLog
     /// <see cref="WaitForAsync"/> keeps waiting. Cancellation stops only the wait.
     /// </remarks>
     /// <exception cref="CutRefusedException">
-    /// <paramref name="end"/> lies below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.
+    /// <paramref name="end"/> is below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.
     /// </exception>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public ValueTask<CutResult> CutAsync(Offset end, CancellationToken cancellationToken = default) =>
         RunAsync(new CutCommand(this, end, _context), cancellationToken);
 
-    /// <summary>As <see cref="CutAsync"/>, blocking.</summary>
+    /// <summary>The synchronous version of <see cref="CutAsync"/>.</summary>
     /// <exception cref="CutRefusedException">
-    /// <paramref name="end"/> lies below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.
+    /// <paramref name="end"/> is below the start, in a sealed segment, or directly after an offset without an entry. Nothing was changed.
     /// </exception>
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public CutResult Cut(Offset end) => Run(new CutCommand(this, end, _context));

@@ -17,9 +17,9 @@ public sealed partial class PartitionLog
     /// batch. Journal files must therefore be at least twice the size of <see cref="Limits.PackJoinedBytesMax"/> and of the source's
     /// largest append.
     /// </remarks>
-    /// <exception cref="BatchRefusedException">They are no such batches. Nothing was written.</exception>
-    /// <exception cref="EntryTooLargeException">They are more than the journal takes at once. Nothing was written.</exception>
-    /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>
+    /// <exception cref="BatchRefusedException">A batch is invalid. Nothing was written.</exception>
+    /// <exception cref="EntryTooLargeException">The batches exceed the size limit. Nothing was written.</exception>
+    /// <exception cref="DiskFullException">Nothing was written. Free disk space and retry.</exception>
     /// <exception cref="FlushFailedException">The batches may or may not be there after reopening.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public ValueTask<ReplicaAppendResult> AppendReplicaAsync(
@@ -30,36 +30,40 @@ public sealed partial class PartitionLog
     /// Appends replicated batches with metadata from the source node. See
     /// <see cref="AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/>.
     /// </summary>
-    /// <exception cref="BatchRefusedException">They are no such batches. Nothing was written.</exception>
-    /// <exception cref="EntryTooLargeException">They are more than the journal takes at once. Nothing was written.</exception>
-    /// <exception cref="StorageException">As there.</exception>
+    /// <exception cref="BatchRefusedException">A batch is invalid. Nothing was written.</exception>
+    /// <exception cref="EntryTooLargeException">The batches exceed the size limit. Nothing was written.</exception>
+    /// <exception cref="StorageException">The topic was deleted, the disk is full, or the engine has failed or is closed.</exception>
     public ValueTask<ReplicaAppendResult> AppendReplicaAsync(
         Offset expected, ReadOnlySpan<byte> recordBatches, ReplicaOrigin origin, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return Cancellable(HandOver(expected, recordBatches, origin, mayRunHere: _context.WritesAtOnce), cancellationToken);
+        return Cancellable(Submit(expected, recordBatches, origin, mayRunHere: _context.WritesAtOnce), cancellationToken);
     }
 
-    /// <summary>As <see cref="AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/>, blocking.</summary>
-    /// <exception cref="BatchRefusedException">They are no such batches. Nothing was written.</exception>
-    /// <exception cref="EntryTooLargeException">They are more than the journal takes at once. Nothing was written.</exception>
-    /// <exception cref="StorageException">As there.</exception>
+    /// <summary>The synchronous version of <see cref="AppendReplicaAsync(Offset, ReadOnlySpan{byte}, CancellationToken)"/>.</summary>
+    /// <exception cref="BatchRefusedException">A batch is invalid. Nothing was written.</exception>
+    /// <exception cref="EntryTooLargeException">The batches exceed the size limit. Nothing was written.</exception>
+    /// <exception cref="StorageException">The topic was deleted, the disk is full, or the engine has failed or is closed.</exception>
     public ReplicaAppendResult AppendReplica(Offset expected, ReadOnlySpan<byte> recordBatches) =>
-        SyncWait.For(HandOver(expected, recordBatches, default, mayRunHere: true));
+        SyncWait.For(Submit(expected, recordBatches, default, mayRunHere: true));
 
     /// <summary>
-    /// Reads stored batches as bytes, from an offset on: whole, verified batches up to <paramref name="bytesMax"/> bytes, at least one when one is visible. A
-    /// batch is re-encoded, keeping every entry's key, value, headers and time, in two cases: when <paramref name="from"/> is in the middle of it (packs join
-    /// small batches), it begins at that entry, or the next if the offset has none; and when it was truncated, only the remaining part is returned. Compressed
-    /// batches are returned decompressed. Otherwise as <see cref="Read"/>. The caller disposes the result.
+    /// Reads stored batches as bytes, from an offset on: whole, verified batches up to <paramref name="bytesMax"/> bytes, at least one when
+    /// one is visible. A batch is re-encoded, keeping every entry's key, value, headers and time, in two cases: when
+    /// <paramref name="from"/> is in the middle of it (packs join small batches), it begins at that entry, or the next if the offset has
+    /// none; and when it was truncated, only the remaining part is returned. Compressed batches are returned decompressed. Otherwise
+    /// behaves like <see cref="Read"/>. The caller disposes the result.
     /// </summary>
-    /// <exception cref="StoreCorruptException">What is stored there is damaged; it is never skipped.</exception>
-    /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
+    /// <exception cref="StoreCorruptException">The stored data is corrupt. Corrupt data is never skipped.</exception>
+    /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public BatchReadResult ReadBatches(Offset from, int bytesMax, Visibility visibility) => new(Read(from, bytesMax, visibility), bytesMax);
 
-    /// <summary>As <see cref="ReadBatches"/>, but batches compressed with one of Kafka's codecs stay compressed, unless only part of one is returned.</summary>
-    /// <exception cref="StoreCorruptException">What is stored there is damaged; it is never skipped.</exception>
-    /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
+    /// <summary>
+    /// As <see cref="ReadBatches"/>, but batches compressed with one of Kafka's codecs stay compressed, unless only part of one is
+    /// returned.
+    /// </summary>
+    /// <exception cref="StoreCorruptException">The stored data is corrupt. Corrupt data is never skipped.</exception>
+    /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public BatchReadResult ReadStoredBatches(Offset from, int bytesMax, Visibility visibility)
     {
         ThrowIfDeleted();
@@ -71,14 +75,14 @@ public sealed partial class PartitionLog
     /// Appends a validated batch without re-encoding it. Completes according to the fsync schedule. The bytes are copied before the task is
     /// returned, unless <see cref="ReadyBatch.Memory"/> is set.
     /// </summary>
-    /// <exception cref="EntryTooLargeException">It is more than the journal takes at once. Nothing was written.</exception>
-    /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>
+    /// <exception cref="EntryTooLargeException">The batch exceeds the size limit. Nothing was written.</exception>
+    /// <exception cref="DiskFullException">Nothing was written. Free disk space and retry.</exception>
     /// <exception cref="FlushFailedException">The batch may or may not be there after reopening.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public ValueTask<AppendResult> AppendAsync(in ReadyBatch batch)
     {
         ThrowIfNotAppendable();
-        return HandOver(_context.Writer.Level < StoreLevels.Compression && BatchHeader.TryRead(batch.Bytes.Span, out BatchHeader header) && header.IsCompressed ? batch.In(Decompress(batch, header)) : batch);
+        return Submit(_context.Writer.Level < StoreLevels.Compression && BatchHeader.TryRead(batch.Bytes.Span, out BatchHeader header) && header.IsCompressed ? batch.In(Decompress(batch, header)) : batch);
     }
 
     private byte[] Decompress(in ReadyBatch batch, in BatchHeader header)
@@ -88,7 +92,7 @@ public sealed partial class PartitionLog
         return plain.FirstBatch.ToArray();
     }
 
-    private ValueTask<AppendResult> HandOver(in ReadyBatch batch)
+    private ValueTask<AppendResult> Submit(in ReadyBatch batch)
     {
         int recordBytes = TakeRoom(RecordFrame.PaddedBytes(RecordFrame.Bytes + batch.Bytes.Length));
         ReadyAppendWork work = _context.FreeReadyAppends.Take() ?? new ReadyAppendWork(_context);
@@ -98,7 +102,7 @@ public sealed partial class PartitionLog
         return task;
     }
 
-    private ValueTask<ReplicaAppendResult> HandOver(Offset expected, ReadOnlySpan<byte> recordBatches, in ReplicaOrigin origin, bool mayRunHere)
+    private ValueTask<ReplicaAppendResult> Submit(Offset expected, ReadOnlySpan<byte> recordBatches, in ReplicaOrigin origin, bool mayRunHere)
     {
         ThrowIfNotAppendable();
         FormatLevel level = _context.Writer.Level;

@@ -6,12 +6,12 @@ namespace Walrus.Storage;
 /// <content>Synchronous seal and trim.</content>
 public sealed partial class PartitionLog
 {
-    /// <summary>As <see cref="SealSegmentAsync"/>, blocking.</summary>
+    /// <summary>The synchronous version of <see cref="SealSegmentAsync"/>.</summary>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public SegmentSpan SealSegment(SegmentNumber expected) => Run(new SealSegmentCommand(this, expected, _context));
 
-    /// <summary>As <see cref="TrimAsync"/>, blocking.</summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond the end.</exception>
+    /// <summary>The synchronous version of <see cref="TrimAsync"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond the end.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public Offset Trim(Offset start) => Run(NewTrim(start));
 

@@ -39,10 +39,10 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// As <see cref="TailAsync"/>, whole batches of about <paramref name="bytesMax"/> bytes at a time and nothing allocated per entry. Each result is valid
-    /// until the enumeration advances, which disposes it; use <see cref="ReadResult.ToEntries"/> to keep entries longer.
+    /// As <see cref="TailAsync"/>, whole batches of about <paramref name="bytesMax"/> bytes at a time and nothing allocated per entry. Each
+    /// result is valid until the enumeration advances, which disposes it; use <see cref="ReadResult.ToEntries"/> to keep entries longer.
     /// </summary>
-    /// <exception cref="OffsetOutOfRangeException">The place lies outside.</exception>
+    /// <exception cref="OffsetOutOfRangeException">The offset is out of range.</exception>
     /// <exception cref="StorageException">Entries could not be read, or the engine has failed or was closed.</exception>
     public async IAsyncEnumerable<ReadResult> TailBatchesAsync(
         Offset from, int bytesMax, Visibility visibility, [EnumeratorCancellation] CancellationToken cancellationToken = default)

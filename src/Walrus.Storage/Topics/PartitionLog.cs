@@ -42,8 +42,8 @@ public sealed partial class PartitionLog
     public Offset DurableEnd => Index.DurableEnd;
 
     /// <summary>
-    /// Whether appends may use the disk reserve (a little more than the journal ring's size). For small records without which no space could be freed, such as
-    /// a cluster's metadata. Not persisted; false after each opening.
+    /// Whether appends may use the disk reserve (a little more than the journal ring's size). For small records without which no space
+    /// could be freed, such as a cluster's metadata. Not persisted; false after each opening.
     /// </summary>
     public bool UsesDiskReserve { get; set; }
 
@@ -62,8 +62,8 @@ public sealed partial class PartitionLog
     /// Appends one entry and completes according to the fsync schedule. The bytes are copied before the task is returned. Cancellation
     /// stops only the wait: the entry may still be written.
     /// </summary>
-    /// <exception cref="EntryTooLargeException">Nothing was written.</exception>
-    /// <exception cref="DiskFullException">Nothing was written; repeat it when there is space.</exception>
+    /// <exception cref="EntryTooLargeException">A size limit is exceeded. Nothing was written.</exception>
+    /// <exception cref="DiskFullException">Nothing was written. Free disk space and retry.</exception>
     /// <exception cref="FlushFailedException">The entry may or may not be there after reopening.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed.</exception>
     public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<byte> value, CancellationToken cancellationToken = default)
@@ -74,8 +74,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends entries as one batch, all or nothing: up to <see cref="Limits.BatchEntriesMax"/> entries and <see cref="Limits.BatchBytesMax"/> bytes,
-    /// and half a journal file. Otherwise as <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
+    /// Appends entries as one batch, all or nothing: up to <see cref="Limits.BatchEntriesMax"/> entries and
+    /// <see cref="Limits.BatchBytesMax"/> bytes, and half a journal file. Otherwise behaves like
+    /// <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>
     public ValueTask<AppendResult> AppendAsync(ReadOnlySpan<NewEntry> batch, CancellationToken cancellationToken = default)
@@ -86,8 +87,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends one entry and blocks until it is as durable as the fsync schedule says. A lone caller flushes on its own thread, which is
-    /// the fastest way for one writer; many concurrent writers should use the asynchronous form.
+    /// Appends one entry and blocks until it is as durable as the fsync schedule requires. A lone caller flushes on its own thread, which
+    /// is the fastest way for one writer; many concurrent writers should use the asynchronous form.
     /// </summary>
     public AppendResult Append(ReadOnlySpan<byte> value)
     {
@@ -99,8 +100,8 @@ public sealed partial class PartitionLog
     /// Reads from an offset: whole batches up to about <paramref name="bytesMax"/> bytes, at least one entry when one is visible. Stateless
     /// and without locks; may read the disk. The caller disposes the result.
     /// </summary>
-    /// <exception cref="StoreCorruptException">What is stored there is damaged; it is never skipped.</exception>
-    /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
+    /// <exception cref="StoreCorruptException">The stored data is corrupt. Corrupt data is never skipped.</exception>
+    /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public ReadResult Read(Offset from, int bytesMax, Visibility visibility)
     {
         ThrowIfDeleted();
@@ -108,8 +109,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>The entry at an offset; null when none is visible there.</summary>
-    /// <exception cref="StoreCorruptException">What is stored there is damaged.</exception>
-    /// <exception cref="TopicDeletedException">There is nothing to read any more.</exception>
+    /// <exception cref="StoreCorruptException">The stored data is corrupt.</exception>
+    /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public Entry? ReadEntry(Offset at, Visibility visibility) => ReadNext(at, visibility) is { } found && found.Offset == at ? found : null;
 
     /// <summary>Returns the first visible entry at or after the offset, or null.</summary>
@@ -119,8 +120,10 @@ public sealed partial class PartitionLog
         return _reader.ReadNext(at, visibility);
     }
 
-    /// <summary>The first offset whose entry has <paramref name="time"/> or a later one; the end when there is none (KIP-79's rule).</summary>
-    /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
+    /// <summary>
+    /// The first offset whose entry has <paramref name="time"/> or a later one; the end when there is none (KIP-79's rule).
+    /// </summary>
+    /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public Offset FindTime(EntryTimestamp time)
     {
         ThrowIfDeleted();
@@ -132,8 +135,8 @@ public sealed partial class PartitionLog
     /// the age, but never late. Uses entry timestamps only for data without recorded append times. Returns the log start while time-based
     /// retention is suspended after a clock jump.
     /// </summary>
-    /// <exception cref="StoreCorruptException">What stands at the boundary is damaged.</exception>
-    /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
+    /// <exception cref="StoreCorruptException">A batch that had to be read is corrupt.</exception>
+    /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public Offset FindYounger(TimeSpan age)
     {
         ThrowIfDeleted();
@@ -157,7 +160,7 @@ public sealed partial class PartitionLog
     /// <summary>
     /// Returns the highest start offset that retains at least <paramref name="bytes"/> of stored data. May retain about 64 KiB more.
     /// </summary>
-    /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
+    /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public Offset FindWithin(long bytes)
     {
         ThrowIfDeleted();
@@ -168,7 +171,7 @@ public sealed partial class PartitionLog
     /// Returns the ages of the entries from <paramref name="from"/> to <paramref name="end"/>, for <see cref="ReplicaOrigin.Ages"/>. The
     /// first range may start before <paramref name="from"/>.
     /// </summary>
-    /// <exception cref="TopicDeletedException">There is nothing to find any more.</exception>
+    /// <exception cref="TopicDeletedException">The topic was deleted.</exception>
     public IReadOnlyList<StoredAge> AgesOf(Offset from, Offset end)
     {
         ThrowIfDeleted();
@@ -236,16 +239,18 @@ public sealed partial class PartitionLog
 
     /// <summary>
     /// Rollover: seals the open segment at its exact end and opens the next. Does nothing when the open segment is not
-    /// <paramref name="expected"/> any more (a retry) or has no entry. Returns the segment then open; durable as the fsync schedule says.
+    /// <paramref name="expected"/> any more (a retry) or has no entry. Returns the segment then open; durable as the fsync schedule
+    /// requires.
     /// </summary>
     public ValueTask<SegmentSpan> SealSegmentAsync(SegmentNumber expected, CancellationToken cancellationToken = default) =>
         RunAsync(new SealSegmentCommand(this, expected, _context), cancellationToken);
 
     /// <summary>
-    /// Removes all entries below <paramref name="start"/> and returns the new start: reads below it are out of range from now on, and their space is freed in
-    /// the background. Does nothing when they are already gone. Durable whatever the fsync schedule. Works on a full disk.
+    /// Removes all entries below <paramref name="start"/> and returns the new start: reads below it are out of range from now on, and their
+    /// space is freed in the background. Does nothing when they are already gone. Durable regardless of the fsync schedule. Works on a full
+    /// disk.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> lies beyond the end.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond the end.</exception>
     /// <exception cref="StorageException">The topic was deleted, or the engine has failed or is closed.</exception>
     public async ValueTask<Offset> TrimAsync(Offset start, CancellationToken cancellationToken = default) =>
         await RunAsync(NewTrim(start), cancellationToken);

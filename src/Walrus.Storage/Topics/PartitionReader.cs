@@ -44,7 +44,7 @@ internal sealed partial class PartitionReader(
         }
     }
 
-    /// <summary>The entry at an offset or, when it has none, the next one; null when neither is visible, or the offset lies below the start.</summary>
+    /// <summary>Returns the first visible entry at or after the offset. Returns null if there is none or the offset was trimmed.</summary>
     public Entry? ReadNext(Offset at, Visibility visibility)
     {
         CutHistory cuts = index.View(visibility, out Offset end).Cuts;
@@ -231,14 +231,14 @@ internal sealed partial class PartitionReader(
                 if (PackDecompression.IsNeeded(read, from, Offset.Min(packed.Next, end), mayBeCompressed))
                 {
                     PlainRecords plain = PackDecompression.Decompress(decompressor, read, new PackedPlace(packed.Pack.BatchesPath, position, topic), from, bytesMax);
-                    GoOn(packed, position, packed.Pack.PositionAfter(packed.Run, position, plain.StoredBytes), plain.Next);
+                    RecordRead(packed, position, packed.Pack.PositionAfter(packed.Run, position, plain.StoredBytes), plain.Next);
                     return ReadResult.Of(plain.Buffer, plain.Bytes, from, Least(plain.Next, packed.Next, end), index.Start, end);
                 }
 
                 Offset next = NextOf(read);
                 if (next > from)
                 {
-                    GoOn(packed, position, read.Next, next);
+                    RecordRead(packed, position, read.Next, next);
                     byte[] full = buffer;
                     buffer = [];
                     return ReadResult.Of(full, read.BytesUsed, from, Least(next, packed.Next, end), index.Start, end);
@@ -267,7 +267,7 @@ internal sealed partial class PartitionReader(
     private static Offset Least(Offset next, Offset ofRun, Offset end) => Offset.Min(next, Offset.Min(ofRun, end));
 
     /// <summary>Caches the next read position and triggers read-ahead.</summary>
-    private void GoOn(PackedRun packed, long position, long nextPosition, Offset next)
+    private void RecordRead(PackedRun packed, long position, long nextPosition, Offset next)
     {
         packed.LastPlace = new PackPlace(next, nextPosition);
         long bytesLeftMin = packed.Run.End - nextPosition - packed.Run.Between;

@@ -12,11 +12,15 @@ public enum ReadOutcome
     /// <summary>Nothing is visible at the offset yet.</summary>
     EndOfLog,
 
-    /// <summary>The offset lies below the start or above the end: see <see cref="ReadResult.Start"/> and <see cref="ReadResult.End"/>.</summary>
+    /// <summary>
+    /// The offset is below the start or above the end: see <see cref="ReadResult.Start"/> and <see cref="ReadResult.End"/>.
+    /// </summary>
     OutOfRange,
 }
 
-/// <summary>Entries read from one partition, in a pooled buffer that belongs to this result until <see cref="Dispose"/>. Not thread-safe.</summary>
+/// <summary>
+/// Entries read from one partition, in a pooled buffer that belongs to this result until <see cref="Dispose"/>. Not thread-safe.
+/// </summary>
 public sealed class ReadResult : IDisposable
 {
     private byte[]? _buffer;
@@ -35,7 +39,7 @@ public sealed class ReadResult : IDisposable
     /// <summary>The visible end at the time, exclusive.</summary>
     public Offset End { get; private init; }
 
-    /// <summary>The first offset asked for: entries before it in the same batch are not returned.</summary>
+    /// <summary>The requested offset. Earlier entries in the same batch are skipped.</summary>
     public Offset From { get; private init; }
 
     /// <summary>The offset for the next read. Equals <see cref="From"/> if nothing was read.</summary>
@@ -134,7 +138,7 @@ public sealed class ReadResult : IDisposable
     internal static ReadResult Nothing(ReadOutcome outcome, Offset from, Offset start, Offset end) =>
         new() { Outcome = outcome, Start = start, End = end, From = from, Next = from };
 
-    /// <summary>Takes over <paramref name="buffer"/>, whose first <paramref name="bytes"/> are whole, checked records (frame, batch, padding).</summary>
+    /// <summary>Takes ownership of a pooled buffer that starts with <paramref name="bytes"/> bytes of verified records.</summary>
     internal static ReadResult Of(byte[] buffer, int bytes, Offset from, Offset next, Offset start, Offset end) =>
         new() { Outcome = ReadOutcome.Entries, Start = start, End = Offset.Max(end, next), From = from, Next = next, _buffer = buffer, _bytes = bytes };
 }

@@ -5,8 +5,8 @@ using Walrus.Storage.Topics.Replicas;
 namespace Walrus.Storage;
 
 /// <summary>
-/// Operates on record batches outside this store, as <see cref="PartitionLog.ReadBatches"/> of another node returned them. Malformed bytes yield a result,
-/// never an exception.
+/// Operates on record batches outside this store, as <see cref="PartitionLog.ReadBatches"/> of another node returned them. Malformed bytes
+/// yield a result, never an exception.
 /// </summary>
 /// <remarks>A batch's checksum excludes its first 21 bytes, including offset and length: those rely on the transport's integrity.</remarks>
 public static class RecordBatches
@@ -30,8 +30,8 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// Reads the header of the first batch and advances to the next one, to learn the producer without decoding entries. False at the end, or when the bytes
-    /// are not a batch. Verifies no checksum.
+    /// Reads the header of the first batch and advances to the next one, to learn the producer without decoding entries. False at the end,
+    /// or when the bytes are not a batch. Verifies no checksum.
     /// </summary>
     public static bool TryTake(ref ReadOnlySpan<byte> batches, out BatchSummary summary)
     {
@@ -50,8 +50,8 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// The prefix of validated <paramref name="batches"/> that ends at or before <paramref name="until"/>. If the first batch already reaches beyond, a new
-    /// batch with its entries before <paramref name="until"/>. Empty when there are none.
+    /// The prefix of validated <paramref name="batches"/> that ends at or before <paramref name="until"/>. If the first batch already
+    /// reaches beyond, a new batch with its entries before <paramref name="until"/>. Empty when there are none.
     /// </summary>
     public static ReadOnlyMemory<byte> Until(ReadOnlyMemory<byte> batches, Offset until)
     {
@@ -79,7 +79,9 @@ public static class RecordBatches
         return batches[..whole];
     }
 
-    /// <summary>Writes the accepting leader's epoch into batches; their checksums exclude that field. Consumers use it to detect truncation.</summary>
+    /// <summary>
+    /// Writes the accepting leader's epoch into batches; their checksums exclude that field. Consumers use it to detect truncation.
+    /// </summary>
     public static void WriteLeaderEpoch(Span<byte> batches, int epoch)
     {
         while (BatchHeader.TryRead(batches, out BatchHeader header) && header.TotalBytes <= batches.Length)
@@ -90,7 +92,8 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// As <see cref="TryMeasure"/>, and copies the entries from <paramref name="from"/> to <paramref name="until"/>, exclusive, which own their memory.
+    /// As <see cref="TryMeasure"/>, and copies the entries from <paramref name="from"/> to <paramref name="until"/>, exclusive, which own
+    /// their memory.
     /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> batches, Offset from, Offset until, out IReadOnlyList<Entry> entries, out string fault)
     {
@@ -105,13 +108,15 @@ public static class RecordBatches
     }
 
     /// <summary>
-    /// As <see cref="TryRead"/>, for batches that <see cref="PartitionLog.ReadBatches"/> has just returned and verified in this process: they are not verified
-    /// again. An incomplete batch yields nothing.
+    /// As <see cref="TryRead"/>, for batches that <see cref="PartitionLog.ReadBatches"/> has just returned and verified in this process:
+    /// they are not verified again. An incomplete batch yields nothing.
     /// </summary>
     public static IReadOnlyList<Entry> ReadChecked(ReadOnlySpan<byte> batches, Offset from, Offset until) =>
         Entries(Whole(batches, out int count), count, from, until, lender: null);
 
-    /// <summary>As <see cref="ReadChecked"/>, without copying values: the entries are valid as long as <paramref name="batches"/> are unchanged.</summary>
+    /// <summary>
+    /// As <see cref="ReadChecked"/>, without copying values: the entries are valid as long as <paramref name="batches"/> are unchanged.
+    /// </summary>
     public static IReadOnlyList<Entry> LendChecked(ReadOnlyMemory<byte> batches, Offset from, Offset until) =>
         Entries(Whole(batches.Span, out int count), count, from, until, batches);
 

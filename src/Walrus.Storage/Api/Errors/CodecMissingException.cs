@@ -2,7 +2,10 @@ using System.ComponentModel;
 
 namespace Walrus.Storage;
 
-/// <summary>No longer thrown: all codecs ship with the program. Release 0.1.0 threw it for compressed entries whose system library was not installed.</summary>
+/// <summary>
+/// No longer thrown: all codecs ship with the program. Release 0.1.0 threw it for compressed entries whose system library was not
+/// installed.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CodecMissingException(string library, string package, string path, long position, TopicName topic, Offset offset)
     : StorageException(

@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// Base class of the engine's faults; the message says what went wrong, where, and what to do. Expected outcomes (end of the log, offset out of range) are
-/// results, not exceptions.
+/// Base class of the engine's faults; the message says what went wrong, where, and what to do. Expected outcomes (end of the log, offset
+/// out of range) are results, not exceptions.
 /// </summary>
 public abstract class StorageException : IOException
 {
@@ -11,6 +11,8 @@ public abstract class StorageException : IOException
     {
     }
 
-    /// <summary>True when the same call may succeed later without reopening the engine, once the cause (a full disk, say) is gone.</summary>
+    /// <summary>
+    /// True when the same call may succeed later without reopening the engine, once the cause (a full disk, say) is gone.
+    /// </summary>
     public virtual bool IsTransient => false;
 }

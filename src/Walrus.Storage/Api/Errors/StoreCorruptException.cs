@@ -29,7 +29,7 @@ public sealed class StoreCorruptException : StorageException
     /// <summary>The first offset that may be affected, when known.</summary>
     public Offset? Offset { get; }
 
-    /// <summary>What is wrong, without file, position and topic.</summary>
+    /// <summary>The problem description, without the file, position and topic.</summary>
     internal string Reason { get; }
 
     /// <summary>Returns a copy with the topic name and offset, which pack readers do not know.</summary>

@@ -1,8 +1,8 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// The store's directory was deleted, moved or replaced while the engine had it open, so further writes would be lost. Put it back, or begin a new one, and
-/// start again.
+/// The store's directory was deleted, moved or replaced while the engine had it open, so further writes would be lost. Put it back, or
+/// begin a new one, and start again.
 /// </summary>
 public sealed class StoreGoneException(string path)
     : StorageException($"'{path}' was deleted, moved or replaced while it was in use. Everything written there since then is lost; put the directory back and start again.")

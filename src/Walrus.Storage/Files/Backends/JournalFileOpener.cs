@@ -14,13 +14,15 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
     /// <summary>The backend that the next file is opened with.</summary>
     public JournalBackendInUse InUse => _inUse;
 
-    /// <summary>Opens an existing file of <paramref name="length"/> bytes; <paramref name="openHandle"/> gives a handle for reading and writing.</summary>
-    /// <exception cref="StoreCorruptException">It has another length.</exception>
+    /// <summary>
+    /// Opens an existing file of <paramref name="length"/> bytes; <paramref name="openHandle"/> gives a handle for reading and writing.
+    /// </summary>
+    /// <exception cref="StoreCorruptException">The file has the wrong length.</exception>
     /// <exception cref="FileAccessException">It cannot be opened.</exception>
     public IJournalFile Open(Func<SafeFileHandle> openHandle, string path, long length)
     {
         SafeFileHandle handle = openHandle();
-        LookAtVolume(path);
+        DetectVolume(path);
         try
         {
             return Open(handle, path, length, InUse.Backend);
@@ -33,10 +35,10 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
     }
 
     /// <summary>Maps the journal's write buffer file. Returns null if mapping is unavailable or unsafe.</summary>
-    /// <exception cref="StoreCorruptException">It has another length.</exception>
+    /// <exception cref="StoreCorruptException">The file has the wrong length.</exception>
     public IJournalFile? OpenStage(Func<SafeFileHandle> openHandle, string path, long length)
     {
-        LookAtVolume(path);
+        DetectVolume(path);
         if (InUse.Backend == JournalBackend.Positioned || _copies)
         {
             return null;
@@ -73,7 +75,7 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
         }
     }
 
-    private void LookAtVolume(string path)
+    private void DetectVolume(string path)
     {
         lock (_gate)
         {

@@ -1,10 +1,13 @@
 namespace Walrus.Storage.Files.Backends;
 
-/// <summary>The one bounds check of every backend: a write beyond a mapping would end the process, or change another file's bytes.</summary>
+/// <summary>
+/// The one bounds check of every backend: a write beyond a mapping would end the process, or change another file's bytes.
+/// </summary>
 internal static class JournalRange
 {
     /// <summary>
-    /// Throws <see cref="ArgumentOutOfRangeException"/> unless <paramref name="count"/> bytes at <paramref name="position"/> lie within the file.
+    /// Throws <see cref="ArgumentOutOfRangeException"/> unless <paramref name="count"/> bytes at <paramref name="position"/> lie within the
+    /// file.
     /// </summary>
     public static void Check(long position, int count, long length)
     {

@@ -144,10 +144,13 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
         FileFlush.Data(_handle, Path);
     }
 
-    /// <summary>Unmaps once the last running call has ended; later calls throw <see cref="ObjectDisposedException"/>. Does not flush.</summary>
+    /// <summary>
+    /// Unmaps once the last running call has ended; later calls throw <see cref="ObjectDisposedException"/>. Does not flush.
+    /// </summary>
     public void Dispose()
     {
-        // Not the accessor's own Dispose: on Unix it would msync the whole map first, an unrequested flush whose failure would surface here.
+        // Not the accessor's own Dispose: on Unix it would msync the whole map first, an unrequested flush whose failure would surface
+        // here.
         _bytes.Dispose();
         _mapping.Dispose();
         _handle.Dispose();

@@ -9,8 +9,8 @@ internal readonly record struct LinkedOutcome(LinkedEnd Kind, int Written, int E
     private const int Canceled = 125;
 
     /// <summary>
-    /// Decides from the two results; null means that it was never submitted, a negative one is an errno. A flush that did not run may be run
-    /// now; one that ran and failed may not be repeated.
+    /// Decides from the two results; null means that it was never submitted, a negative one is an errno. A flush that did not run may be
+    /// run now; one that ran and failed may not be repeated.
     /// </summary>
     public static LinkedOutcome Of(int? write, int? flush, int count)
     {

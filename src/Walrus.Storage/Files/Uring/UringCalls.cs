@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files.Uring;
 
 /// <summary>
-/// io_uring's system calls (man 7 io_uring) through the C library's syscall(2): their numbers are the same on all processors that .NET runs on.
-/// Each returns -1 and leaves errno in <see cref="Marshal.GetLastPInvokeError"/> on failure. 64-bit processes only.
+/// io_uring's system calls (man 7 io_uring) through the C library's syscall(2): their numbers are the same on all processors that .NET runs
+/// on. Each returns -1 and leaves errno in <see cref="Marshal.GetLastPInvokeError"/> on failure. 64-bit processes only.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal static unsafe partial class UringCalls
@@ -41,7 +41,9 @@ internal static unsafe partial class UringCalls
     public static int Enter(SafeFileHandle ring, uint submit, uint wait) =>
         (int)Call(EnterNumber, ring.DangerousGetHandle(), (nint)submit, (nint)wait, GetEvents, 0, 0);
 
-    /// <summary>man 2 io_uring_register: one buffer, which then has the index 0. The kernel keeps its pages until the ring is closed.</summary>
+    /// <summary>
+    /// man 2 io_uring_register: one buffer, which then has the index 0. The kernel keeps its pages until the ring is closed.
+    /// </summary>
     public static int RegisterBuffer(SafeFileHandle ring, LibC.Vector* buffer) =>
         (int)Call(RegisterNumber, ring.DangerousGetHandle(), RegisterBuffers, (nint)buffer, 1, 0, 0);
 

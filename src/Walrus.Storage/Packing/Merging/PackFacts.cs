@@ -20,7 +20,7 @@ internal readonly record struct PackFacts(PackId Id, long Bytes, long DeadBytes)
         Math.Min((long)(run.Bytes * (1 - ((double)alive.Count / (run.Next - run.First)))), run.Bytes - 1));
 
     /// <summary>Computes a lower bound for reclaimable bytes from the indexes. An overestimate would cause endless rewrites.</summary>
-    /// <exception cref="StorageException">An index can not be read or is damaged.</exception>
+    /// <exception cref="StorageException">An index cannot be read or is corrupt.</exception>
     public static PackFacts ExactlyOf(PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn) => Count(pack, aliveIn, static (from, run, alive) =>
         (alive.From > run.First ? from.BytesBefore(run, alive.From) : 0) + (alive.To < run.Next ? from.BytesBehind(run, alive.To) : 0));
 

@@ -10,13 +10,13 @@ namespace Walrus.Storage.Packing.Merging;
 /// Merges the live data of packs into a new pack, verifying every batch. Deletes the inputs once the replacement is durable. Recovery
 /// deletes the output of an interrupted merge.
 /// </summary>
-internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, PackSet shelf, Committer committer)
+internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, PackSet packSet, Committer committer)
 {
     /// <summary>
-    /// Merges adjacent packs, given oldest first. <paramref name="breathe"/> receives each chunk's I/O size and may block to throttle or
+    /// Merges adjacent packs, given oldest first. <paramref name="throttle"/> receives each chunk's I/O size and may block to throttle or
     /// throw to abort.
     /// </summary>
-    public MergedPacks Replace(IReadOnlyList<PackReader> old, Action<long> breathe)
+    public MergedPacks Replace(IReadOnlyList<PackReader> old, Action<long> throttle)
     {
         PartitionLog[] alive = [.. PartitionsIn(old).Where(log => old.Any(pack => IsAliveIn(pack, log)))];
         PackPublishedBody? published = null;
@@ -25,7 +25,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         {
             // The new pack reuses an input pack's checkpoint space.
             PackId id = catalog.TakePack();
-            (published, merged) = shelf.Write(id, old[^1].Source, target => WriteFile(target, id, old, alive, breathe));
+            (published, merged) = packSet.Write(id, old[^1].Source, target => WriteFile(target, id, old, alive, throttle));
         }
 
         var body = new PacksReplacedBody([.. old.Select(pack => pack.Id)], published);
@@ -38,30 +38,30 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         catch (StorageException fault) when (fault.IsTransient && merged is not null)
         {
             // The record was not written, so discard the output. After other errors the outcome is unknown, and recovery decides.
-            shelf.Discard([merged]);
+            packSet.Discard([merged]);
             throw;
         }
 
         MoveLayouts(old, merged);
         if (merged is not null)
         {
-            shelf.Add(merged);
+            packSet.Add(merged);
         }
 
-        shelf.Discard(old);
+        packSet.Discard(old);
         return new MergedPacks(old.Count, old.Sum(pack => pack.FileBytes), published?.FileBytes ?? 0);
     }
 
-    private PackSummary WriteFile(IFile target, PackId id, IReadOnlyList<PackReader> old, PartitionLog[] alive, Action<long> breathe)
+    private PackSummary WriteFile(IFile target, PackId id, IReadOnlyList<PackReader> old, PartitionLog[] alive, Action<long> throttle)
     {
-        using PackWriter writer = new(target, shelf.Identity, id, old[^1].Source);
+        using PackWriter writer = new(target, packSet.Identity, id, old[^1].Source);
         using PackBatchWriter feed = new(writer, encoding);
 
         // Share one buffer, because there may be tens of thousands of tiny partitions.
         byte[] buffer = new byte[Limits.ReadBytesDefault];
         foreach (PartitionLog log in alive)
         {
-            Copy(log, old, feed, breathe, ref buffer);
+            Copy(log, old, feed, throttle, ref buffer);
         }
 
         feed.Flush();
@@ -80,7 +80,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
     private static bool IsAliveIn(PackReader pack, PartitionLog log) =>
         pack.FindRun(log.Id) is { } run && log.Index.Layout.AliveIn(pack, run, log.Start) is not null;
 
-    private void Copy(PartitionLog log, IReadOnlyList<PackReader> old, PackBatchWriter feed, Action<long> breathe, ref byte[] buffer)
+    private void Copy(PartitionLog log, IReadOnlyList<PackReader> old, PackBatchWriter feed, Action<long> throttle, ref byte[] buffer)
     {
         // Use one layout snapshot for all packs. A concurrent truncation is applied when the merged run is installed.
         Offset start = log.Start;
@@ -111,7 +111,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
                 }
 
                 copied = AddLive(alive, read, feed, new PackedPlace(pack.BatchesPath, position, log.Topic));
-                breathe(2L * read.BytesUsed);
+                throttle(2L * read.BytesUsed);
                 position = read.Next;
             }
         }

@@ -14,7 +14,7 @@ internal static class RetentionPass
         select (log, policy);
 
     /// <summary>Trims the partition according to its policy. May read the disk.</summary>
-    /// <exception cref="StoreCorruptException">What stands at the boundary is damaged.</exception>
+    /// <exception cref="StoreCorruptException">A batch that had to be read is corrupt.</exception>
     public static void Trim(PartitionLog log, RetentionPolicy policy)
     {
         try

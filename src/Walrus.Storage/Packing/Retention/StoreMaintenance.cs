@@ -37,7 +37,7 @@ internal sealed class StoreMaintenance : IDisposable
         _pace = new RateLimiter(options.BytesPerSecond);
         _worker = context.Workers.Create("walrus-tend", Round);
         _flushes = FlushPriority.Over(_worker, context);
-        _timer = context.Time.CreateTimer(_ => LookAtRetention(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = context.Time.CreateTimer(_ => ScheduleRetention(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public void Start()
@@ -75,7 +75,7 @@ internal sealed class StoreMaintenance : IDisposable
         _worker.Dispose();
     }
 
-    private void LookAtRetention()
+    private void ScheduleRetention()
     {
         _isRetentionDue = true;
         Notice();
@@ -92,7 +92,7 @@ internal sealed class StoreMaintenance : IDisposable
         try
         {
             TimeSpan began = Now;
-            Tend();
+            RunPass();
             RestFrom(Now - began);
         }
         catch (OperationCanceledException)
@@ -117,7 +117,7 @@ internal sealed class StoreMaintenance : IDisposable
     }
 
     /// <summary>Steps that free space run first and independently of each other's failures.</summary>
-    private void Tend()
+    private void RunPass()
     {
         do
         {
@@ -205,7 +205,7 @@ internal sealed class StoreMaintenance : IDisposable
 
     private void Replace(List<PackReader> packs)
     {
-        MergedPacks merged = _merger.Replace(packs, Breathe);
+        MergedPacks merged = _merger.Replace(packs, Throttle);
         foreach (PackReader pack in packs)
         {
             _puncher.Forget(pack.Id);
@@ -257,7 +257,7 @@ internal sealed class StoreMaintenance : IDisposable
     private TimeSpan Now => _context.Time.GetElapsedTime(0);
 
     /// <summary>Throttles a merge. Yields to archiving and pending flushes, and aborts if archiving runs out of disk space.</summary>
-    private void Breathe(long bytes)
+    private void Throttle(long bytes)
     {
         while (_context.Ring.FullCount > 1)
         {

@@ -65,7 +65,7 @@ public sealed partial class Cursor
     /// position is persisted according to the fsync schedule. Consecutive calls receive entries in order and share a flush. Cancellation
     /// stops only the wait: the cursor has already advanced.
     /// </remarks>
-    /// <exception cref="StorageException">The move was not recorded, or the entry could not be read.</exception>
+    /// <exception cref="StorageException">The position update failed, or the entry could not be read.</exception>
     public ValueTask<Entry?> ReadNextAsync(bool checkpoint = true, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -75,7 +75,7 @@ public sealed partial class Cursor
     }
 
     /// <summary>As <see cref="ReadNextAsync"/>, blocking: the fastest form for one reader.</summary>
-    /// <exception cref="StorageException">The move was not recorded, or the entry could not be read.</exception>
+    /// <exception cref="StorageException">The position update failed, or the entry could not be read.</exception>
     public Entry? ReadNext(bool checkpoint = true) =>
         checkpoint ? Take<EntryRead, Entry>(new EntryRead(_log, _visibility)) : Peek();
 
@@ -87,7 +87,7 @@ public sealed partial class Cursor
     /// </summary>
     /// <remarks>Stored batches are read whole, so a limit far below the batch size causes repeated reads.</remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="bytesMax"/> is negative.</exception>
-    /// <exception cref="StorageException">The move was not recorded, or the entries could not be read.</exception>
+    /// <exception cref="StorageException">The position update failed, or the entries could not be read.</exception>
     public ValueTask<ReadResult> ReadBatchAsync(int bytesMax, bool checkpoint = true, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytesMax);
@@ -103,9 +103,9 @@ public sealed partial class Cursor
         static async ValueTask<ReadResult> Finish(Cursor cursor, ValueTask<ReadResult?> take) => await take ?? cursor.Nothing();
     }
 
-    /// <summary>As <see cref="ReadBatchAsync"/>, blocking.</summary>
+    /// <summary>The synchronous version of <see cref="ReadBatchAsync"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="bytesMax"/> is negative.</exception>
-    /// <exception cref="StorageException">The move was not recorded, or the entries could not be read.</exception>
+    /// <exception cref="StorageException">The position update failed, or the entries could not be read.</exception>
     public ReadResult ReadBatch(int bytesMax, bool checkpoint = true)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytesMax);
@@ -115,11 +115,11 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Yields every entry from the position on, moving the cursor as <see cref="ReadNextAsync"/> does. Ends only by cancellation or with the engine's error. An
-    /// entry whose move was pending at cancellation is still yielded, so none is lost between cursor and reader.
+    /// Yields every entry from the position on, moving the cursor as <see cref="ReadNextAsync"/> does. Ends only by cancellation or with
+    /// the engine's error. An entry whose move was pending at cancellation is still yielded, so none is lost between cursor and reader.
     /// </summary>
     /// <exception cref="EngineClosedException">The engine was disposed meanwhile.</exception>
-    /// <exception cref="StorageException">A move was not recorded, or an entry could not be read.</exception>
+    /// <exception cref="StorageException">A position update failed, or an entry could not be read.</exception>
     public async IAsyncEnumerable<Entry> ConsumeAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         while (true)
@@ -145,7 +145,7 @@ public sealed partial class Cursor
     /// to the fsync schedule. Pass <see cref="Position"/> to commit the current position.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="to"/> is out of range; a cursor is never ahead of its log.</exception>
-    /// <exception cref="StorageException">The move was not recorded.</exception>
+    /// <exception cref="StorageException">The position update failed.</exception>
     public async ValueTask MoveAsync(Offset to, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -154,9 +154,9 @@ public sealed partial class Cursor
         _ = await PartitionLog.Cancellable(move, cancellationToken);
     }
 
-    /// <summary>As <see cref="MoveAsync"/>, blocking.</summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="to"/> lies outside.</exception>
-    /// <exception cref="StorageException">The move was not recorded.</exception>
+    /// <summary>The synchronous version of <see cref="MoveAsync"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="to"/> is out of range.</exception>
+    /// <exception cref="StorageException">The position update failed.</exception>
     public void Move(Offset to)
     {
         ValueTask<AppendResult> move = Seek(to);
@@ -168,7 +168,7 @@ public sealed partial class Cursor
     /// Seeks to the first visible entry with a timestamp at or after <paramref name="time"/>, or to the visible end. Returns the new
     /// position.
     /// </summary>
-    /// <exception cref="StorageException">The move was not recorded, or an entry could not be read.</exception>
+    /// <exception cref="StorageException">The position update failed, or an entry could not be read.</exception>
     public async ValueTask<Offset> MoveToTimeAsync(EntryTimestamp time, CancellationToken cancellationToken = default)
     {
         Offset to = Offset.Min(_log.FindTime(time), _log.VisibleEnd(_visibility));

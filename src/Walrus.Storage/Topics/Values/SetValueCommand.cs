@@ -33,7 +33,7 @@ internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value
 
         int more = (value.IsEmpty ? 0 : CheckpointSize.OfValue(name, value.Length)) - before;
 
-        // An existing value may grow even when there is no room for a new one: its owner keeps state in it and must be able to continue.
+        // An existing value may grow into reserved space, so that its owner can keep updating its state.
         if ((!value.IsEmpty && !values.HasPlaceFor(name)) || (more > 0 && !catalog.TryTakeCheckpointRoom(more, isEssential: before > 0)))
         {
             return Refuse(new TooManyValuesException(name));
