@@ -53,7 +53,7 @@ public sealed class PackDamageTests
         Should.Throw<StoreCorruptException>(() => PackReader.Open(file, otherStore, PackSamples.Id, summary.FileBytes, summary.FooterCrc))
             .Message.ShouldContain("belongs to store 00112233-4455-6677-8899-aabbccddeeff");
         Should.Throw<StoreCorruptException>(() => PackReader.Open(file, Samples.Store, new PackId(8), summary.FileBytes, summary.FooterCrc))
-            .Message.ShouldContain("number 9, not 8");
+            .Message.ShouldContain("id 9; expected 8");
         Should.Throw<StoreCorruptException>(() => PackReader.Open(file, Samples.Store, PackSamples.Id, summary.FileBytes, summary.FooterCrc + 1))
             .Message.ShouldContain("trailer");
         file.IsDisposed.ShouldBeFalse();
@@ -127,7 +127,7 @@ public sealed class PackDamageTests
         uint crc = Crc32C.Compute(footer);
         (trailer with { FooterCrc = crc }).Write(end);
         Should.Throw<StoreCorruptException>(() => PackReader.Open(file, Samples.Store, PackSamples.Id, summary.FileBytes, crc))
-            .Message.ShouldContain("contradicts");
+            .Message.ShouldContain("inconsistent");
     }
 
     private static MemoryFile Copy(MemoryFile file) => new() { Content = file.Content };

@@ -21,7 +21,7 @@ internal static class ReplicaCheck
         position = 0;
         if (batches.IsEmpty)
         {
-            return "there is none";
+            return "the input is empty";
         }
 
         long bytes = 0;

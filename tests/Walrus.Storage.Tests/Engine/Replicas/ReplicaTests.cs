@@ -214,7 +214,7 @@ public sealed class ReplicaTests
         await using (engine)
         {
             byte[] good = At(Samples.GoldenBatch(), 0);
-            Refused([]).Reason.ShouldContain("none");
+            Refused([]).Reason.ShouldContain("empty");
             Refused(good[..60]).Reason.ShouldContain("header is truncated");
             Refused(good[..^1]).Reason.ShouldContain("the batch is truncated");
             Refused([.. good, 0]).Position.ShouldBe(good.Length);
