@@ -1,5 +1,5 @@
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
-using Walrus.Broker.Options;
 
 namespace Walrus.Broker;
 

@@ -1,4 +1,4 @@
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Peers;
 
 namespace Walrus.Broker;

@@ -1,6 +1,6 @@
 using System.Collections;
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
-using Walrus.Broker.Options;
 using Walrus.Node;
 using Walrus.Node.Options;
 

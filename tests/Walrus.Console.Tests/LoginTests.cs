@@ -1,6 +1,6 @@
 using Walrus.Broker;
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
-using Walrus.Broker.Options;
 using Walrus.Client;
 using Walrus.Storage;
 using Walrus.Testing;

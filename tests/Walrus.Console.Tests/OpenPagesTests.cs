@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Walrus.Broker;
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
-using Walrus.Broker.Options;
 using Walrus.Client;
 using Walrus.Storage;
 using Walrus.Testing;

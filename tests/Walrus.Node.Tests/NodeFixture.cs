@@ -1,8 +1,9 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Broker.Clustering;
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
-using Walrus.Broker.Options;
+using Walrus.Broker.Node;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Peers;
 using Walrus.Testing;
 
@@ -44,7 +45,7 @@ internal sealed class NodeFixture : IAsyncDisposable
     public NodeHost Host { get; private set; } = null!;
 
     /// <summary>Its part in the cluster.</summary>
-    public ClusterNode Part => Host.Services.GetRequiredService<NodeCluster>().Part!;
+    public ClusterNode Part => Host.Services.GetRequiredService<ClusterNodeHandle>().Part!;
 
     /// <summary>Starts a node; ports and directory are the fixture's.</summary>
     public static async Task<NodeFixture> StartAsync(NodeOptions? options = null, TimeProvider? time = null, OpenEngine? openEngine = null)

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Broker.Connections;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Network;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Hosting;
@@ -81,14 +81,14 @@ internal sealed class Listeners
     /// <summary>Serves an HTTP connection with or without TLS, whichever its client begins with.</summary>
     private static async Task ServeSecuredAsync(ConnectionDelegate serve, ConnectionContext connection, ClientTls tls, TimeProvider time)
     {
-        FirstWords first = new(connection.Transport.Input, time);
-        SpokenProtocol spoken;
-        await using (ITimer patience = time.CreateTimer(static state => ((FirstWords)state!).CloseIdle(), first, Limits.FrameIdleDefault, Timeout.InfiniteTimeSpan))
+        ProtocolDetector first = new(connection.Transport.Input, time);
+        ClientProtocol spoken;
+        await using (ITimer patience = time.CreateTimer(static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.FrameIdleDefault, Timeout.InfiniteTimeSpan))
         {
             spoken = await first.TellAsync();
         }
 
-        if (spoken != SpokenProtocol.Tls)
+        if (spoken != ClientProtocol.Tls)
         {
             await serve(connection);
             return;

@@ -9,15 +9,15 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Connections;
-using Walrus.Broker.Http;
-using Walrus.Broker.Http.Watching;
-using Walrus.Broker.Kafka.Connections;
-using Walrus.Broker.Links;
-using Walrus.Broker.Logging;
-using Walrus.Broker.Metrics;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Http;
+using Walrus.Broker.Frontends.Http.Monitoring;
+using Walrus.Broker.Frontends.Kafka.Connections;
+using Walrus.Broker.Network;
+using Walrus.Broker.Node;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Links;
+using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
 using Walrus.Security;
 using Walrus.Storage;
@@ -32,11 +32,11 @@ internal sealed partial class NodeHost : IAsyncDisposable
 {
     private readonly WebApplication _app;
     private readonly NodeStore _store;
-    private readonly NodeCluster _cluster;
+    private readonly ClusterNodeHandle _cluster;
     private readonly ILogger _log;
     private readonly Listeners _listeners;
     private NodeLinks? _links;
-    private HangUp? _hangUp;
+    private SighupHandler? _hangUp;
     private Task<bool> _ended = Task.FromResult(true);
     private Task _watching = Task.CompletedTask;
     private bool _isStopped;
@@ -46,7 +46,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         _app = app;
         _listeners = listeners;
         _store = app.Services.GetRequiredService<NodeStore>();
-        _cluster = app.Services.GetRequiredService<NodeCluster>();
+        _cluster = app.Services.GetRequiredService<ClusterNodeHandle>();
         _log = app.Services.GetRequiredService<ILogger<NodeHost>>();
     }
 
@@ -83,7 +83,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         NodeHost host = new(app, listeners);
         try
         {
-            host._hangUp = options.HandlesSignals ? new HangUp(options.StopsAtHangUp, app.Lifetime.StopApplication, host.Reread) : null;
+            host._hangUp = options.HandlesSignals ? new SighupHandler(options.StopsAtHangUp, app.Lifetime.StopApplication, host.Reread) : null;
             await host.StartAsync(options, cancellationToken);
             return host;
         }
@@ -145,13 +145,13 @@ internal sealed partial class NodeHost : IAsyncDisposable
         }
 
         _isStopped = true;
-        _app.Services.GetRequiredService<NodeStanding>().BeginStopping();
+        _app.Services.GetRequiredService<LifecycleState>().BeginStopping();
         Log.Stopping(_log);
         TimeSpan drainMax = isDead ? TimeSpan.Zero : _store.Engine is { State: EngineState.Failed } ? Limits.FailedDrainMax : Limits.ShutdownDrainMax;
         using CancellationTokenSource drain = new(drainMax);
         if (drainMax == Limits.ShutdownDrainMax && _cluster.Failure is null && _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>() is { IsValueCreated: true } kafka)
         {
-            await kafka.Value.Departure.RunAsync();
+            await kafka.Value.ControlledShutdown.RunAsync();
         }
 
         using CancellationTokenSource drained = new();
@@ -200,7 +200,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         builder.Services.Configure<ConsoleLifetimeOptions>(lifetime => lifetime.SuppressStatusMessages = true);
         if (!options.HandlesSignals)
         {
-            builder.Services.AddSingleton<IHostLifetime, QuietLifetime>();
+            builder.Services.AddSingleton<IHostLifetime, EmbeddedLifetime>();
         }
 
         builder.Services.AddNode(options, openEngine, time);
@@ -259,14 +259,14 @@ internal sealed partial class NodeHost : IAsyncDisposable
         }
 
         Log.Starting(_log, NodeVersion.Text, options.NodeId.Value, options.Fsync.ToString());
-        _app.Services.GetRequiredService<Telemetry>();
+        _app.Services.GetRequiredService<TelemetryPipeline>();
         _app.Services.GetRequiredService<NodeProbe>();
         _app.Services.GetRequiredService<PrometheusExporter>().Prepare = _app.Services.GetRequiredService<ConsumerProbe>().RefreshAsync;
-        NamingLoggers logging = new(_app.Services.GetRequiredService<ILoggerFactory>());
-        TimeProvider time = _app.Services.GetRequiredService<BeatTime>();
+        NameResolvingLoggerFactory logging = new(_app.Services.GetRequiredService<ILoggerFactory>());
+        TimeProvider time = _app.Services.GetRequiredService<CoalescingTimeProvider>();
         ClientTls clients = _app.Services.GetRequiredService<ClientTls>();
         _links = await NodeLinks.BindAsync(options, time, logging, cancellationToken);
-        _app.Services.GetRequiredService<NodeStanding>().CertificateExpires = () => new[] { _links.CertificateExpires, clients.Expires }.Min();
+        _app.Services.GetRequiredService<LifecycleState>().CertificateExpires = () => new[] { _links.CertificateExpires, clients.Expires }.Min();
         await _app.StartAsync(cancellationToken);
 
         // Entering may take as long as the others are away, so a signal must end it.
@@ -274,12 +274,12 @@ internal sealed partial class NodeHost : IAsyncDisposable
         LogEngine engine = await _store.OpenAsync(stop.Token);
         Advertisement advertised = Advertisement.Of(
             options, _links.EndPoint.Port, Client.Port, Named.Select(static listener => listener.Port), Dns.GetHostName());
-        await _cluster.EnterAsync(new ClusterParts(engine, _store.Directory, _links, advertised, options, time, logging), stop.Token);
+        await _cluster.EnterAsync(new NodeDependencies(engine, _store.Directory, _links, advertised, options, time, logging), stop.Token);
         _ = _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>().Value; // Other nodes may send requests here before a client does.
         _ended = EndAsync(_cluster.Part!);
         if (Http is not null && options.Console != ConsoleMode.Off)
         {
-            _watching = _app.Services.GetRequiredService<ClusterWatch>().RunAsync(_app.Lifetime.ApplicationStopping);
+            _watching = _app.Services.GetRequiredService<ClusterMonitor>().RunAsync(_app.Lifetime.ApplicationStopping);
         }
 
         Log.Ready(_log, Client, Raft, Http?.ToString() ?? "no address (--no-http)");

@@ -2,17 +2,20 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Walrus.Broker.Access;
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Commands;
-using Walrus.Broker.Connections;
-using Walrus.Broker.Http;
-using Walrus.Broker.Http.Watching;
-using Walrus.Broker.Kafka;
-using Walrus.Broker.Kafka.Connections;
-using Walrus.Broker.Links;
-using Walrus.Broker.Metrics;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Http;
+using Walrus.Broker.Frontends.Http.Monitoring;
+using Walrus.Broker.Frontends.Kafka;
+using Walrus.Broker.Frontends.Kafka.Connections;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Frontends.Native.Connections;
+using Walrus.Broker.Network;
+using Walrus.Broker.Node;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Links;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Broker.Telemetry;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Hosting;
@@ -27,53 +30,55 @@ internal static class NodeServices
         services.AddSingleton(options);
         services.AddSingleton(openEngine);
         services.AddSingleton(time);
-        services.AddSingleton(_ => new BeatTime(time));
+        services.AddSingleton(_ => new CoalescingTimeProvider(time));
         services.AddSingleton<NodeStore>();
-        services.AddSingleton<NodeCluster>();
-        services.AddSingleton<NodeStanding>();
+        services.AddSingleton<ClusterNodeHandle>();
+        services.AddSingleton<LifecycleState>();
         services.AddSingleton<PrometheusExporter>();
-        services.AddSingleton(provider => new Telemetry(
-            provider.GetRequiredService<PrometheusExporter>(), options.NodeId.ToString(), options.ExportsOtlp ? provider.GetRequiredService<ILogger<Telemetry>>() : null));
-        services.AddSingleton(provider => provider.GetRequiredService<IMeterFactory>().Create(Telemetry.NodeMeter, NodeVersion.Text));
+        services.AddSingleton(provider => new TelemetryPipeline(
+            provider.GetRequiredService<PrometheusExporter>(), options.NodeId.ToString(), options.ExportsOtlp ? provider.GetRequiredService<ILogger<TelemetryPipeline>>() : null));
+        services.AddSingleton(provider => provider.GetRequiredService<IMeterFactory>().Create(TelemetryPipeline.NodeMeter, NodeVersion.Text));
         services.AddSingleton<ConnectionProbe>();
         services.AddSingleton<NodeProbe>();
         services.AddSingleton<ConsumerProbe>();
         services.AddSingleton<HttpEndpoints>();
         services.AddSingleton<ConsoleEndpoints>();
-        services.AddSingleton<ClusterWatch>();
+        services.AddSingleton<ClusterMonitor>();
         services.AddSingleton(new ConnectionSlots(options.ConnectionsMax));
         services.AddSingleton(FileDescriptors.OfThisProcess());
         services.AddSingleton(provider => new ClientTls(options, time, provider.GetRequiredService<ILogger<NodeCertificates>>()));
         services.AddSingleton(new WindowLimits { EntryBytesMax = options.FrameBytesMax });
-        services.AddSingleton(provider => new FrameIdleWatch(provider.GetRequiredService<TimeProvider>(), options.FrameIdleMax));
-        Func<ILoggerFactory, TokenDesk?> tokens = TokenKeys.Prepare(options.Tokens, time);
-        services.AddSingleton(provider => new Lazy<AccessDoor>(() =>
+        services.AddSingleton(provider => new FrameIdleMonitor(provider.GetRequiredService<TimeProvider>(), options.FrameIdleMax));
+        Func<ILoggerFactory, JwtValidator?> tokens = TokenKeys.Prepare(options.Tokens, time);
+        services.AddSingleton(provider => new Lazy<SecurityContext>(() =>
         {
-            NodeCluster cluster = provider.GetRequiredService<NodeCluster>();
+            ClusterNodeHandle cluster = provider.GetRequiredService<ClusterNodeHandle>();
             ILoggerFactory loggers = provider.GetRequiredService<ILoggerFactory>();
-            return AccessDoor.Of(() => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time, options.ClientMemoryBytes);
+            return SecurityContext.Of(() => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time, options.ClientMemoryBytes);
         }));
         services.AddSingleton(provider => new Lazy<HttpLogin>(() =>
-            new HttpLogin(provider.GetRequiredService<Lazy<AccessDoor>>().Value, options.ClientCertificates?.Rules, time)));
-        services.AddSingleton(provider => new Lazy<ConnectionServices>(() => Shared(provider)));
+            new HttpLogin(provider.GetRequiredService<Lazy<SecurityContext>>().Value, options.ClientCertificates?.Rules, time)));
+        services.AddSingleton(provider => new Lazy<BrokerServices>(() => new BrokerServices(provider.GetRequiredService<ClusterNodeHandle>().Part!, options, time)));
+        services.AddSingleton(provider => new Lazy<ConnectionServices>(() => ForNative(provider)));
         services.AddSingleton(provider => new Lazy<KafkaConnectionServices>(() => ForKafka(provider)));
         services.AddSingleton<ClientConnectionHandler>();
     }
 
-    private static ConnectionServices Shared(IServiceProvider provider)
+    private static ConnectionServices ForNative(IServiceProvider provider)
     {
         NodeOptions options = provider.GetRequiredService<NodeOptions>();
-        ClusterNode node = provider.GetRequiredService<NodeCluster>().Part!;
-        AccessDoor door = provider.GetRequiredService<Lazy<AccessDoor>>().Value;
+        BrokerServices services = provider.GetRequiredService<Lazy<BrokerServices>>().Value;
+        ClusterNode node = provider.GetRequiredService<ClusterNodeHandle>().Part!;
+        SecurityContext door = provider.GetRequiredService<Lazy<SecurityContext>>().Value;
         return new ConnectionServices(
-            new GuardedCommands(CommandSet.Over(node, door.Gate, door.Audit, provider.GetRequiredService<TimeProvider>(), options.Faults?.Answers), door),
+            new AuthorizingDispatcher(CommandSet.Create(node, services, door), door),
             provider.GetRequiredService<WindowLimits>(),
             options.FrameBytesMax,
             provider.GetRequiredService<ConnectionProbe>(),
             provider.GetRequiredService<TimeProvider>(),
-            () => node.Data.Router.Room.WaitAsync(CancellationToken.None))
+            services.Log.Produce.WaitForCapacityAsync)
         {
-            MessageSizes = new Services.MessageSizeLimits(() => node.View.State, options.FrameBytesMax),
+            MessageSizes = services.MessageSizes,
         };
     }
 
@@ -89,17 +94,17 @@ internal static class NodeServices
             BatchBytesMax = options.FrameBytesMax + 12,
             FirstRebalanceDelay = options.FirstRebalanceDelay,
             Directory = Path.GetFullPath(store.Directory),
-            Scripted = options.Faults?.Answers,
-            Advertised = provider.GetRequiredService<NodeCluster>().Part!.Advertised,
+            Advertised = provider.GetRequiredService<ClusterNodeHandle>().Part!.Advertised,
         };
-        ClusterNode node = provider.GetRequiredService<NodeCluster>().Part!;
-        Departure departure = new(node.View, node.HandOverAsync, time);
+        BrokerServices services = provider.GetRequiredService<Lazy<BrokerServices>>().Value;
+        ClusterNode node = provider.GetRequiredService<ClusterNodeHandle>().Part!;
+        ControlledShutdown departure = new(node.View, node.HandOverAsync, time);
         return new KafkaConnectionServices(
-            KafkaRequests.Over(node, kafka, provider.GetRequiredService<Lazy<AccessDoor>>().Value, departure, time),
+            KafkaRequests.Create(node, services, kafka, provider.GetRequiredService<Lazy<SecurityContext>>().Value, departure, time),
             departure,
             provider.GetRequiredService<ConnectionProbe>(),
             time,
-            () => node.Data.Router.Room.WaitAsync(CancellationToken.None),
+            services.Log.Produce.WaitForCapacityAsync,
             provider.GetRequiredService<ILoggerFactory>().CreateLogger<KafkaConnection>());
     }
 }

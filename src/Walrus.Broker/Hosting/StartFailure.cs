@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Walrus.Broker.Configuration;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Hosting;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
-using Walrus.Broker.Access;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Security;
 
 namespace Walrus.Broker.Hosting;
 
@@ -15,18 +15,18 @@ internal sealed partial class TokenKeys(string file, TokenKeySet initial, ILogge
 
     /// <summary>Checks the key file at startup, and returns a factory for the token validator.</summary>
     /// <exception cref="NodeStartException">The file cannot be read, or holds no keys.</exception>
-    public static Func<ILoggerFactory, TokenDesk?> Prepare(TokenOptions? options, TimeProvider time)
+    public static Func<ILoggerFactory, JwtValidator?> Prepare(TokenOptions? options, TimeProvider time)
     {
         if (options?.KeysFile is not { } file)
         {
             return loggers => options is null ? null
-                : new TokenDesk(options, new IssuerKeys(options.Issuer, time, loggers.CreateLogger<IssuerKeys>()));
+                : new JwtValidator(options, new IssuerKeys(options.Issuer, time, loggers.CreateLogger<IssuerKeys>()));
         }
 
         try
         {
             TokenKeySet keys = Parse(File.ReadAllText(file));
-            return loggers => new TokenDesk(options, new TokenKeys(file, keys, loggers.CreateLogger<TokenKeys>()));
+            return loggers => new JwtValidator(options, new TokenKeys(file, keys, loggers.CreateLogger<TokenKeys>()));
         }
         catch (Exception failure) when (IsBadFile(failure))
         {

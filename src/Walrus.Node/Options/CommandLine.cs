@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Cluster;
 
 namespace Walrus.Node.Options;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Storage;
 
 namespace Walrus.Node.Options;

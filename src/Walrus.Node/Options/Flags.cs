@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Cluster;
 using Walrus.Peers;
 using Walrus.Storage;
@@ -150,7 +150,7 @@ internal sealed class Flags
     public Option<string?> LogFile { get; } = OptionalPath("--log-file", "Writes every log line to this file as well (appends).");
 
     public Option<LogFormat> LogFormat { get; } = Flag(
-        "--log-format", "text|json", "The form of the log lines on stderr.", Broker.Options.LogFormat.Text, "text or json", TryLogFormat);
+        "--log-format", "text|json", "The form of the log lines on stderr.", Broker.Configuration.LogFormat.Text, "text or json", TryLogFormat);
 
     public Option<PeerAddress?> Join { get; } = Flag<PeerAddress?>(
         "--join", "HOST:PORT", "The address for nodes of a member: joins its cluster at the first start.", null, AddressRule, TryAddress);
@@ -233,7 +233,7 @@ internal sealed class Flags
 
     private static bool TryLogFormat(string text, out LogFormat format)
     {
-        format = text == "json" ? Broker.Options.LogFormat.Json : Broker.Options.LogFormat.Text;
+        format = text == "json" ? Broker.Configuration.LogFormat.Json : Broker.Configuration.LogFormat.Text;
         return text is "json" or "text";
     }
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Cluster;
 using Walrus.Peers;
 

@@ -1,4 +1,4 @@
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 
 namespace Walrus.Node.Options;
 

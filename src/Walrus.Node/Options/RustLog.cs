@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 
 namespace Walrus.Node.Options;
 

@@ -10,7 +10,7 @@ internal sealed class FolderGraph
     private readonly SortedDictionary<(string From, string To), SortedSet<string>> _uses = [];
 
     /// <summary>Where the types of a project lie, by their full name in metadata; those of the project folder itself are in "".</summary>
-    public static Dictionary<string, string> FoldersOf(IEnumerable<SourceFile> files)
+    public static Dictionary<string, string> FoldersOf(IEnumerable<SourceFile> files, int depth = 1)
     {
         Dictionary<string, string> folders = new(StringComparer.Ordinal);
         foreach (SourceFile file in files)
@@ -20,7 +20,7 @@ internal sealed class FolderGraph
             {
                 if (NameOf(type) is { } name)
                 {
-                    folders.TryAdd(name, parts.Length > 3 ? parts[2] : "");
+                    folders.TryAdd(name, string.Join('/', parts[2..^1].Take(depth)));
                 }
             }
         }
@@ -69,6 +69,10 @@ internal sealed class FolderGraph
         where ReachedFrom(use.Key.To).Contains(use.Key.From)
         orderby use.Value.Count
         select $"{use.Key.From} -> {use.Key.To}, {use.Value.Count} times: {string.Join(", ", use.Value.Take(5))}";
+
+    /// <summary>The type references between the pairs of folders that <paramref name="matches"/> selects.</summary>
+    public IEnumerable<string> References(Func<string, string, bool> matches) =>
+        _uses.Where(use => matches(use.Key.From, use.Key.To)).Select(use => $"{use.Key.From} -> {use.Key.To}: {string.Join(", ", use.Value)}");
 
     private HashSet<string> ReachedFrom(string folder)
     {

@@ -6,7 +6,6 @@ internal static class FolderRules
     /// <summary>The folders that are part of circles today, by project. A project that is not named has none.</summary>
     public static readonly IReadOnlyDictionary<string, string[]> Known = new Dictionary<string, string[]>(StringComparer.Ordinal)
     {
-        ["Walrus.Broker"] = ["Clustering", "Commands", "Connections", "Hosting", "Http", "Identity", "Joining", "Kafka", "Links", "Metrics"],
         ["Walrus.Cli"] = ["", "Access", "Bench", "Commands", "Export", "Import", "Inspect", "Rendering", "Settings", "Shell", "Terminal"],
         ["Walrus.Client"] = ["", "Groups", "Pipeline", "Producing", "Reading"],
         ["Walrus.Protocol"] = ["", "Groups", "Requests"],

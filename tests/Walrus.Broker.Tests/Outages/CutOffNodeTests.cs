@@ -27,6 +27,8 @@ public sealed class CutOffNodeTests(CutOffNodeTests.Outage outage) : IClassFixtu
         { "Metadata", 9, "'topics':[{'name':'newer'}],'mayCreate':false", KafkaError.LeaderNotAvailable },
         { "Metadata", 9, "'topics':[{'name':'newer'}]", KafkaError.LeaderNotAvailable },
         { "DescribeConfigs", 4, "'resources':[{'type':2,'name':'newer'}]", KafkaError.RequestTimedOut },
+        { "DescribeAcls", 2, "'resource':1,'pattern':1,'operation':1,'permission':1", KafkaError.RequestTimedOut },
+        { "DescribeUserScramCredentials", 0, "", KafkaError.RequestTimedOut },
         { "DeleteTopics", 4, "'names':['newer'],'timeout':1000", KafkaError.RequestTimedOut },
         { "CreatePartitions", 2, "'topics':[{'name':'newer','count':2}],'timeout':1000", KafkaError.RequestTimedOut },
     };

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Client;
 using Walrus.Protocol;
 

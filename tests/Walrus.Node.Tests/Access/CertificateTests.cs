@@ -1,4 +1,4 @@
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Client;
 using Walrus.Peers;
 using Walrus.Testing.Network;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Client;
 using Walrus.Protocol;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Client;
 using Walrus.Kafka;
 using Walrus.Peers;

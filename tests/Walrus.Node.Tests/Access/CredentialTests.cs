@@ -1,7 +1,7 @@
 using System.Net;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Client;
 using Walrus.Kafka;
 using Walrus.Protocol;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
-using Walrus.Broker.Access;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Security;
 using Walrus.Kafka;
 using Walrus.Protocol;
 
@@ -9,7 +9,7 @@ namespace Walrus.Node.Tests.Access;
 
 public sealed class PreLoginLimitTests : IAsyncLifetime
 {
-    private const int TooLarge = AccessGate.PreLoginBytesMax + 1;
+    private const int TooLarge = Authorizer.PreLoginBytesMax + 1;
 
     private NodeFixture _node = null!;
 
@@ -42,7 +42,7 @@ public sealed class PreLoginLimitTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(AccessGate.PreLoginBytesMax, HttpStatusCode.OK)]
+    [InlineData(Authorizer.PreLoginBytesMax, HttpStatusCode.OK)]
     [InlineData(TooLarge, HttpStatusCode.Unauthorized)]
     public async Task HttpBody_BeforeLogin_IsLimited(int bytes, HttpStatusCode expected)
     {

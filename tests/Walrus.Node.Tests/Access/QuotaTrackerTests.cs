@@ -1,4 +1,4 @@
-using Walrus.Broker.Access;
+using Walrus.Broker.Security;
 using Walrus.Security;
 using Walrus.Testing;
 

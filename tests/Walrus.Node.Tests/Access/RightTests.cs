@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Broker.Access;
-using Walrus.Broker.Kafka.Access;
+using Walrus.Broker.Frontends.Kafka.Access;
+using Walrus.Broker.Security;
 using Walrus.Kafka;
 using Walrus.Protocol;
 using Walrus.Security;
@@ -67,7 +67,7 @@ public sealed class RightTests
     {
         RequestRight right = RequestRight.All[kind];
         Request request = new() { Kind = kind, Topic = new TopicName(Topic), Group = new GroupRequest { Group = new CursorName(Group) } };
-        bool IsAllowed(AccessTable table) => new AccessGate(() => table, recovers: false, new AuditLog(NullLoggerFactory.Instance)).Refuse(Client(), request) is null;
+        bool IsAllowed(AccessTable table) => new Authorizer(() => table, recovers: false, new AuditLog(NullLoggerFactory.Instance)).Authorize(Client(), request.Kind, request.Topic, request.Group?.Group) is null;
         Grant[] needed =
         [
             .. right.Operation == Operation.None ? [] : new[] { To(right.Operation, right.Resource == ResourceKind.None ? ResourceKind.Topic : right.Resource) },
@@ -89,7 +89,7 @@ public sealed class RightTests
         CheckAll([.. needs.Select(need => To(need.Item1, need.Item2))], table =>
         {
             KafkaRights may = new(Client(), table);
-            return KafkaGate.RefusedWhole(request, 2, may) is null && KafkaParts.Split(request, may, default).Add is null;
+            return KafkaAuthorizer.RefusedWhole(request, 2, may) is null && KafkaRequestFilter.Split(request, may, default).Add is null;
         });
     }
 
@@ -105,8 +105,8 @@ public sealed class RightTests
         }
 
         KafkaRights may = new(Client(), Table([.. needs.Select(need => To(need.Item1, need.Item2))]));
-        KafkaGate.RefusedWhole(mixed, 8, may).ShouldBeNull();
-        FilteredRequest filtered = KafkaParts.Split(mixed, may, default);
+        KafkaAuthorizer.RefusedWhole(mixed, 8, may).ShouldBeNull();
+        FilteredRequest filtered = KafkaRequestFilter.Split(mixed, may, default);
         ItemsOf(filtered.Request).ShouldHaveSingleItem().ShouldBe(ItemsOf(request).Single());
         filtered.Add.ShouldNotBeNull();
     }
@@ -115,7 +115,7 @@ public sealed class RightTests
     public void KafkaRequest_WithAnUnresolvedTopicId_DoesNotReachTheHandler()
     {
         DeleteTopicsRequest request = new([new TopicReference(Guid.AllBitsSet, null)], default);
-        FilteredRequest filtered = KafkaParts.Split(request, new(Client(), Table([])), new TopicIds(null, KafkaError.UnknownTopicId));
+        FilteredRequest filtered = KafkaRequestFilter.Split(request, new(Client(), Table([])), new TopicIds(null, KafkaError.UnknownTopicId));
         ItemsOf(filtered.Request).ShouldBeEmpty();
         ((DeleteTopicsAnswer)filtered.Add!(new DeleteTopicsAnswer([]))).Topics.Single().Error.ShouldBe(KafkaError.UnknownTopicId);
     }

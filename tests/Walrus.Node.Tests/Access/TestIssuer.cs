@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 
 namespace Walrus.Node.Tests.Access;
 

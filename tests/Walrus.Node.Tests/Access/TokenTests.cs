@@ -3,8 +3,8 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using Confluent.Kafka;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Broker.Access;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Security;
 using Walrus.Client;
 using Walrus.Protocol;
 using Walrus.Testing;
@@ -100,7 +100,7 @@ public sealed class TokenTests : IAsyncLifetime
         using TempDirectory folder = new();
         string keys = folder.File("keys.json");
         await File.WriteAllTextAsync(keys, _issuer.Keys);
-        TokenDesk desk =
+        JwtValidator desk =
             Broker.Hosting.TokenKeys.Prepare(_issuer.Options with { KeysFile = keys }, _time)(NullLoggerFactory.Instance)!;
         (await desk.CheckAsync(_issuer.Make("shop"))).Token!.Value.User.ShouldBe("shop");
     }
@@ -137,7 +137,7 @@ public sealed class TokenTests : IAsyncLifetime
         using TempDirectory folder = new();
         string file = folder.File("keys.json");
         await File.WriteAllTextAsync(file, _issuer.Keys);
-        TokenDesk desk = Broker.Hosting.TokenKeys.Prepare(_issuer.Options with { KeysFile = file }, _time)(NullLoggerFactory.Instance)!;
+        JwtValidator desk = Broker.Hosting.TokenKeys.Prepare(_issuer.Options with { KeysFile = file }, _time)(NullLoggerFactory.Instance)!;
         string old = _issuer.Make("shop");
         await File.WriteAllTextAsync(file, "{\"keys\":[");
         (await desk.CheckAsync(old)).Token.ShouldNotBeNull();

@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Walrus.Broker.Access;
-using Walrus.Broker.Http;
+using Walrus.Broker.Frontends.Http;
+using Walrus.Broker.Security;
 using Walrus.Cluster;
 using Walrus.Security;
 using Walrus.Testing;
@@ -45,7 +45,7 @@ public sealed class WrongPasswordTests
     {
         ManualTime time = new();
         using EventLog log = new();
-        HttpLogin login = new(AccessDoor.Of(() => ClusterMetadata.Empty, recovers: false, tokens: null, log, time), null, time);
+        HttpLogin login = new(SecurityContext.Of(() => ClusterMetadata.Empty, recovers: false, tokens: null, log, time), null, time);
         DefaultHttpContext context = new() { Connection = { RemoteIpAddress = IPAddress.Loopback } };
         context.Request.Headers.Authorization = header;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Broker.Hosting;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Node;
 using Walrus.Testing;
 using Walrus.Testing.Faults;
 

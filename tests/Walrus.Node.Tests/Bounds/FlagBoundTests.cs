@@ -1,5 +1,5 @@
 using System.Globalization;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Node.Options;
 
 namespace Walrus.Node.Tests.Bounds;

@@ -1,5 +1,5 @@
-using Walrus.Broker.Commands;
-using Walrus.Broker.Connections;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Frontends.Native.Connections;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Bounds;
@@ -101,7 +101,7 @@ public sealed class WindowBoundTests
 
     private bool TryAdmit(RequestKind kind, int bytes)
     {
-        Demand demand = new(kind, Topic, bytes);
+        RequestCost demand = new(kind, Topic, bytes);
         bool admitted = _window.TryAdmit(demand);
         if (admitted)
         {
@@ -114,7 +114,7 @@ public sealed class WindowBoundTests
     /// <summary>A known answer of exactly <paramref name="replyBytes"/> waits for its turn.</summary>
     private void Hold(int replyBytes)
     {
-        Demand fetch = new(RequestKind.Fetch, Topic, 1);
+        RequestCost fetch = new(RequestKind.Fetch, Topic, 1);
         _window.TryAdmit(fetch).ShouldBeTrue();
         Reply reply = Reply.Fetched(1, new byte[replyBytes - Limits.ReplyBytesMin]);
         reply.Bytes.ShouldBe(replyBytes);

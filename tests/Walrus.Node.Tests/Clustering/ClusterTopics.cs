@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Walrus.Broker.Clustering;
+using Walrus.Broker.Node.Clustering;
 
 namespace Walrus.Node.Tests.Clustering;
 

@@ -1,8 +1,9 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Cluster;
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
-using Walrus.Broker.Joining;
+using Walrus.Broker.Node.Joining;
+using Walrus.Cluster;
 using Walrus.Peers;
 using Walrus.Testing;
 
@@ -49,7 +50,7 @@ public sealed class JoinClientTests : IAsyncLifetime
     {
         await using NodeFixture node = await NodeFixture.StartAsync();
         using TempDirectory directory = new();
-        Walrus.Broker.Options.NodeOptions options = node.Options with
+        NodeOptions options = node.Options with
         {
             NodeId = new NodeId(2),
             DataDirectory = directory.File("data"),
@@ -76,7 +77,7 @@ public sealed class JoinClientTests : IAsyncLifetime
             }
 
             await allAsked.Task;
-            return PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(new JoinAnswer { Cluster = Cluster.Value }, JoinJson.Default.JoinAnswer));
+            return PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(new JoinResponse { Cluster = Cluster.Value }, JoinJson.Default.JoinResponse));
         });
         JoinClient client = Client(Node(2, Cluster, handler), Node(3, Cluster, handler));
 

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Broker.Node.Joining;
 using Walrus.Cluster;
-using Walrus.Broker.Joining;
 using Walrus.Peers;
 using Walrus.Security;
 
@@ -31,11 +31,11 @@ public sealed class JoinServiceTests
     [Fact]
     public async Task Registration_AtANodeThatHasNoClusterYet_IsToldToComeBack()
     {
-        JoinQuestion question = new() { Register = new JoinRegistration(2, Guid.NewGuid(), 1, "node-2", "127.0.0.1", 9092, "127.0.0.1", 6002) };
+        JoinRequest question = new() { Register = new JoinRegistration(2, Guid.NewGuid(), 1, "node-2", "127.0.0.1", 9092, "127.0.0.1", 6002) };
 
-        PeerReply reply = await AskAsync(JsonSerializer.SerializeToUtf8Bytes(question, JoinJson.Default.JoinQuestion));
+        PeerReply reply = await AskAsync(JsonSerializer.SerializeToUtf8Bytes(question, JoinJson.Default.JoinRequest));
 
-        JoinAnswer answer = JsonSerializer.Deserialize(reply.Payload.Head.Span, JoinJson.Default.JoinAnswer)!;
+        JoinResponse answer = JsonSerializer.Deserialize(reply.Payload.Head.Span, JoinJson.Default.JoinResponse)!;
         answer.Refusal.ShouldNotBeNullOrEmpty();
         answer.MayPass.ShouldBeTrue();
     }
@@ -43,7 +43,7 @@ public sealed class JoinServiceTests
     [Fact]
     public async Task Registration_UnderTheIdOfANodeThatDoesNotAnswer_IsToldAsWhichIncarnationToComeAgain()
     {
-        JoinAnswer answer = await RegisterAsync(isLive: false, replaces: false);
+        JoinResponse answer = await RegisterAsync(isLive: false, replaces: false);
 
         answer.ComeAs.ShouldBe(8);
         answer.Refusal.ShouldNotBeNull().ShouldContain("node id 2 belongs to another data directory");
@@ -55,7 +55,7 @@ public sealed class JoinServiceTests
     [InlineData(true)]
     public async Task Registration_UnderTheIdOfANodeThatAnswers_IsRefusedAndSaysWhere(bool replaces)
     {
-        JoinAnswer answer = await RegisterAsync(isLive: true, replaces);
+        JoinResponse answer = await RegisterAsync(isLive: true, replaces);
 
         answer.ComeAs.ShouldBeNull();
         answer.Refusal.ShouldNotBeNull().ShouldContain("whose node answers at 127.0.0.1:6002");
@@ -65,7 +65,7 @@ public sealed class JoinServiceTests
     [Fact]
     public async Task Registration_ThatReplacesTheStore_IsProposedAndToldTheStoresNumber()
     {
-        JoinAnswer answer = await RegisterAsync(isLive: false, replaces: true);
+        JoinResponse answer = await RegisterAsync(isLive: false, replaces: true);
 
         answer.Refusal.ShouldBeNull();
         answer.StoreNumber.ShouldBe(1);
@@ -75,7 +75,7 @@ public sealed class JoinServiceTests
     [Fact]
     public async Task Registration_OfANodeThatAnotherClusterHasTakenIn_IsRefusedForGood()
     {
-        JoinAnswer answer = await RegisterAsync(isLive: false, replaces: true, cluster: Guid.NewGuid());
+        JoinResponse answer = await RegisterAsync(isLive: false, replaces: true, cluster: Guid.NewGuid());
 
         answer.Refusal.ShouldNotBeNull().ShouldContain("belongs to cluster");
         (answer.MayPass, answer.ComeAs).ShouldBe((false, null));
@@ -99,14 +99,14 @@ public sealed class JoinServiceTests
             TimeProvider.System,
             NullLoggerFactory.Instance);
 
-        JoinAnswer answer = await SendAsync(service, new() { Register = new(2, Guid.NewGuid(), 1, "b", "127.0.0.1", 9092, "127.0.0.1", 6002) });
+        JoinResponse answer = await SendAsync(service, new() { Register = new(2, Guid.NewGuid(), 1, "b", "127.0.0.1", 9092, "127.0.0.1", 6002) });
 
         (answer.NeedsLogin, answer.Secret, answer.Members.Length).ShouldBe((true, null, 0));
-        (await SendAsync(service, new() { MemberToken = view.State.Secret!.Sign(JoinQuestion.MemberLabel) })).Members.Length.ShouldBe(1);
+        (await SendAsync(service, new() { MemberToken = view.State.Secret!.Sign(JoinRequest.MemberLabel) })).Members.Length.ShouldBe(1);
     }
 
     /// <summary>What a node with a new store is told that comes as node 2, which is registered as incarnation 7 with another one.</summary>
-    private static async Task<JoinAnswer> RegisterAsync(bool isLive, bool replaces, Guid cluster = default)
+    private static async Task<JoinResponse> RegisterAsync(bool isLive, bool replaces, Guid cluster = default)
     {
         MetadataFeed feed = new();
         Machine machine = new(feed);
@@ -121,19 +121,19 @@ public sealed class JoinServiceTests
 
         ClusterView view = new(new NodeLife(new NodeId(1), new Incarnation(1)), feed, liveness);
         JoinService service = new(view, machine, () => [], static _ => new(true), TimeProvider.System, NullLoggerFactory.Instance);
-        JoinQuestion question = new()
+        JoinRequest question = new()
         {
             Register = new JoinRegistration(2, Guid.NewGuid(), replaces ? 8 : 1, "node-2", "127.0.0.1", 9092, "127.0.0.1", 6002) { Replaces = replaces, Cluster = cluster },
         };
         return await SendAsync(service, question);
     }
 
-    private static async Task<JoinAnswer> SendAsync(JoinService service, JoinQuestion question)
+    private static async Task<JoinResponse> SendAsync(JoinService service, JoinRequest question)
     {
         PeerIdentity guest = new(ClusterId.None, NodeId.None, default, new PeerAddress("127.0.0.1", 6002));
-        byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(question, JoinJson.Default.JoinQuestion);
+        byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(question, JoinJson.Default.JoinRequest);
         PeerReply reply = await service.HandleAsync(new PeerMessage(guest, 9, JoinClient.Kind, bytes), CancellationToken.None);
-        return JsonSerializer.Deserialize(reply.Payload.Head.Span, JoinJson.Default.JoinAnswer)!;
+        return JsonSerializer.Deserialize(reply.Payload.Head.Span, JoinJson.Default.JoinResponse)!;
     }
 
     /// <summary>The metadata of a cluster, which takes what is proposed.</summary>

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
+using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
-using Walrus.Broker.Membership;
 
 namespace Walrus.Node.Tests.Clustering;
 
@@ -121,8 +121,8 @@ public sealed class MembershipPolicyTests
     {
         ImmutableSortedDictionary<NodeId, NodeMetadata> nodes = Without(1, Without(2, Nodes(5)));
 
-        MembershipKeeper.Next(LeaderOf(5), nodes, node => node.Value <= 3).ShouldBe((new NodeId(3), null));
-        MembershipKeeper.Next(LeaderOf(5), nodes, node => node.Value <= 2).ShouldBe((NodeId.None, null), "both votes are needed, and nobody else can lead");
+        MembershipReconciler.Next(LeaderOf(5), nodes, node => node.Value <= 3).ShouldBe((new NodeId(3), null));
+        MembershipReconciler.Next(LeaderOf(5), nodes, node => node.Value <= 2).ShouldBe((NodeId.None, null), "both votes are needed, and nobody else can lead");
     }
 
     /// <summary>It cannot take its own vote, and without that nobody ever took the place of the removed ones.</summary>
@@ -131,8 +131,8 @@ public sealed class MembershipPolicyTests
     {
         ImmutableSortedDictionary<NodeId, NodeMetadata> nodes = Without(1, Without(2, Without(3, Nodes(3))));
 
-        MembershipKeeper.Next(LeaderOf(3), nodes, _ => true).ShouldBe((new NodeId(2), null));
-        MembershipKeeper.Next(LeaderOf(3, leader: 2), nodes, _ => true).ShouldBe((NodeId.None, new MembershipChange(MembershipChangeKind.Demote, new NodeId(1))));
+        MembershipReconciler.Next(LeaderOf(3), nodes, _ => true).ShouldBe((new NodeId(2), null));
+        MembershipReconciler.Next(LeaderOf(3, leader: 2), nodes, _ => true).ShouldBe((NodeId.None, new MembershipChange(MembershipChangeKind.Demote, new NodeId(1))));
     }
 
     /// <summary>Of as many voters, which all have the whole log.</summary>

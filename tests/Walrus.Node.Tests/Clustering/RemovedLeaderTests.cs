@@ -1,5 +1,5 @@
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Peers;
 
 namespace Walrus.Node.Tests.Clustering;

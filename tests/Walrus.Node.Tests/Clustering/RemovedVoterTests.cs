@@ -1,4 +1,4 @@
-using Walrus.Broker.Hosting;
+using Walrus.Broker.Configuration;
 
 namespace Walrus.Node.Tests.Clustering;
 

@@ -1,7 +1,7 @@
-using Walrus.Cluster;
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
-using Walrus.Broker.Identity;
-using Walrus.Broker.Options;
+using Walrus.Broker.Node.Identity;
+using Walrus.Cluster;
 using Walrus.Peers;
 using Walrus.Storage;
 using Walrus.Testing;

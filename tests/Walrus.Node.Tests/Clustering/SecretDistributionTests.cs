@@ -1,5 +1,5 @@
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Identity;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Identity;
 using Walrus.Cluster;
 using Walrus.Peers;
 using Walrus.Security;

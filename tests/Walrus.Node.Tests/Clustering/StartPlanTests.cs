@@ -1,7 +1,6 @@
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.Identity;
 using Walrus.Consensus.Runtime;
-using Walrus.Broker.Hosting;
-using Walrus.Broker.Identity;
-using Walrus.Broker.Options;
 using Walrus.Peers;
 
 namespace Walrus.Node.Tests.Clustering;

@@ -1,7 +1,9 @@
 using System.Text;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Services;
+using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Commands;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Commands;
@@ -16,9 +18,9 @@ public sealed class FetchBoundTests
     {
         await using NodeFixture node = await NodeFixture.StartAsync();
         ClusterNode part = node.Part;
-        FetchHandler handler = new(new TopicLookup(part.View, part.CatchUpAsync, TimeProvider.System), new EntryLookup(reader: null!)); // Nobody is there to be asked.
+        FetchCommands handler = new(new FetchService(part.View, new TopicLookup(part.View, part.CatchUpAsync, TimeProvider.System), reader: null!, part.Data.Ends)); // Nobody is there to be asked.
 
-        Reply reply = await handler.HandleAsync(RequestParser.Parse(Encoding.UTF8.GetBytes($"FETCH logs 1 {index}")));
+        Reply reply = await handler.RunAsync($"FETCH logs 1 {index}");
 
         reply.Outcome.ShouldBe(ReplyOutcome.Empty);
     }

@@ -1,7 +1,8 @@
 using System.Text;
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Commands;
-using Walrus.Broker.Commands.Groups;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Services;
+using Walrus.Broker.Telemetry;
 using Walrus.Protocol;
 using Walrus.Testing;
 
@@ -14,14 +15,14 @@ public sealed class GroupReadTests
     private readonly ManualTime _time = new();
 
     [Theory]
-    [InlineData(RequestKind.Take, "TAKE logs g 10 10000", "TAKE logs g 10")]
-    [InlineData(RequestKind.Receive, "RECEIVE logs g 43200000 10 10000", "RECEIVE logs g 43200000 10")]
-    public async Task Wait_OfAConsumerThatLeft_LeavesWhatComesToTheOthers(RequestKind kind, string waiting, string next)
+    [InlineData("TAKE logs g 10 10000", "TAKE logs g 10")]
+    [InlineData("RECEIVE logs g 43200000 10 10000", "RECEIVE logs g 43200000 10")]
+    public async Task Wait_OfAConsumerThatLeft_LeavesWhatComesToTheOthers(string waiting, string next)
     {
         await using NodeFixture node = await NodeFixture.StartAsync();
         using RawConnection other = await node.ConnectAsync();
         using CancellationTokenSource left = new();
-        ValueTask<Reply> gone = StartAsync(node, kind, waiting, left.Token);
+        ValueTask<Reply> gone = StartAsync(node, waiting, left.Token);
         _time.Advance(Limits.GroupLookMin);
 
         await left.CancelAsync();
@@ -38,8 +39,8 @@ public sealed class GroupReadTests
         using RawConnection other = await node.ConnectAsync();
         using CancellationTokenSource left = new();
         await left.CancelAsync();
-        ValueTask<Reply> served = StartAsync(node, RequestKind.Take, "TAKE logs g 10 10000", left.Token);
-        ValueTask<Reply> late = StartAsync(node, RequestKind.Take, "TAKE logs g 10 10000", left.Token);
+        ValueTask<Reply> served = StartAsync(node, "TAKE logs g 10 10000", left.Token);
+        ValueTask<Reply> late = StartAsync(node, "TAKE logs g 10 10000", left.Token);
 
         (await other.AskAsync("PUT logs x")).ShouldBe("OK");
 
@@ -66,14 +67,14 @@ public sealed class GroupReadTests
             await Task.Yield();
         }
 
-        (await late).ShouldBe("ERR outcome unknown: its client left while it waited");
+        (await late).ShouldBe("ERR outcome unknown: the client disconnected during the long poll");
     }
 
-    private ValueTask<Reply> StartAsync(NodeFixture node, RequestKind kind, string request, CancellationToken left)
+    private ValueTask<Reply> StartAsync(NodeFixture node, string request, CancellationToken left)
     {
         ClusterNode part = node.Part;
-        GroupReadHandler handler = new(kind, new TopicLookup(part.View, part.CatchUpAsync, _time), part.Data.Groups, _time);
-        return handler.HandleAsync(RequestParser.Parse(Encoding.UTF8.GetBytes(request)), left);
+        DeliveryCommands handler = TestCommands.Deliveries(part, new TopicLookup(part.View, part.CatchUpAsync, _time), _time);
+        return handler.RunAsync(request, left);
     }
 
     /// <summary>The machine's clock, but for timers that are set after they were made: those end the waits of clients that have left, and go by <paramref name="leavers"/>.</summary>

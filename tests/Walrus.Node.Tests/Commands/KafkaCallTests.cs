@@ -1,5 +1,5 @@
-using Walrus.Broker.Access;
-using Walrus.Broker.Kafka;
+using Walrus.Broker.Frontends.Kafka;
+using Walrus.Broker.Security;
 using Walrus.Kafka;
 
 namespace Walrus.Node.Tests.Commands;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
-using Walrus.Broker.Commands;
 
 namespace Walrus.Node.Tests.Commands;
 

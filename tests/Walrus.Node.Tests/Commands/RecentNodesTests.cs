@@ -1,4 +1,4 @@
-using Walrus.Broker.Kafka.Topics;
+using Walrus.Broker.Frontends.Kafka.Topics;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Commands;

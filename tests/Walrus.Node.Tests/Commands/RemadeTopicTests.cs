@@ -2,12 +2,11 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Commands;
-using Walrus.Broker.Commands.Groups;
-using Walrus.Broker.Commands.Operators;
-using Walrus.Broker.Options;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Commands;
@@ -31,11 +30,11 @@ public sealed class RemadeTopicTests
 
         string answer = await AnswerAsync(request, request.Split(' ')[0] switch
         {
-            "PUT" => new PutHandler(topics, part.Data.Router, new PartitionRotation()),
-            "GET" => new GetHandler(topics, part.Data.Cursors, new PartitionRotation()),
-            "FETCH" => new FetchHandler(topics, new EntryLookup(part.Data.Reader)),
-            "PRODUCE" => new ProduceHandler(topics, part.Data.Router),
-            _ => new GroupReadHandler(RequestKind.Take, topics, part.Data.Groups, TimeProvider.System),
+            "PUT" => new ProduceCommands(TestCommands.Services(part, topics).Produce),
+            "GET" => TestCommands.Deliveries(part, topics, TimeProvider.System),
+            "FETCH" => new FetchCommands(TestCommands.Services(part, topics).Fetch),
+            "PRODUCE" => new ProduceCommands(TestCommands.Services(part, topics).Produce),
+            _ => TestCommands.Deliveries(part, topics, TimeProvider.System),
         });
 
         answer.ShouldStartWith("ERR unavailable: topic t has just been deleted");
@@ -53,7 +52,7 @@ public sealed class RemadeTopicTests
         (await client.AskAsync("REGISTER t")).ShouldBe("OK");
         long before = await IdAsync(client);
         (await client.AskAllAsync("DELETE t", "REGISTER t", "PUT t new")).ShouldAllBe(answer => answer == "OK");
-        FetchHandler handler = new(new TopicLookup(part.View, _ => new ValueTask<bool>(hasLeader), TimeProvider.System), new EntryLookup(part.Data.Reader));
+        FetchCommands handler = new(TestCommands.Services(part, new TopicLookup(part.View, _ => new ValueTask<bool>(hasLeader), TimeProvider.System)).Fetch);
 
         (await AnswerAsync($"FETCH t 1 0 0 {before}", handler)).ShouldStartWith(expected);
         (await AnswerAsync($"FETCH t 1 0 0 {await IdAsync(client)}", handler)).ShouldBe("OK 1 new");
@@ -67,7 +66,7 @@ public sealed class RemadeTopicTests
         TopicLookup topics = await RemakeAsync(node, part, isMadeAnew: true);
         using RawConnection client = await node.ConnectAsync();
 
-        (await AnswerAsync($"FETCH t 1 0 0 {await IdAsync(client)}", new FetchHandler(topics, new EntryLookup(part.Data.Reader)))).ShouldBe("EMPTY");
+        (await AnswerAsync($"FETCH t 1 0 0 {await IdAsync(client)}", new FetchCommands(TestCommands.Services(part, topics).Fetch))).ShouldBe("EMPTY");
     }
 
     [Fact]
@@ -77,7 +76,7 @@ public sealed class RemadeTopicTests
         ClusterNode part = node.Part;
         TopicLookup topics = await RemakeAsync(node, part, isMadeAnew: false);
 
-        RegisterHandler handler = new(topics, new MetadataChanges(part.Proposer, TimeProvider.System), new TopicPlacer(part.View, TimeProvider.System));
+        TopicCommands handler = TestCommands.Topics(part, topics);
         (await AnswerAsync("REGISTER t", handler)).ShouldBe("OK");
 
         part.View.State.FindTopic(Topic).ShouldNotBeNull();
@@ -97,7 +96,7 @@ public sealed class RemadeTopicTests
         await RollOverAsync(client, part.View);
         (await client.AskAsync("PUT t c")).ShouldBe("OK");
 
-        string answer = await AnswerAsync(request, request == "STATE t" ? new StateHandler(topics, part.Data.Ends) : new DescribeHandler(topics, part.View, part.Data.Ends));
+        string answer = await AnswerAsync(request, TestCommands.Topics(part, topics));
 
         expected.ShouldAllBe(text => answer.Contains(text, StringComparison.Ordinal), answer);
     }
@@ -114,7 +113,7 @@ public sealed class RemadeTopicTests
         (await client.AskAsync("REGISTER t")).ShouldBe("OK");
         await RollOverAsync(client, part.View);
 
-        string answer = await AnswerAsync("STATE t", new StateHandler(new TopicLookup(part.View, part.CatchUpAsync, TimeProvider.System), ends));
+        string answer = await AnswerAsync("STATE t", TestCommands.Topics(part, new TopicLookup(part.View, part.CatchUpAsync, TimeProvider.System), ends));
 
         answer.ShouldContain("\"last_sealed_entry_offset\":2,\"start_offset\":0,\"end_offset\":2,");
     }
@@ -151,7 +150,7 @@ public sealed class RemadeTopicTests
 
     private static async Task<string> AnswerAsync(string request, ICommandHandler handler)
     {
-        Reply reply = await handler.HandleAsync(RequestParser.Parse(Encoding.UTF8.GetBytes(request)));
+        Reply reply = await handler.RunAsync(request);
         ArrayBufferWriter<byte> frame = new();
         reply.WriteTo(frame);
         return Encoding.UTF8.GetString(frame.WrittenSpan[sizeof(int)..]); // Behind its length.

@@ -1,9 +1,10 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Services;
+using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Commands;
-using Walrus.Broker.Commands.Groups;
 using Walrus.Protocol;
 using Walrus.Testing;
 
@@ -26,9 +27,9 @@ public sealed class SeekTests
         ClusterNode part = node.Part;
         HalfLedView view = new(part.View, new TopicName("wide"));
         using SegmentPeers peers = new(view, part.Data.Segments, _time, NullLoggerFactory.Instance);
-        SeekHandler handler = new(new TopicLookup(view, part.CatchUpAsync, _time), part.Data.Groups, new CommittedEnds(view, peers, _time));
+        GroupCommands handler = new(new GroupAdminService(new TopicLookup(view, part.CatchUpAsync, _time), part.Data.Groups, new CommittedEnds(view, peers, _time)), TestCommands.Authorizer);
 
-        Task<Reply> seek = handler.HandleAsync(RequestParser.Parse(Encoding.UTF8.GetBytes("SEEK wide g end"))).AsTask();
+        Task<Reply> seek = handler.RunAsync("SEEK wide g end").AsTask();
         await _time.WaitForArmedAsync(2); // The patience with the second partition, and the pause before its leader is looked for again.
         _time.Advance(Limits.EndWaitMax);
 

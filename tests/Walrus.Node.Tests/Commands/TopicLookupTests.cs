@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Text;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
-using Walrus.Broker.Commands;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Commands;
@@ -39,7 +40,7 @@ public sealed class TopicLookupTests
         TopicSearch search = await new TopicLookup(new EmptyView(), catchUp, _time).FindAsync(Topic);
         search.Topic.ShouldBeNull();
         ArrayBufferWriter<byte> frame = new();
-        search.NotFound.WriteTo(frame);
+        Reply.Of(search.Error).WriteTo(frame);
         return Encoding.UTF8.GetString(frame.WrittenSpan[sizeof(int)..]); // Behind its length.
     }
 

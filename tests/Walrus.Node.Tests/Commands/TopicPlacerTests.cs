@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
-using Walrus.Broker.Commands;
 using Walrus.Node.Tests.Clustering;
 using Walrus.Testing;
 

@@ -1,5 +1,6 @@
-using Walrus.Broker.Commands;
-using Walrus.Broker.Connections;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Frontends.Native.Connections;
+using Walrus.Broker.Network;
 using Walrus.Protocol;
 using Walrus.Testing;
 
@@ -240,7 +241,7 @@ public sealed class ClientConnectionTests
     public async Task IdleWatch_ConnectionInTheMiddleOfAFrame_IsClosedAtTheLimit()
     {
         ManualTime time = new();
-        using FrameIdleWatch watch = new(time, TimeSpan.FromSeconds(30));
+        using FrameIdleMonitor watch = new(time, TimeSpan.FromSeconds(30));
         await using PipeClient halfFrame = new([], time: time);
         await using PipeClient quiet = new([], time: time);
         watch.Add(halfFrame.Connection.IdleTarget);
@@ -261,7 +262,7 @@ public sealed class ClientConnectionTests
     public async Task IdleWatch_RestOfTheFrameComesInTime_GoesOn()
     {
         ManualTime time = new();
-        using FrameIdleWatch watch = new(time, TimeSpan.FromSeconds(30));
+        using FrameIdleMonitor watch = new(time, TimeSpan.FromSeconds(30));
         await using PipeClient client = new([], time: time);
         watch.Add(client.Connection.IdleTarget);
         await client.SendRawAsync("\u0003\0"u8.ToArray());
@@ -280,7 +281,7 @@ public sealed class ClientConnectionTests
     public async Task IdleWatch_ProcessThatStoodStill_LooksAgainBeforeItCloses()
     {
         ManualTime time = new();
-        using FrameIdleWatch watch = new(time, TimeSpan.FromSeconds(30));
+        using FrameIdleMonitor watch = new(time, TimeSpan.FromSeconds(30));
         await using PipeClient client = new([], time: time);
         watch.Add(client.Connection.IdleTarget);
         await client.SendRawAsync("\u0003\0"u8.ToArray());

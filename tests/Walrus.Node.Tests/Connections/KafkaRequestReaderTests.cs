@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Diagnostics.Metrics;
-using Walrus.Broker.Connections;
-using Walrus.Broker.Kafka.Connections;
-using Walrus.Broker.Metrics;
+using Walrus.Broker.Frontends.Kafka.Connections;
+using Walrus.Broker.Network;
+using Walrus.Broker.Telemetry;
 using Walrus.Kafka;
 
 namespace Walrus.Node.Tests.Connections;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 using Walrus.Testing.Processes;
 
 namespace Walrus.Node.Tests.Connections;

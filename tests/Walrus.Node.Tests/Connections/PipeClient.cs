@@ -3,10 +3,10 @@ using System.Diagnostics.Metrics;
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Broker.Access;
-using Walrus.Broker.Commands;
-using Walrus.Broker.Connections;
-using Walrus.Broker.Metrics;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Frontends.Native.Connections;
+using Walrus.Broker.Security;
+using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
 using Walrus.Protocol;
 
@@ -33,10 +33,10 @@ internal sealed class PipeClient : IAsyncDisposable
     }
 
     /// <summary>Commands that every client may use.</summary>
-    private static GuardedCommands Open(CommandDispatcher commands)
+    private static AuthorizingDispatcher Open(CommandDispatcher commands)
     {
-        AccessDoor door = AccessDoor.Of(static () => ClusterMetadata.Empty, recovers: false, tokens: null, NullLoggerFactory.Instance, TimeProvider.System);
-        return new GuardedCommands(commands, door);
+        SecurityContext door = SecurityContext.Of(static () => ClusterMetadata.Empty, recovers: false, tokens: null, NullLoggerFactory.Instance, TimeProvider.System);
+        return new AuthorizingDispatcher(commands, door);
     }
 
     public ClientConnection Connection { get; }

@@ -1,5 +1,5 @@
-using Walrus.Broker.Commands;
-using Walrus.Broker.Connections;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Frontends.Native.Connections;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Connections;
@@ -15,9 +15,9 @@ public sealed class RequestWindowTests
         Admit(window, RequestKind.Put, 1);
         Admit(window, RequestKind.Put, 1);
 
-        window.TryAdmit(new Demand(RequestKind.Put, Topic, 1)).ShouldBeFalse();
+        window.TryAdmit(new RequestCost(RequestKind.Put, Topic, 1)).ShouldBeFalse();
         RetireOldest(window, 0);
-        window.TryAdmit(new Demand(RequestKind.Put, Topic, 1)).ShouldBeTrue();
+        window.TryAdmit(new RequestCost(RequestKind.Put, Topic, 1)).ShouldBeTrue();
     }
 
     [Fact]
@@ -26,8 +26,8 @@ public sealed class RequestWindowTests
         RequestWindow window = new(new WindowLimits { RequestBytesMax = 100 });
         Admit(window, RequestKind.Put, 60);
 
-        window.TryAdmit(new Demand(RequestKind.Put, Topic, 41)).ShouldBeFalse();
-        window.TryAdmit(new Demand(RequestKind.Put, Topic, 40)).ShouldBeTrue();
+        window.TryAdmit(new RequestCost(RequestKind.Put, Topic, 41)).ShouldBeFalse();
+        window.TryAdmit(new RequestCost(RequestKind.Put, Topic, 40)).ShouldBeTrue();
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class RequestWindowTests
 
         Admit(window, RequestKind.Put, 5_000);
 
-        window.TryAdmit(new Demand(RequestKind.Put, Topic, 1)).ShouldBeFalse();
+        window.TryAdmit(new RequestCost(RequestKind.Put, Topic, 1)).ShouldBeFalse();
     }
 
     [Fact]
@@ -47,8 +47,8 @@ public sealed class RequestWindowTests
         Admit(window, RequestKind.Get, 1);
         Admit(window, RequestKind.Get, 1);
 
-        window.TryAdmit(new Demand(RequestKind.Get, Topic, 1)).ShouldBeFalse();
-        window.TryAdmit(new Demand(RequestKind.Put, new TopicName("b"), 1)).ShouldBeTrue();
+        window.TryAdmit(new RequestCost(RequestKind.Get, Topic, 1)).ShouldBeFalse();
+        window.TryAdmit(new RequestCost(RequestKind.Put, new TopicName("b"), 1)).ShouldBeTrue();
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class RequestWindowTests
         RequestWindow window = new(new WindowLimits { EntryBytesMax = 1_000_000, ReplyBytesMax = 2_000_000 });
         Admit(window, RequestKind.Get, 1);
         Admit(window, RequestKind.Get, 1);
-        window.TryAdmit(new Demand(RequestKind.Get, Topic, 1)).ShouldBeFalse("two entries may be as large as all the room");
+        window.TryAdmit(new RequestCost(RequestKind.Get, Topic, 1)).ShouldBeFalse("two entries may be as large as all the room");
 
         RetireOldest(window, 600);
         RetireOldest(window, 600);
@@ -72,7 +72,7 @@ public sealed class RequestWindowTests
     public void Add_AnswerThatIsKnown_CountsAsItIs()
     {
         RequestWindow window = new(new WindowLimits { ReplyBytesMax = 10_000 });
-        Demand fetch = new(RequestKind.Fetch, Topic, 1);
+        RequestCost fetch = new(RequestKind.Fetch, Topic, 1);
         window.TryAdmit(fetch).ShouldBeTrue();
         window.Add(new ValueTask<Reply>(Reply.Fetched(1, new byte[10_000])), fetch, 0);
 
@@ -93,7 +93,7 @@ public sealed class RequestWindowTests
         for (int bytes = 1; bytes <= 100; bytes++)
         {
             window.TryTake(out PendingReply pending).ShouldBeTrue();
-            pending.Demand.RequestBytes.ShouldBe(bytes);
+            pending.RequestCost.RequestBytes.ShouldBe(bytes);
             window.Retire(pending, 0);
         }
 
@@ -153,10 +153,10 @@ public sealed class RequestWindowTests
     [Fact]
     public void TryAdmit_DefaultBounds_AreThePlatforms()
     {
-        CountAdmitted(new Demand(RequestKind.Put, Topic, 1)).ShouldBe(Limits.RequestsInFlightMax);
-        CountAdmitted(new Demand(RequestKind.Put, Topic, Limits.RequestBytesInFlightMax / 8)).ShouldBe(8);
-        CountAdmitted(new Demand(RequestKind.Get, Topic, 1), new WindowLimits { EntryBytesMax = 1 }).ShouldBe(Limits.CursorReadsInFlightMax);
-        CountAdmitted(new Demand(RequestKind.Get, Topic, 1)).ShouldBe(Limits.ReplyBytesInFlightMax / Limits.FrameBytesDefault);
+        CountAdmitted(new RequestCost(RequestKind.Put, Topic, 1)).ShouldBe(Limits.RequestsInFlightMax);
+        CountAdmitted(new RequestCost(RequestKind.Put, Topic, Limits.RequestBytesInFlightMax / 8)).ShouldBe(8);
+        CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1), new WindowLimits { EntryBytesMax = 1 }).ShouldBe(Limits.CursorReadsInFlightMax);
+        CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1)).ShouldBe(Limits.ReplyBytesInFlightMax / Limits.FrameBytesDefault);
     }
 
     [Fact]
@@ -164,10 +164,10 @@ public sealed class RequestWindowTests
     {
         WindowLimits limits = new() { EntryBytesMax = 1, ReplyBytesMax = 10 * Limits.ReplyBytesMin };
 
-        CountAdmitted(new Demand(RequestKind.Get, Topic, 1), limits).ShouldBe(10);
+        CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1), limits).ShouldBe(10);
     }
 
-    private static int CountAdmitted(Demand demand, WindowLimits? limits = null)
+    private static int CountAdmitted(RequestCost demand, WindowLimits? limits = null)
     {
         RequestWindow window = new(limits ?? new WindowLimits());
         int admitted = 0;
@@ -182,7 +182,7 @@ public sealed class RequestWindowTests
 
     private static void Admit(RequestWindow window, RequestKind kind, int bytes)
     {
-        Demand demand = new(kind, Topic, bytes);
+        RequestCost demand = new(kind, Topic, bytes);
         window.TryAdmit(demand).ShouldBeTrue();
         window.Add(new ValueTask<Reply>(new TaskCompletionSource<Reply>().Task), demand, 0);
     }

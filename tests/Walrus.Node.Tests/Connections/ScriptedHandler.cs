@@ -1,6 +1,7 @@
 using System.Text;
 using System.Threading.Channels;
-using Walrus.Broker.Commands;
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Security;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Connections;
@@ -11,11 +12,11 @@ internal sealed class ScriptedHandler(RequestKind kind) : ICommandHandler
     private readonly Channel<(string Payload, TaskCompletionSource<Reply> Answer)> _started =
         Channel.CreateUnbounded<(string, TaskCompletionSource<Reply>)>();
 
-    public RequestKind Kind => kind;
+    public IEnumerable<RequestKind> Kinds => [kind];
 
     public int Started => _started.Reader.Count;
 
-    public ValueTask<Reply> HandleAsync(in Request request)
+    public ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left)
     {
         TaskCompletionSource<Reply> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _started.Writer.TryWrite((Encoding.UTF8.GetString(request.Payload), answer));
@@ -29,11 +30,9 @@ internal sealed class ScriptedHandler(RequestKind kind) : ICommandHandler
 /// <summary>A handler that waits until its client leaves.</summary>
 internal sealed class WaitingHandler(RequestKind kind) : ICommandHandler
 {
-    public RequestKind Kind => kind;
+    public IEnumerable<RequestKind> Kinds => [kind];
 
-    public ValueTask<Reply> HandleAsync(in Request request) => HandleAsync(request, CancellationToken.None);
-
-    public ValueTask<Reply> HandleAsync(in Request request, CancellationToken left) => WaitAsync(left);
+    public ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left) => WaitAsync(left);
 
     private static async ValueTask<Reply> WaitAsync(CancellationToken left)
     {
@@ -45,11 +44,11 @@ internal sealed class WaitingHandler(RequestKind kind) : ICommandHandler
 /// <summary>A handler that answers at once.</summary>
 internal sealed class InstantHandler(RequestKind kind, Func<Reply> answer) : ICommandHandler
 {
-    public RequestKind Kind => kind;
+    public IEnumerable<RequestKind> Kinds => [kind];
 
     public int Calls { get; private set; }
 
-    public ValueTask<Reply> HandleAsync(in Request request)
+    public ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left)
     {
         Calls++;
         return new ValueTask<Reply>(answer());

@@ -1,4 +1,4 @@
-using Walrus.Broker.Connections;
+using Walrus.Broker.Frontends.Native.Connections;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Connections;
@@ -56,6 +56,6 @@ public sealed class TopicOrderTests
         order.MayStart(Of(RequestKind.Get, "a")).ShouldBeTrue();
     }
 
-    private static Demand Of(RequestKind kind, string topic) =>
+    private static RequestCost Of(RequestKind kind, string topic) =>
         new(kind, kind is RequestKind.Metrics or RequestKind.Topics or RequestKind.Invalid ? default : new TopicName(topic), 10);
 }

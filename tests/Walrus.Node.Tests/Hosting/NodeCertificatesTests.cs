@@ -1,9 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Broker.Hosting;
-using Walrus.Broker.Links;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.Links;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Hosting;

@@ -1,5 +1,5 @@
-using Walrus.Broker.Hosting;
-using Walrus.Broker.Membership;
+using Walrus.Broker.Node;
+using Walrus.Broker.Node.Membership;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Storage;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 
 namespace Walrus.Node.Tests.Http;
 
@@ -121,6 +121,26 @@ public sealed class ApiTests : IDisposable
         (await GetAsync(node, "session"))["may_change"]!.GetValue<bool>().ShouldBeFalse();
         using HttpResponseMessage refused = await _http.PostAsJsonAsync(Address(node, "topics"), new { name = "orders" });
         refused.StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+    }
+
+    [Theory]
+    [InlineData("POST", "topics", """{"name":"__walrus_x"}""", 400)]
+    [InlineData("POST", "topics", """{"name":"u","partitions":0}""", 400)]
+    [InlineData("POST", "topics/__walrus_cursors/entries", """{"value":"v"}""", 400)]
+    [InlineData("POST", "topics/t/entries", """{"value":"v","partition":-2}""", 404)]
+    [InlineData("POST", "topics/missing/entries", """{"value":"v"}""", 404)]
+    [InlineData("PATCH", "topics/t", """{"x may not y":1}""", 400)]
+    [InlineData("POST", "topics/t/groups/g", """{"place":"start","partition":-1}""", 400)]
+    [InlineData("POST", "topics/t/groups/__walrus_g", """{"place":"start"}""", 400)]
+    [InlineData("POST", "nodes/9", """{"draining":true}""", 404)]
+    public async Task Change_ThatIsRejected_ReturnsTheStatusOfItsErrorCode(string method, string path, string body, int status)
+    {
+        await using NodeFixture node = await NodeFixture.StartAsync();
+        await SendAsync(node, HttpMethod.Post, "topics", new JsonObject { ["name"] = "t" });
+        using HttpRequestMessage request = new(new HttpMethod(method), Address(node, path));
+        request.Content = new StringContent(body, null, "application/json");
+        using HttpResponseMessage response = await _http.SendAsync(request);
+        response.StatusCode.ShouldBe((HttpStatusCode)status);
     }
 
     [Fact]

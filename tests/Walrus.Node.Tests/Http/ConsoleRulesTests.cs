@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Walrus.Broker.Http.Api;
-using Walrus.Broker.Http.Pages;
+using Walrus.Broker.Frontends.Http.Api;
+using Walrus.Broker.Frontends.Http.Pages;
 
 namespace Walrus.Node.Tests.Http;
 
@@ -21,11 +21,11 @@ public sealed class ConsoleRulesTests
     [InlineData(true, true, "localhost", "cross-site", 403)]
     [InlineData(false, true, "localhost", "same-site", 403)]
     public void Refuse_ByWhereARequestComesFrom_Decides(bool isFree, bool isLocal, string host, string fetchSite, int status) =>
-        Status(new Visit { IsFree = isFree, IsLocal = isLocal, Host = host, FetchSite = fetchSite, IsApi = true }).ShouldBe(status);
+        Status(new ConsoleRequest { IsFree = isFree, IsLocal = isLocal, Host = host, FetchSite = fetchSite, IsApi = true }).ShouldBe(status);
 
     [Fact]
     public void Refuse_OtherMachines_WhenTheConsoleWasAskedFor_LetsThemIn() =>
-        ConsoleRules.Refuse(new Visit { IsFree = true, Host = "10.0.0.1", FetchSite = "" }, Names, servesAll: true).ShouldBeNull();
+        ConsoleRules.Refuse(new ConsoleRequest { IsFree = true, Host = "10.0.0.1", FetchSite = "" }, Names, servesAll: true).ShouldBeNull();
 
     [Theory]
     [InlineData("application/json", 0)]
@@ -33,7 +33,7 @@ public sealed class ConsoleRulesTests
     [InlineData("text/plain", 415)] // What a form of another page could send.
     [InlineData(null, 415)]
     public void Refuse_AChange_ThatIsNotJson_IsRefused(string? type, int status) =>
-        Status(new Visit { IsLocal = true, Host = "localhost", FetchSite = "", IsApi = true, IsChange = true, ContentType = type }).ShouldBe(status);
+        Status(new ConsoleRequest { IsLocal = true, Host = "localhost", FetchSite = "", IsApi = true, IsChange = true, ContentType = type }).ShouldBe(status);
 
     [Fact]
     public void Cookie_OfALogin_HoldsUntilItsEndOrUntilThePasswordChanges()
@@ -67,5 +67,5 @@ public sealed class ConsoleRulesTests
         rest.ShouldBe(query);
     }
 
-    private static int Status(Visit visit) => ConsoleRules.Refuse(visit, Names, servesAll: false)?.Status ?? 0;
+    private static int Status(ConsoleRequest visit) => ConsoleRules.Refuse(visit, Names, servesAll: false)?.Status ?? 0;
 }

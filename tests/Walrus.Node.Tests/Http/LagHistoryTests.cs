@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Http.Watching;
+using Walrus.Broker.Frontends.Http.Monitoring;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
-using GroupKey = Walrus.Broker.Http.Watching.GroupKey;
+using GroupKey = Walrus.Broker.Frontends.Http.Monitoring.GroupKey;
 
 namespace Walrus.Node.Tests.Http;
 
@@ -33,7 +33,7 @@ public sealed class LagHistoryTests : IAsyncLifetime
 
         GroupSample group = sample.Groups.ShouldHaveSingleItem();
         group.Lag.ShouldBe(50 + 50); // 100 less 40 less the 10 above them; nothing is known of partition 1, which is read from its start.
-        group.Partitions[0].ShouldBe(new GroupAt(0, 40, 100, 50, 3));
+        group.Partitions[0].ShouldBe(new PartitionLag(0, 40, 100, 50, 3));
         sample.SumOf(_topic).ShouldBe(150);
         sample.RateOf(_topic).ShouldBeNull();
     }
@@ -42,7 +42,7 @@ public sealed class LagHistoryTests : IAsyncLifetime
     public void Sample_WhenANodeIsSilent_KeepsWhereItsPartitionsWere()
     {
         ClusterSample before = Sample(Start, [100, 50], [], before: null);
-        ClusterSample after = ClusterSample.Of(Start.AddSeconds(1), _state, new Dictionary<NodeId, NodeFigures>(), before);
+        ClusterSample after = ClusterSample.Of(Start.AddSeconds(1), _state, new Dictionary<NodeId, NodeStats>(), before);
 
         after.EndOf(new PartitionId(_topic, new PartitionNumber(0))).Value.ShouldBe(100);
         after.RateOf(_topic).ShouldBe(0);
@@ -87,8 +87,8 @@ public sealed class LagHistoryTests : IAsyncLifetime
     [Fact]
     public void Figures_AsNodesSendThem_ComeBackTheSame()
     {
-        NodeFigures sent = new() { Ends = [1, 0, 1L << 60], Groups = [new GroupFigures("billing", 1, false, null, [0, 40, 10, 3])] };
-        NodeFigures? read = JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(sent, FiguresJson.Default.NodeFigures), FiguresJson.Default.NodeFigures);
+        NodeStats sent = new() { Ends = [1, 0, 1L << 60], Groups = [new GroupStats("billing", 1, false, null, [0, 40, 10, 3])] };
+        NodeStats? read = JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(sent, NodeStatsJson.Default.NodeStats), NodeStatsJson.Default.NodeStats);
         read!.Ends.ShouldBe(sent.Ends);
         read.Groups.ShouldHaveSingleItem().Places.ShouldBe(sent.Groups[0].Places);
     }
@@ -96,12 +96,12 @@ public sealed class LagHistoryTests : IAsyncLifetime
     private ClusterSample Sample(DateTimeOffset at, long[] ends, long[] places, ClusterSample? before) => ClusterSample.Of(
         at,
         _state,
-        new Dictionary<NodeId, NodeFigures>
+        new Dictionary<NodeId, NodeStats>
         {
             [new NodeId(1)] = new()
             {
                 Ends = [.. ends.SelectMany((end, number) => new[] { _topic.Value, number, end })],
-                Groups = places.Length == 0 ? [] : [new GroupFigures("billing", _topic.Value, IsKafka: false, Members: null, places)],
+                Groups = places.Length == 0 ? [] : [new GroupStats("billing", _topic.Value, IsKafka: false, Members: null, places)],
             },
         },
         before);

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
-using Walrus.Broker.Logging;
+using Walrus.Broker.Telemetry;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Logging;

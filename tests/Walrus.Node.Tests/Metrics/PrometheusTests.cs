@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
-using Walrus.Broker.Metrics;
+using Walrus.Broker.Telemetry;
 
 namespace Walrus.Node.Tests.Metrics;
 

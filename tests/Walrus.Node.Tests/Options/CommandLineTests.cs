@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Configuration;
 using Walrus.Cluster;
-using Walrus.Broker.Options;
 using Walrus.Node.Options;
 using Walrus.Peers;
 using Walrus.Storage;

@@ -1,6 +1,6 @@
 using System.Net;
-using Walrus.Broker.Links;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.Links;
 using Walrus.Node.Options;
 
 namespace Walrus.Node.Tests.Options;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Walrus.Broker.Options;
+using Walrus.Broker.Configuration;
 
 namespace Walrus.Node.Tests.Wire;
 

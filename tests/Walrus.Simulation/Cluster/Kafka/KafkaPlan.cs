@@ -1,4 +1,4 @@
-using Walrus.Broker.Kafka.Groups;
+using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;

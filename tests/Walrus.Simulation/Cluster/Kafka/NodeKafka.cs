@@ -1,13 +1,14 @@
 using Microsoft.Extensions.Logging;
-using Walrus.Broker.Commands;
-using Walrus.Broker.Kafka;
-using Walrus.Broker.Kafka.Groups;
+using Walrus.Broker.Frontends.Kafka;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>The broker's Kafka handlers and group coordinators on a simulated node.</summary>
-internal sealed class NodeKafka : IKafkaData
+internal sealed class NodeKafka : IDataPlane
 {
     private static readonly TimeSpan FirstRebalanceDelay = TimeSpan.FromMilliseconds(100);
 
@@ -16,15 +17,16 @@ internal sealed class NodeKafka : IKafkaData
         (Segments, Router) = (data.Segments, data.Router);
         Reader = new PartitionReader(node.View, peers, Segments, peers.Log, node.Clock);
         Ends = new CommittedEnds(node.View, peers, node.Clock);
-        KafkaRelay = new GroupRelay(calls, node.Clock);
+        KafkaRelay = new GroupRelay(calls);
         KafkaGroups = new GroupHost(
             new CoordinationParts(node.View, Segments, Reader, node.Proposer, node.Clock, node.Logs.CreateLogger<GroupHost>()),
             mistake?.SessionCalls ?? calls,
             mistake?.Leadership ?? Ends.IsLedAsync,
             FirstRebalanceDelay);
         TopicLookup topics = new(node.View, node.CatchUpAsync, node.Clock);
-        KafkaContext context = new(node.View, topics, this, node.Proposer, node.Clock, new KafkaOptions { CreatesTopics = false });
-        Dispatcher = KafkaRequests.CreateDispatcher(context, new Departure(node.View, () => Task.CompletedTask, node.Clock));
+        LogServices services = new(node.View, topics, node.Proposer, this, node.Clock);
+        KafkaContext context = new(node.View, services, this, node.Clock, new KafkaOptions { CreatesTopics = false });
+        Dispatcher = KafkaRequests.CreateDispatcher(context, new ControlledShutdown(node.View, () => Task.CompletedTask, node.Clock));
     }
 
     public KafkaDispatcher Dispatcher { get; }

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text.Json.Nodes;
-using Walrus.Broker.Access;
-using Walrus.Broker.Kafka;
-using Walrus.Broker.Kafka.Records;
+using Walrus.Broker.Frontends.Kafka;
+using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Broker.Security;
 using Walrus.ClusterTests.Kafka.Recorded;
 using Walrus.Kafka;
 using Walrus.Kafka.Tests.Layouts;
@@ -13,7 +13,7 @@ namespace Walrus.Simulation.Cluster;
 internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
 {
     private readonly ClientSession _session = new("/simulated", isSecure: false);
-    private readonly OpenBatches _batches = new();
+    private readonly InFlightBatches _batches = new();
 
     public SimNode Node => node;
 
@@ -52,7 +52,7 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
         {
             Frame = frame,
             Session = _session,
-            OpenBatches = _batches,
+            InFlightBatches = _batches,
         };
     }
 }

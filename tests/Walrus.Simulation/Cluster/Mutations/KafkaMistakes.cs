@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Walrus.Broker.Kafka.Groups;
+using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
 using Walrus.Kafka;
 

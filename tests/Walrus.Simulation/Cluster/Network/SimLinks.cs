@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Node.Links;
 using Walrus.Cluster;
-using Walrus.Broker.Links;
 using Walrus.Peers;
 
 namespace Walrus.Simulation.Cluster;

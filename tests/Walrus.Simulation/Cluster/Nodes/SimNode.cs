@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Node.Membership;
+using Walrus.Broker.Node.Metadata;
 using Walrus.Cluster;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
-using Walrus.Broker.Membership;
-using Walrus.Broker.Metadata;
 using Walrus.Peers;
 using Walrus.Storage;
 using Walrus.Testing.Disks;
@@ -42,7 +42,7 @@ internal sealed class SimNode
         {
             MajorityCheck = () => _group is null || GroupMembers.DescribeIsolation(_group.Status.Members, View!.IsLive) is null,
         };
-        _raft = new RaftClient(ClusterChannels.Proposals, new MetadataAnswers(), Clock);
+        _raft = new RaftClient(ClusterChannels.Proposals, new MetadataResultCodec(), Clock);
         Proposer = setting.Mistake.Proposer(new RaftProposer(_raft, _feed), setting);
         _data = new NodeData(this, setting, () => _group is { Status.IsLeader: true });
     }

@@ -1,6 +1,6 @@
+using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
 using Walrus.Consensus.Runtime;
-using Walrus.Broker.Membership;
 
 namespace Walrus.Simulation.Cluster;
 

@@ -1,7 +1,6 @@
+using Walrus.Broker.Node.Membership;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
-using Walrus.Broker.Commands;
-using Walrus.Broker.Commands.Operators;
-using Walrus.Broker.Membership;
 using Walrus.Protocol;
 
 namespace Walrus.Simulation.Cluster;
@@ -114,9 +113,9 @@ internal sealed class MemberPerformer(ClusterWorld world)
             async asked =>
             {
                 bool HasVote(NodeId node) => asked.Members is { } members && GroupMembers.HasVote(members, node);
-                RemoveHandler handler = new(asked.View, HasVote, new MetadataChanges(asked.Proposer, asked.Clock));
-                Reply reply = await handler.HandleAsync(request);
-                return reply.Outcome == ReplyOutcome.Ok && asked.View.State.FindNode(request.Node) is { Status: NodeStatus.Removed } && !HasVote(request.Node);
+                ClusterAdminService admin = new(
+                    asked.View, new MetadataUpdater(asked.Proposer, asked.Clock), HasVote, static _ => null, asked.Logs.CreateLogger("admin"));
+                return (await admin.RemoveAsync(request.Node, request.IsForced)).Error is null && asked.View.State.FindNode(request.Node) is { Status: NodeStatus.Removed } && !HasVote(request.Node);
             },
             world.Clock,
             Patience);

@@ -1,13 +1,13 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Identity;
+using Walrus.Broker.Node.Joining;
+using Walrus.Broker.Node.Links;
+using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
-using Walrus.Broker.Clustering;
-using Walrus.Broker.Identity;
-using Walrus.Broker.Joining;
-using Walrus.Broker.Links;
-using Walrus.Broker.Membership;
-using Walrus.Broker.Options;
 using Walrus.Peers;
 
 namespace Walrus.Simulation.Cluster;
@@ -23,12 +23,12 @@ internal sealed class ChangingMembership : NodeMembership
     private readonly SimNode _node;
     private readonly NodeSetting _setting;
     private readonly NodeRecordStore _records;
-    private readonly ClusterParts _parts;
-    private readonly Dismissal _dismissal;
+    private readonly NodeDependencies _parts;
+    private readonly EvictionMonitor _dismissal;
     private StartPlan? _plan;
-    private RecordKeeper? _keeper;
+    private NodeRecordUpdater? _keeper;
     private PeerDirectory? _directory;
-    private MembershipKeeper? _members;
+    private MembershipReconciler? _members;
     private MemberSearch? _search;
     private RaftHost? _group;
 
@@ -38,10 +38,10 @@ internal sealed class ChangingMembership : NodeMembership
         _setting = setting;
         _records = new NodeRecordStore(node.Engine, "/data");
         Life = new NodeLife(setting.Life.Node, new Incarnation((_records.Load()?.Starts ?? 0) + 1));
-        _dismissal = new Dismissal(Life);
+        _dismissal = new EvictionMonitor(Life);
         PeerAddress own = SimNetwork.Address(node.Number);
         NodeOptions options = new() { NodeId = Life.Node, Join = setting.Asks == 0 ? null : SimNetwork.Address(setting.Asks) };
-        _parts = new ClusterParts(node.Engine, "/data", links, new Advertisement(own, own.Host, 9091), options, node.Clock, node.Logs);
+        _parts = new NodeDependencies(node.Engine, "/data", links, new Advertisement(own, own.Host, 9091), options, node.Clock, node.Logs);
     }
 
     public override NodeLife Life { get; }
@@ -67,7 +67,7 @@ internal sealed class ChangingMembership : NodeMembership
         }
         else
         {
-            _plan = await Admission.EnterAsync(_parts, _records, CancellationToken.None);
+            _plan = await IdentityResolver.EnterAsync(_parts, _records, CancellationToken.None);
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class ChangingMembership : NodeMembership
         new JoinService(
             _node.View,
             _node.Proposer,
-            () => RecordKeeper.Peers(_node.View.State, _group!.Status.Members, NodeId.None),
+            () => NodeRecordUpdater.Peers(_node.View.State, _group!.Status.Members, NodeId.None),
             static _ => ValueTask.FromResult(true), // Access is always open here, so stale metadata admits no stranger.
             _node.Clock,
             _node.Logs));
@@ -85,9 +85,9 @@ internal sealed class ChangingMembership : NodeMembership
     public override void Join(PeerNetwork network, RaftHost group)
     {
         _group = group;
-        _keeper = new RecordKeeper(_records, Plan.Record, () => group.Status.Members, _node.Logs.CreateLogger<RecordKeeper>());
-        _members = new MembershipKeeper(group, _node.View, _node.Logs.CreateLogger<MembershipKeeper>());
-        _search = Admission.Search(_parts, Plan, network, () => !group.Status.Leader.IsNone);
+        _keeper = new NodeRecordUpdater(_records, Plan.Record, () => group.Status.Members, _node.Logs.CreateLogger<NodeRecordUpdater>());
+        _members = new MembershipReconciler(group, _node.View, _node.Logs.CreateLogger<MembershipReconciler>());
+        _search = IdentityResolver.Search(_parts, Plan, network, () => !group.Status.Leader.IsNone);
         _directory = new PeerDirectory(Life.Node, network, member => GroupMembers.Contain(group.Status.Members, member));
         foreach (PeerRecord peer in Plan.Record.Peers)
         {
@@ -118,7 +118,7 @@ internal sealed class ChangingMembership : NodeMembership
         }
         else
         {
-            await new Entrance(_parts, _node.View, _node.Proposer, _node.Data.Segments.Settled, _node.Logs.CreateLogger<Entrance>()).EnterAsync(Plan.Record, _keeper!.BecomeMemberAsync, CancellationToken.None);
+            await new NodeRegistration(_parts, _node.View, _node.Proposer, _node.Data.Segments.Settled, _node.Logs.CreateLogger<NodeRegistration>()).EnterAsync(Plan.Record, _keeper!.BecomeMemberAsync, CancellationToken.None);
         }
     }
 

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
-using Walrus.Broker.Membership;
 using Walrus.Peers;
 
 namespace Walrus.Simulation.Cluster;
@@ -10,7 +10,7 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>The nodes are those that there were at first, where they were, for ever, each with one disk or another: cheap, and enough for most worlds.</summary>
 internal sealed class FixedMembership(SimNode node, NodeSetting setting) : NodeMembership
 {
-    private MembershipKeeper? _members;
+    private MembershipReconciler? _members;
 
     public override NodeLife Life => setting.Life;
 
@@ -24,7 +24,7 @@ internal sealed class FixedMembership(SimNode node, NodeSetting setting) : NodeM
 
     public override void Join(PeerNetwork network, RaftHost group)
     {
-        _members = setting.World.Plan.Disks.AreDisksStruck ? new MembershipKeeper(group, node.View, node.Logs.CreateLogger<MembershipKeeper>()) : null;
+        _members = setting.World.Plan.Disks.AreDisksStruck ? new MembershipReconciler(group, node.View, node.Logs.CreateLogger<MembershipReconciler>()) : null;
         foreach (int other in setting.World.Plan.Founders.Where(other => other != node.Number))
         {
             _ = network.SetPeer(new NodeId(other), SimNetwork.Address(other));

@@ -1,0 +1,14 @@
+using Walrus.Security;
+
+namespace Walrus.Broker.Configuration;
+
+/// <summary>The parsed value of <c>--client-cert-rules</c>.</summary>
+internal sealed record ClientCertificateOptions(SubjectRules Rules)
+{
+    /// <inheritdoc cref="SubjectRules.TryParse"/>
+    public static bool TryParse(string text, out ClientCertificateOptions? options)
+    {
+        options = SubjectRules.TryParse(text, out SubjectRules? rules) ? new ClientCertificateOptions(rules) : null;
+        return options is not null;
+    }
+}

@@ -1,0 +1,143 @@
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Http.Monitoring;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Protocol;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Http.Api;
+
+/// <summary>
+/// Answers <c>/api/v1/…</c>, with the same grants as every other door. What it shows is known to this node, so it goes on when others are gone.
+/// </summary>
+internal sealed class ApiHandler(ClusterNode part, SecurityContext door, BrokerServices services, ClusterMonitor watch, NodeOptions options, TimeProvider time)
+{
+    private readonly EntryReader _entries = new(services.Log.Fetch, watch, time);
+    private readonly ApiMutations _mutations = new(services, part.View, door.Gate, time);
+
+    /// <summary>Answers a question; errors are answers, too.</summary>
+    /// <exception cref="OperationCanceledException">The client has left.</exception>
+    public async Task<ApiResponse> HandleAsync(ApiCall call)
+    {
+        try
+        {
+            bool isQuery = call.Method is "GET" or "HEAD";
+            return !isQuery && options.Console == ConsoleMode.ReadOnly ? ApiResponse.Error(403, "this console only shows: the node runs with --console read-only")
+                : await (isQuery ? AnswerAsync(call) : _mutations.HandleAsync(call)) ?? ApiResponse.Error(404, "there is no such page of the API: docs/console.md lists them");
+        }
+        catch (ApiException refused)
+        {
+            return ApiResponse.Error(refused.Status, refused.Message);
+        }
+    }
+
+    private async Task<ApiResponse?> AnswerAsync(ApiCall call)
+    {
+        switch (call.Path)
+        {
+            case ["session"]:
+                return ApiResponse.Of(DescribeSession(call.Session), ApiJson.Plain.SessionDocument);
+            case ["cluster"]:
+                Check(call, RequestKind.Cluster);
+                return ApiResponse.Of(await DescribeClusterAsync(), ApiJson.Plain.ApiCluster);
+            case ["events"]:
+                Check(call, RequestKind.Cluster);
+                return ApiResponse.Of(EventFormatter.Of(part.Timeline.Events, part.View.State), ApiJson.Plain.ApiEvents);
+            case ["topics"]:
+                Check(call, RequestKind.Topics);
+                ClusterSample sample = await watch.LookAsync();
+                int limit = call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax);
+                ILookup<TopicId, GroupSample> groups = Visible(call, sample).ToLookup(static group => group.Key.Topic);
+                int partitions = call.Number("partitions", Limits.PagePartitionsMax, 0, Limits.PagePartitionsMax);
+                ApiTopics page = TopicFormatter.Page(
+                    part.View.State, sample, topic => door.Gate.Shows(call.Session, topic), call.Word("find"), call.Word("after"),
+                    limit, partitions, topic => groups[topic].Count());
+                return ApiResponse.Of(page with { Complete = part.View.HasMajority }, ApiJson.Plain.ApiTopics);
+            case ["topics", var name]:
+                TopicMetadata one = await FindAsync(call, name, RequestKind.Describe);
+                ClusterSample now = await watch.LookAsync();
+                return ApiResponse.Of(TopicFormatter.One(part.View.State, now, part.View.State.FindTopic(one.Id) ?? one, Visible(call, now).Count(group => group.Key.Topic == one.Id)), ApiJson.Plain.ApiTopic);
+            case ["topics", var name, "entries"]:
+                return ApiResponse.Of(await _entries.ReadAsync(call, await FindAsync(call, name, RequestKind.Fetch)), ApiJson.Plain.ApiEntries);
+            case ["groups"]:
+                Check(call, RequestKind.Topics); // Needs only a login: the list is filtered.
+                return ApiResponse.Of(ListGroups(call, await watch.LookAsync()), ApiJson.Plain.ApiGroups);
+            default:
+                return null;
+        }
+    }
+
+    private SessionDocument DescribeSession(ClientSession session)
+    {
+        ClusterMetadata state = part.View.State;
+        bool needsLogin = door.Gate.NeedsLogin(session);
+        NodeId own = part.View.Own.Node;
+        return new SessionDocument(
+            own.Value, needsLogin ? "" : state.FindNode(own)?.Name ?? $"node-{own}", needsLogin ? "" : state.Cluster.ToString(), needsLogin ? "" : NodeVersion.Text, session.User, needsLogin, options.Console != ConsoleMode.ReadOnly);
+    }
+
+    private async Task<ApiCluster> DescribeClusterAsync()
+    {
+        ClusterSample sample = await watch.LookAsync();
+        double[] rates = [.. sample.State.Topics.Keys.Select(sample.RateOf).OfType<double>()];
+        return new ApiCluster(
+            await watch.DescribeAsync(sample),
+            [.. sample.Nodes.OrderBy(static node => node.Key).Select(static node => new NodeStatsDocument(node.Key.Value, Rounded(node.Value.DiskFree), node.Value.DiskSize, node.Value.Uptime / 60_000 * 60_000, node.Value.Version))],
+            rates.Length == 0 ? null : Math.Round(rates.Sum(), 1),
+            part.Isolation);
+    }
+
+    /// <summary>To 16 MiB: pages are told again only when something has changed that people see.</summary>
+    private static long? Rounded(long? bytes) => bytes >> 24 << 24;
+
+    private ApiGroups ListGroups(ApiCall call, ClusterSample sample)
+    {
+        string? topic = call.Word("topic");
+        string? find = call.Word("find");
+        int points = call.Number("points", 0, 0, Limits.LagPointsMax);
+        GroupSample[] all =
+        [
+            .. Visible(call, sample).Where(group => (topic is null || NameOf(group) == topic)
+                && (find is null || group.Key.Name.Contains(find, StringComparison.OrdinalIgnoreCase) || NameOf(group).Contains(find, StringComparison.OrdinalIgnoreCase))),
+        ];
+        return watch.ReadHistory(history => new ApiGroups(
+            [.. all.Take(call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax)).Select(group => new ApiGroup(
+                NameOf(group),
+                group.Key.Name,
+                group.Key.IsKafka,
+                group.Members,
+                group.Lag,
+                history.BehindOf(group, sample) is { } behind ? (long)behind.TotalMilliseconds : null,
+                group.Partitions.Sum(static partition => partition.InFlight),
+                points == 0 ? [] : history.Of(group.Key, points),
+                [.. group.Partitions.Select(static at => new GroupPartitionDocument(at.Partition, at.Position, at.End, at.Lag, at.InFlight, at.End - at.Position - at.Lag))]))],
+            all.Length,
+            points == 0 ? [] : history.Times(points),
+            sample.HasAllGroups));
+
+        string NameOf(GroupSample group) => sample.State.FindTopic(group.Key.Topic)!.Name.Value;
+    }
+
+    private IEnumerable<GroupSample> Visible(ApiCall call, ClusterSample sample) => sample.Groups.Where(group =>
+        door.Gate.Shows(call.Session, sample.State.FindTopic(group.Key.Topic)!.Name) && door.Gate.ShowsGroup(call.Session, group.Key.Name));
+
+    private void Check(ApiCall call, RequestKind kind, TopicName topic = default)
+    {
+        if (door.Gate.Authorize(call.Session, kind, topic) is { } refused)
+        {
+            throw new ApiException(ApiResponse.StatusOf(refused), refused.Message);
+        }
+    }
+
+    private static TopicName Named(string name) => TopicName.TryParse(name, out TopicName topic) ? topic : throw new ApiException(400, $"'{name}' is not a topic name");
+
+    private async Task<TopicMetadata> FindAsync(ApiCall call, string name, RequestKind kind)
+    {
+        TopicName topic = Named(name);
+        Check(call, kind, topic);
+        TopicSearch search = await services.Log.Lookup.FindAsync(topic, TopicId.None, call.Number("partition", 0, 0, int.MaxValue));
+        return search.Topic is { IsInternal: false } found ? found : throw new ApiException(ApiResponse.StatusOf(search.Error), search.Error.Message);
+    }
+}

@@ -1,0 +1,151 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
+using Walrus.Broker.Results;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Frontends.Http.Api;
+
+/// <summary>The API routes that change state. Each route validates its input, authorizes the user and calls a service.</summary>
+internal sealed class ApiMutations(BrokerServices services, IClusterView view, Authorizer authorizer, TimeProvider time)
+{
+    /// <summary>Executes a request. Returns null if no route matches.</summary>
+    public async Task<ApiResponse?> HandleAsync(ApiCall call) => (call.Method, call.Path) switch
+    {
+        ("POST", ["topics"]) => ApiResponse.Of(await CreateTopicAsync(call)),
+        ("PATCH", ["topics", var name]) => ApiResponse.Of(await ConfigureTopicAsync(call, ParseTopic(name))),
+        ("DELETE", ["topics", var name]) => ApiResponse.Of(await DeleteTopicAsync(call, ParseTopic(name))),
+        ("POST", ["topics", var name, "entries"]) => await ProduceAsync(call, ParseTopic(name)),
+        ("POST", ["topics", var name, "groups", var group]) => ApiResponse.Of(await SeekAsync(call, ParseTopic(name), ParseGroup(group))),
+        ("DELETE", ["topics", var name, "groups", var group]) =>
+            ApiResponse.Of(await DeleteGroupAsync(call, ParseTopic(name), ParseGroup(group))),
+        ("POST", ["nodes", var node]) => ApiResponse.Of(await DrainAsync(call, node)),
+        _ => null,
+    };
+
+    private async ValueTask<BrokerError?> CreateTopicAsync(ApiCall call)
+    {
+        NewTopicDocument topic = call.Read(ApiJson.Plain.NewTopicDocument);
+        TopicName name = ParseTopic(topic.Name);
+        return topic.Partitions is < 1 or > Limits.TopicPartitionsMax
+            ? BrokerError.Invalid(ErrorTexts.InvalidPartitionCount)
+            : authorizer.Authorize(call.Session, RequestKind.Register, name) ?? await services.Log.Topics.EnsureAsync(name, topic.Partitions);
+    }
+
+    private async ValueTask<BrokerError?> ConfigureTopicAsync(ApiCall call, TopicName topic) =>
+        !Utf8.IsValid(call.Body.Span) ? BrokerError.Invalid(ErrorTexts.InvalidUtf8)
+        : !SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(call.Body), out SettingsPatch? patch, out string? problem)
+            ? BrokerError.Invalid(ErrorTexts.InvalidSettings(problem))
+        : authorizer.Authorize(call.Session, RequestKind.Configure, topic) ?? await services.Log.Topics.ConfigureAsync(topic, patch);
+
+    private async ValueTask<BrokerError?> DeleteTopicAsync(ApiCall call, TopicName topic) =>
+        authorizer.Authorize(call.Session, RequestKind.Delete, topic) ?? await services.Log.Topics.DeleteAsync(topic);
+
+    private async ValueTask<BrokerError?> SeekAsync(ApiCall call, TopicName topic, CursorName group)
+    {
+        SeekDocument seek = call.Read(ApiJson.Plain.SeekDocument);
+        (SeekPlace place, long offset) = seek.Place switch
+        {
+            "start" => (SeekPlace.Start, 0),
+            "end" => (SeekPlace.End, 0),
+            _ => (SeekPlace.Offset, ParseNumber(seek.Place) ?? throw new ApiException(400, GroupErrors.InvalidPlace)),
+        };
+        GroupRequest request = new() { Group = group, Place = place, Offset = offset, Partition = seek.Partition };
+        return seek.Partition < 0
+            ? BrokerError.Invalid("the partition must not be negative")
+            : Authorize(call, RequestKind.Seek, topic, group) ?? await services.Groups.SeekAsync(topic, request);
+    }
+
+    private async ValueTask<BrokerError?> DeleteGroupAsync(ApiCall call, TopicName topic, CursorName group) =>
+        Authorize(call, RequestKind.Forget, topic, group) ?? await services.Groups.DeleteAsync(topic, group);
+
+    private async ValueTask<BrokerError?> DrainAsync(ApiCall call, string node)
+    {
+        bool isDraining = call.Read(ApiJson.Plain.DrainDocument).Draining;
+        return ParseNumber(node) is not (> 0 and var id)
+            ? BrokerError.Invalid($"'{node}' is not a valid node ID")
+            : authorizer.Authorize(call.Session, isDraining ? RequestKind.Drain : RequestKind.Undrain)
+                ?? await services.Admin.SetDrainingAsync(new NodeId(id), isDraining);
+    }
+
+    private async Task<ApiResponse> ProduceAsync(ApiCall call, TopicName name)
+    {
+        NewEntry entry = call.Read(ApiJson.Plain.NewEntry);
+        BatchRecord record = new(Bytes(entry.Value, entry.ValueBase64) ?? default)
+        {
+            Timestamp = EntryTimestamp.From(time.GetUtcNow()),
+            Key = Bytes(entry.Key, entry.KeyBase64),
+            Headers = entry.Headers?.Select(static header => KeyValuePair.Create(header.Name, Bytes(header.Value, header.ValueBase64))).ToArray(),
+        };
+        bool isValueOnly = view.State.Level == FormatLevel.First;
+        if (isValueOnly && entry is not { Key: null, KeyBase64: null, Headers: null or [] })
+        {
+            return ApiResponse.Error(400, "keys and headers need a cluster at level 1: walrus-cli cluster level 1");
+        }
+
+        if (authorizer.Authorize(call.Session, RequestKind.Append, name) is { } denied)
+        {
+            return ApiResponse.Of(denied);
+        }
+
+        await services.Log.Produce.WaitForCapacityAsync();
+        return await (services.Log.Produce.TryResolveInOrder(name) is { } known
+            ? AppendAsync(known)
+            : services.Log.Produce.ResolveInOrderAsync(name, AppendAsync));
+
+        ValueTask<ApiResponse> AppendAsync(Result<TopicMetadata> topic) =>
+            topic.Error is { } error ? new(ApiResponse.Of(error))
+            : isValueOnly ? AppendValueAsync(topic.Value, Bytes(entry.Value, entry.ValueBase64) ?? default)
+            : AppendBatchAsync(topic.Value, entry.Partition ?? Request.AnyPartition, RecordBatchWriter.Write([record]));
+    }
+
+    private async ValueTask<ApiResponse> AppendValueAsync(TopicMetadata topic, ReadOnlyMemory<byte> value) =>
+        Encode(topic, await services.Log.Produce.AppendValueAsync(topic, new ReadOnlySequence<byte>(value)), new RecordPositionDocument(-1, -1));
+
+    private async ValueTask<ApiResponse> AppendBatchAsync(TopicMetadata topic, int partition, ReadOnlyMemory<byte> bytes)
+    {
+        Result<(PartitionId Partition, BatchAppend Append)> batch = services.Log.Produce.Prepare(topic, partition, bytes);
+        if (batch.Error is { } error)
+        {
+            return ApiResponse.Of(error);
+        }
+
+        RoutedAppend result = await services.Log.Produce.AppendBatchAsync(batch.Value.Partition, batch.Value.Append);
+        return Encode(topic, result, new RecordPositionDocument(batch.Value.Partition.Number.Value, result.Offset.Value));
+    }
+
+    private BrokerError? Authorize(ApiCall call, RequestKind kind, TopicName topic, CursorName group) =>
+        authorizer.Authorize(call.Session, kind, topic, group) ?? GroupAdminService.CheckName(group, view.State.Level);
+
+    private static ApiResponse Encode(TopicMetadata topic, in RoutedAppend result, RecordPositionDocument position) => result.Fate == RouteFate.Acknowledged
+        ? ApiResponse.Of(position, ApiJson.Plain.RecordPositionDocument)
+        : ApiResponse.Of(ProduceService.ErrorOf(topic.Name, result));
+
+    private static TopicName ParseTopic(string name) =>
+        TopicName.TryParse(name, out TopicName topic) && !topic.IsReserved && !name.Any(char.IsWhiteSpace)
+            ? topic
+            : throw new ApiException(400, ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name)));
+
+    private static CursorName ParseGroup(string name) =>
+        CursorName.TryParse(name, out CursorName group) && !name.StartsWith("__walrus_", StringComparison.Ordinal) && !name.Any(char.IsWhiteSpace)
+            ? group
+            : throw new ApiException(400, GroupErrors.InvalidGroupName(name));
+
+    private static long? ParseNumber(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) && number <= Limits.MetadataNumberMax ? number : null;
+
+    private static ReadOnlyMemory<byte>? Bytes(string? text, string? base64)
+    {
+        if (text is not null)
+        {
+            return Encoding.UTF8.GetBytes(text);
+        }
+
+        byte[] bytes = new byte[base64?.Length ?? 0];
+        return base64 is null ? null : Convert.TryFromBase64String(base64, bytes, out int length) ? bytes.AsMemory(0, length) : throw new ApiException(400, "the base64 cannot be read");
+    }
+}

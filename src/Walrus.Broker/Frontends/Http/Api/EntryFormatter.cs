@@ -1,0 +1,57 @@
+using System.Text;
+using System.Text.Unicode;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Frontends.Http.Api;
+
+/// <summary>Entries as pages show them, and whether they hold what is looked for. Pure.</summary>
+internal static class EntryFormatter
+{
+    /// <summary>An entry, of whose fields at most <paramref name="bytesMax"/> bytes each are shown.</summary>
+    public static ApiEntry Of(Entry entry, int segment, int bytesMax) => new(
+        entry.Offset.Value,
+        entry.Timestamp.UnixMilliseconds,
+        segment,
+        entry.Key is { } key ? Of(key.Span, bytesMax) : null,
+        Of(entry.Value.Span, bytesMax),
+        [.. entry.Headers.Select(header => new ApiHeader(header.Name, header.Value is { } value ? Of(value.Span, bytesMax) : null))]);
+
+    /// <summary>Bytes as text, when that is what they are. Numbers in it stay as they were sent, because nothing here reads them.</summary>
+    public static ApiBytes Of(ReadOnlySpan<byte> bytes, int bytesMax)
+    {
+        ReadOnlySpan<byte> shown = bytes.Length <= bytesMax ? bytes : bytes[..bytesMax];
+        ReadOnlySpan<byte> whole = shown.Length == bytes.Length ? shown : WithoutHalfRune(shown);
+        return Utf8.IsValid(whole) ? new ApiBytes(Encoding.UTF8.GetString(whole), null, bytes.Length) : new ApiBytes(null, Convert.ToBase64String(shown), bytes.Length);
+    }
+
+    /// <summary>Whether value, key or a header holds these bytes.</summary>
+    public static bool Contains(Entry entry, ReadOnlySpan<byte> sought)
+    {
+        if (entry.Value.Span.IndexOf(sought) >= 0 || (entry.Key is { } key && key.Span.IndexOf(sought) >= 0))
+        {
+            return true;
+        }
+
+        foreach (EntryHeader header in entry.Headers)
+        {
+            if (Encoding.UTF8.GetBytes(header.Name).AsSpan().IndexOf(sought) >= 0 || (header.Value is { } value && value.Span.IndexOf(sought) >= 0))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>A cut may lie within a character, of up to four bytes.</summary>
+    private static ReadOnlySpan<byte> WithoutHalfRune(ReadOnlySpan<byte> bytes)
+    {
+        int start = bytes.Length - 1;
+        while (start > Math.Max(0, bytes.Length - 4) && (bytes[start] & 0xC0) == 0x80)
+        {
+            start--;
+        }
+
+        return start < 0 || Utf8.IsValid(bytes[start..]) ? bytes : bytes[..start];
+    }
+}

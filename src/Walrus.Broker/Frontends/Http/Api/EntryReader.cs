@@ -1,0 +1,122 @@
+using System.Globalization;
+using System.Text;
+using Walrus.Broker.Frontends.Http.Monitoring;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Frontends.Http.Api;
+
+/// <summary>
+/// Reads and searches the entries of a partition, wherever they are. A search ends after <see cref="Limits.SearchTimeMax"/> with what it has found, and the
+/// next question goes on: so it shows how far it is, and ends when its reader leaves.
+/// </summary>
+internal sealed class EntryReader(FetchService fetch, ClusterMonitor watch, TimeProvider time)
+{
+    private const int ReadBytes = 256 * 1024;
+
+    /// <summary>Answers <c>topics/NAME/entries</c>.</summary>
+    /// <exception cref="ApiException">There is no such partition or place, or its entries cannot be read at the moment.</exception>
+    public async Task<ApiEntries> ReadAsync(ApiCall call, TopicMetadata topic)
+    {
+        int number = call.Number("partition", 0, 0, int.MaxValue);
+        if (topic.Find(new PartitionNumber(number)) is not { } partition)
+        {
+            throw new ApiException(404, $"unknown partition {number} of topic {topic.Name}");
+        }
+
+        PartitionId id = topic.PartitionId(number);
+        int limit = call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax);
+        int valueBytes = call.Number("value_bytes", Limits.PageValueBytesDefault, 0, Limits.PageValueBytesMax);
+        byte[]? sought = call.Word("contains") is { } text ? Encoding.UTF8.GetBytes(text) : null;
+        Offset at = Offset.Max(await PlaceAsync(call, id), partition.Start);
+        long began = time.GetTimestamp();
+        List<ApiEntry> found = [];
+        long read = 0;
+        long shownBytes = 0;
+        bool atEnd = false;
+        while (!atEnd && found.Count < limit && shownBytes < Limits.PageValueBytesMax && (read == 0 || time.GetElapsedTime(began) < Limits.SearchTimeMax))
+        {
+            PartitionRead piece = await fetch.ReadAsync(id, at, ReadBytes, call.Left);
+            if (piece.Fate == ReadFate.OutOfRange && at < piece.Start)
+            {
+                at = piece.Start; // It has been given up meanwhile.
+                continue;
+            }
+
+            atEnd = piece.Fate is ReadFate.AtEnd or ReadFate.OutOfRange;
+            if (!atEnd && piece.Fate != ReadFate.Entries)
+            {
+                throw new ApiException(piece.Fate == ReadFate.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} is gone");
+            }
+
+            foreach (Entry entry in piece.Entries)
+            {
+                read++;
+                at = entry.Offset.Next;
+                if (sought is not null && !EntryFormatter.Contains(entry, sought))
+                {
+                    continue;
+                }
+
+                found.Add(EntryFormatter.Of(entry, partition.At(entry.Offset)?.Number.Value ?? 0, valueBytes));
+                shownBytes += Math.Min(entry.Value.Length, valueBytes);
+                if (found.Count == limit || shownBytes >= Limits.PageValueBytesMax)
+                {
+                    break;
+                }
+            }
+        }
+
+        return new ApiEntries(number, partition.Start.Value, found, at.Value, read, atEnd);
+    }
+
+    /// <summary>
+    /// <c>from</c> is an offset, so many entries before the end (<c>-50</c>), <c>start</c> or <c>end</c>; <c>time</c> is in milliseconds since 1970, and its
+    /// first entry counts.
+    /// </summary>
+    private async Task<Offset> PlaceAsync(ApiCall call, PartitionId partition)
+    {
+        if (call.Word("time") is { } moment)
+        {
+            return !long.TryParse(moment, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long milliseconds) ? throw new ApiException(400, $"time: '{moment}' is no number of milliseconds since 1970")
+                : await FindTimeAsync(partition, new EntryTimestamp(milliseconds), call.Left);
+        }
+
+        string from = call.Word("from") ?? "start";
+        return from == "start" ? Offset.Zero
+            : from == "end" ? await EndAsync(partition, call.Left)
+            : !long.TryParse(from, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) || number is > Limits.MetadataNumberMax or < -Limits.MetadataNumberMax ? throw new ApiException(400, $"from: '{from}' is not start, end, an offset, or so many before the end such as -50")
+            : number >= 0 ? new Offset(number)
+            : new Offset(Math.Max(0, (await EndAsync(partition, call.Left)).Value + number));
+    }
+
+    private async Task<Offset> FindTimeAsync(PartitionId partition, EntryTimestamp timestamp, CancellationToken left) =>
+        await fetch.FindTimeAsync(partition, timestamp, left) switch
+        {
+            { Fate: ReadFate.Entries } match => match.Offset,
+            { Fate: ReadFate.Unavailable } =>
+                throw new ApiException(503, $"cannot search partition {partition.Number} by time: a segment is unavailable; retry later"),
+            _ => await EndAsync(partition, left),
+        };
+
+    /// <summary>The leader's word; while it has none, as far as this node knows.</summary>
+    private async Task<Offset> EndAsync(PartitionId partition, CancellationToken left)
+    {
+        using CancellationTokenSource patience = new(Limits.FiguresPatience, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, left);
+        try
+        {
+            if (await fetch.FindEndAsync(partition, either.Token) is { } end)
+            {
+                return end;
+            }
+        }
+        catch (OperationCanceledException) when (!left.IsCancellationRequested)
+        {
+            // Its leader has just gone.
+        }
+
+        return (await watch.LookAsync()).EndOf(partition);
+    }
+}

@@ -1,0 +1,186 @@
+using System.Collections.Frozen;
+using System.Net;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Hosting;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Http.Api;
+using Walrus.Broker.Frontends.Http.Monitoring;
+using Walrus.Broker.Frontends.Http.Pages;
+using Walrus.Broker.Memory;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Http;
+
+/// <summary>The web console and the API behind it: lets requests in, or not, and hands them on.</summary>
+internal sealed class ConsoleEndpoints(
+    ClusterNodeHandle cluster, Lazy<SecurityContext> door, Lazy<HttpLogin> login, Lazy<BrokerServices> services, ClusterMonitor watch, NodeOptions options, IHostApplicationLifetime lifetime, TimeProvider time)
+{
+    /// <summary>Nothing comes from elsewhere, no text becomes a script, and no other page shows this one within it.</summary>
+    private const string Policy =
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+
+    private readonly ConsoleFiles _files = new();
+    private readonly FrozenSet<string> _names = NamesOf(options).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+    private readonly Lazy<ApiHandler> _api = new(() =>
+    {
+        ClusterNode part = cluster.Part!;
+        return new ApiHandler(part, door.Value, services.Value, watch, options, time);
+    });
+
+    /// <summary>Answers a request; false when there is nothing at its path.</summary>
+    public async Task<bool> TryHandleAsync(HttpContext context)
+    {
+        string path = context.Request.Path.Value ?? "";
+        bool isApi = path.StartsWith(ApiPaths.Prefix, StringComparison.Ordinal);
+        bool isChange = !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method);
+        if (options.Console == ConsoleMode.Off || (isChange && !isApi))
+        {
+            return false;
+        }
+
+        IHeaderDictionary headers = context.Response.Headers;
+        headers.ContentSecurityPolicy = Policy;
+        headers.XContentTypeOptions = "nosniff";
+        headers["Referrer-Policy"] = "no-referrer";
+        headers["Cross-Origin-Resource-Policy"] = "same-origin";
+        if (isApi && (cluster.Part is null || lifetime.ApplicationStopping.IsCancellationRequested))
+        {
+            await WriteAsync(context, ApiResponse.Error(503, "this node starts or stops"));
+            return true;
+        }
+
+        ConsoleRequest visit = new()
+        {
+            IsLocal = IsLocal(context.Connection),
+            IsFree = cluster.Part?.View.State.Access.Mode != AccessMode.Required || options.RecoversAccess,
+            IsChange = isChange,
+            IsApi = isApi,
+            Host = context.Request.Host.Host,
+            FetchSite = context.Request.Headers["Sec-Fetch-Site"].ToString(),
+            ContentType = context.Request.ContentType,
+        };
+        if (ConsoleRules.Refuse(visit, _names, options.IsConsoleSet) is var (status, reason))
+        {
+            await WriteAsync(context, ApiResponse.Error(status, reason));
+            return true;
+        }
+
+        return isApi ? await AskAsync(context) : await _files.TryServeAsync(context, path);
+    }
+
+    /// <summary>From an address of this machine: the loopback, or the one that was asked.</summary>
+    private static bool IsLocal(ConnectionInfo connection) =>
+        connection.RemoteIpAddress is { } address && (IPAddress.IsLoopback(address) || address.Equals(connection.LocalIpAddress));
+
+    /// <summary>The names by which others find this node.</summary>
+    private static IEnumerable<string> NamesOf(NodeOptions options) =>
+        new[] { Dns.GetHostName(), options.Http?.Host, options.Client.Host, options.ClientAdvertisedHost, options.ClientAdvertised?.Host, options.RaftAdvertisedHost }.OfType<string>();
+
+    private async Task<bool> AskAsync(HttpContext context)
+    {
+        (string[] path, string query) = ApiPaths.Parse(context.Features.Get<IHttpRequestFeature>()!.RawTarget[ApiPaths.Prefix.Length..]);
+        ClientSession session = await login.Value.SessionOfAsync(context);
+        bool isGet = HttpMethods.IsGet(context.Request.Method);
+        TopicName topic = default;
+        bool hasRecords = path is ["topics", var name, "entries"] && TopicName.TryParse(name, out topic);
+        int limit = hasRecords && !isGet ? services.Value.MessageSizes.Of(topic) : options.FrameBytesMax;
+        int bytesMax = door.Value.Gate.RequestBytesMax(session, (int)(limit * 4L / 3) + Limits.FrameBytesMin); // Records are in base64.
+        long expected = Math.Min(context.Request.ContentLength ?? bytesMax, bytesMax);
+        FlowControl flow = door.Value.Flow;
+        using MemoryLease? lease = await (hasRecords && isGet
+            ? flow.AdmitReadAsync(session, Limits.SegmentPieceBytesMax, context.RequestAborted)
+            : flow.AdmitRequestAsync(session, isGet ? 0 : expected, hasRecords, context.RequestAborted));
+        if ((isGet ? [] : await ReadBodyAsync(context, bytesMax)) is not { } body)
+        {
+            await WriteAsync(context, door.Value.Gate.NeedsLogin(session)
+                ? ApiResponse.Error(401, Protocol.AccessErrors.LogIn)
+                : ApiResponse.Error(413, $"the body is too long: this node takes {limit} bytes (--max-frame-bytes, or the topic's max.message.bytes)"));
+            return true;
+        }
+
+        ApiCall call = new()
+        {
+            Method = context.Request.Method,
+            Path = path,
+            Query = QueryHelpers.ParseQuery(query),
+            Session = session,
+            Body = body,
+            Left = context.RequestAborted,
+        };
+        switch (call)
+        {
+            case { Method: "GET", Path: ["live"] }:
+                await new LiveStream(_api.Value, login.Value.WatchForEnd(session), time)
+                    .WriteAsync(context, call, lifetime.ApplicationStopping);
+                return true;
+            case { Method: "POST", Path: ["login"] }:
+                await WriteAsync(context, await LogInAsync(context, call));
+                return true;
+            case { Method: "POST", Path: ["logout"] }:
+                HttpLogin.Forget(context);
+                await WriteAsync(context, ApiResponse.Done);
+                return true;
+        }
+
+        ApiResponse answer = await _api.Value.HandleAsync(call);
+        if (hasRecords)
+        {
+            _ = flow.Quotas.Record(session, isGet ? QuotaKind.Fetch : QuotaKind.Produce, isGet ? answer.Body.Length : body.Length);
+        }
+
+        await WriteAsync(context, answer);
+        return true;
+    }
+
+    private async Task<ApiResponse> LogInAsync(HttpContext context, ApiCall call)
+    {
+        try
+        {
+            LoginDocument claim = call.Read(ApiJson.Plain.LoginDocument);
+            return !call.Session.IsSecure ? ApiResponse.Error(403, "Passwords are taken over TLS only, or from this machine: start the node with --certs-dir (docs/security.md)")
+                : await login.Value.TryEnterAsync(context, claim.User, claim.Password) ? ApiResponse.Done
+                : ApiResponse.Error(401, "wrong name or password");
+        }
+        catch (ApiException wrong)
+        {
+            return ApiResponse.Error(wrong.Status, wrong.Message);
+        }
+    }
+
+    /// <summary>The whole body; null when it is longer than <paramref name="bytesMax"/>.</summary>
+    private static async ValueTask<byte[]?> ReadBodyAsync(HttpContext context, int bytesMax)
+    {
+        if (context.Request.ContentLength > bytesMax)
+        {
+            return null;
+        }
+
+        using MemoryStream body = new();
+        byte[] piece = new byte[context.Request.ContentLength == 0 ? 1 : 16 * 1024];
+        while (await context.Request.Body.ReadAsync(piece, context.RequestAborted) is > 0 and var read)
+        {
+            body.Write(piece, 0, read);
+            if (body.Length > bytesMax)
+            {
+                return null;
+            }
+        }
+
+        return body.ToArray();
+    }
+
+    private static Task WriteAsync(HttpContext context, ApiResponse answer)
+    {
+        context.Response.StatusCode = answer.Status;
+        context.Response.ContentType = "application/json; charset=utf-8";
+        context.Response.ContentLength = answer.Body.Length;
+        context.Response.Headers.CacheControl = "no-store";
+        return HttpMethods.IsHead(context.Request.Method) ? Task.CompletedTask : context.Response.Body.WriteAsync(answer.Body, context.RequestAborted).AsTask();
+    }
+}

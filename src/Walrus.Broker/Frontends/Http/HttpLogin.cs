@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Walrus.Broker.Frontends.Http.Pages;
+using Walrus.Broker.Security;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Http;
+
+/// <summary>Extracts the credentials of an HTTP request. They are accepted only over TLS or the loopback.</summary>
+internal sealed class HttpLogin(SecurityContext door, SubjectRules? certificateRules, TimeProvider time)
+{
+    private const string Basic = "Basic ";
+    private const string CookieName = "walrus";
+
+    /// <summary>Whether the request may describe the cluster. If not, sets the response status.</summary>
+    public async ValueTask<bool> MayDescribeAsync(HttpContext context)
+    {
+        ClientSession session = await SessionOfAsync(context);
+        if (door.Gate.ShowsCluster(session))
+        {
+            return true;
+        }
+
+        door.Audit.Refused(session, "read the metrics");
+        context.Response.StatusCode = StatusCodes.Status403Forbidden;
+        if (door.Gate.NeedsLogin(session))
+        {
+            context.Response.StatusCode = StatusCodes.Status401Unauthorized;
+            context.Response.Headers.WWWAuthenticate = "Basic realm=\"walrus\"";
+        }
+
+        return false;
+    }
+
+    /// <summary>Authenticates a request by its Authorization header, else its cookie, else its client certificate.</summary>
+    public async ValueTask<ClientSession> SessionOfAsync(HttpContext context)
+    {
+        ClientSession session = Anonymous(context);
+        if (!session.IsSecure || await TryHeaderAsync(session, context.Request.Headers.Authorization.ToString()))
+        {
+            return session;
+        }
+
+        AccessTable table = door.Gate.Table;
+        string? cookie = context.Request.Cookies[CookieName];
+        if (LoginCookie.Read(cookie, time.GetUtcNow(), name => KeyOf(table, name)) is var (user, expires))
+        {
+            session.Enter(user, LoginTerms.At(table, user) with { UsedPassword = true, Expires = expires }, time);
+        }
+        else if (table.Mode == AccessMode.Required && context.Connection.ClientCertificate is { } certificate)
+        {
+            // While access is open, a scraper that presents a certificate stays anonymous and needs no grant.
+            door.Desk.LogIn(session, certificate, certificateRules);
+        }
+
+        return session;
+    }
+
+    /// <summary>Logs a user in to the console and sets the cookie. False for a wrong name or password.</summary>
+    public async ValueTask<bool> TryEnterAsync(HttpContext context, string user, string password)
+    {
+        ImmutableArray<byte>? keyBefore = KeyOf(door.Gate.Table, user); // An old password must not get a cookie under the new key.
+        if (!await door.Desk.LogInAsync(Anonymous(context), "the console", user, password) || keyBefore is not { } key)
+        {
+            return false;
+        }
+
+        string cookie = LoginCookie.Write(user, time.GetUtcNow() + Limits.ConsoleLoginMax, key);
+        context.Response.Cookies.Append(CookieName, cookie, Cookie(context, Limits.ConsoleLoginMax));
+        return true;
+    }
+
+    /// <summary>For a streaming response: returns a check that turns true once the request's login or password is invalid.</summary>
+    public Func<bool> WatchForEnd(ClientSession session)
+    {
+        if (session.User is not { } user)
+        {
+            return static () => false;
+        }
+
+        ScramCredential? credential = Credential();
+        return () => door.Gate.NeedsLogin(session) || Credential() != credential;
+
+        ScramCredential? Credential() =>
+            session.Terms.UsedPassword ? door.Gate.Table.Users.GetValueOrDefault(user)?.NewestCredential : null;
+    }
+
+    /// <summary>Deletes the console's cookie.</summary>
+    public static void Forget(HttpContext context) => context.Response.Cookies.Append(CookieName, "", Cookie(context, TimeSpan.Zero));
+
+    private static ClientSession Anonymous(HttpContext context) =>
+        ClientSession.Of(context.Connection.RemoteIpAddress, context.Request.IsHttps);
+
+    private static CookieOptions Cookie(HttpContext context, TimeSpan age) =>
+        new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = context.Request.IsHttps, Path = "/", MaxAge = age };
+
+    private static ImmutableArray<byte>? KeyOf(AccessTable table, string user) =>
+        table.Users.GetValueOrDefault(user)?.NewestCredential?.ServerKey;
+
+    private ValueTask<bool> TryHeaderAsync(ClientSession session, string header)
+    {
+        if (BearerText.OfHeader(header) is { } token)
+        {
+            return door.Desk.LogInAsync(session, "HTTP Bearer", token);
+        }
+
+        if (!header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) || header.Length > Limits.LoginBytesMax)
+        {
+            return ValueTask.FromResult(false);
+        }
+
+        byte[] bytes = new byte[header.Length];
+        string pair = Convert.TryFromBase64String(header[Basic.Length..], bytes, out int size)
+            ? Encoding.UTF8.GetString(bytes, 0, size)
+            : "";
+        string[] parts = pair.Split(':', 2);
+        return door.Desk.LogInAsync(session, "HTTP Basic", parts[0], parts.ElementAtOrDefault(1) ?? "");
+    }
+}

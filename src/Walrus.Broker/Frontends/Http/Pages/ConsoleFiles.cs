@@ -1,0 +1,69 @@
+using System.Collections.Frozen;
+using System.Reflection;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http;
+
+namespace Walrus.Broker.Frontends.Http.Pages;
+
+/// <summary>The files of the console, which the build has put into this assembly. Read when the first page is asked for.</summary>
+internal sealed class ConsoleFiles
+{
+    /// <summary>What names of resources begin with.</summary>
+    private const string Prefix = "web/";
+
+    private readonly Lazy<FrozenDictionary<string, ConsoleFile>> _files = new(Read);
+
+    /// <summary>Answers with the file at a path, or with the page that finds its content by itself; false when there is neither.</summary>
+    public async Task<bool> TryServeAsync(HttpContext context, string path)
+    {
+        string name = path is "/" or "/messages" or "/groups" or "/topics" ? "/index.html" : path;
+        if (!_files.Value.TryGetValue(name, out ConsoleFile? file))
+        {
+            return false;
+        }
+
+        HttpResponse response = context.Response;
+        response.Headers.ETag = file.Tag;
+        response.Headers.CacheControl = "no-cache"; // To be asked for again, and answered with 304 until the node has another build.
+        if (context.Request.Headers.IfNoneMatch == file.Tag)
+        {
+            response.StatusCode = StatusCodes.Status304NotModified;
+            return true;
+        }
+
+        response.ContentType = file.Type;
+        response.ContentLength = file.Bytes.Length;
+        if (HttpMethods.IsGet(context.Request.Method))
+        {
+            await response.Body.WriteAsync(file.Bytes, context.RequestAborted);
+        }
+
+        return true;
+    }
+
+    private static FrozenDictionary<string, ConsoleFile> Read()
+    {
+        Assembly own = typeof(ConsoleFiles).Assembly;
+        return own.GetManifestResourceNames().Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal)).ToFrozenDictionary(
+            static name => name[(Prefix.Length - 1)..],
+            name =>
+            {
+                using Stream stream = own.GetManifestResourceStream(name)!;
+                byte[] bytes = new byte[stream.Length];
+                stream.ReadExactly(bytes);
+                return new ConsoleFile(bytes, TypeOf(name), $"\"{Convert.ToHexStringLower(SHA256.HashData(bytes).AsSpan(0, 8))}\"");
+            },
+            StringComparer.Ordinal);
+    }
+
+    private static string TypeOf(string name) => Path.GetExtension(name) switch
+    {
+        ".html" => "text/html; charset=utf-8",
+        ".css" => "text/css; charset=utf-8",
+        ".js" => "text/javascript; charset=utf-8",
+        ".svg" => "image/svg+xml",
+        _ => "application/octet-stream",
+    };
+
+    private sealed record ConsoleFile(byte[] Bytes, string Type, string Tag);
+}

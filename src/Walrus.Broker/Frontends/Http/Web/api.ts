@@ -1,0 +1,109 @@
+// What the node answers (docs/console.md), and the ways to ask it.
+
+export interface Session { node: number; name: string; cluster: string; version: string; user: string | null; needs_login: boolean; may_change: boolean }
+export interface Node { id: number; name: string; status: string; client_address: string; is_live: boolean; segments_led: number; replicas: number; lacking: number | null; damaged: number | null; raft_role: string }
+export interface Repair { waiting: number; under_way: number; done: number; bytes_copied: number }
+export interface Cluster {
+    cluster: { answered_by: number; raft: { leader: number | null }; nodes: Node[]; topics: number; segments: number; under_replicated_segments: number; repair: Repair | null };
+    figures: { node: number; disk_free: number | null; disk_size: number | null; uptime: number; version: string | null }[];
+    rate: number | null;
+    isolation: string | null;
+}
+export interface Segment { segment: number; status: string; base: number; entries: number; leader: number; replicas: number[] }
+export interface Partition { partition: number; start: number; end: number; earlier: number; segments: Segment[] }
+export type Settings = Record<string, number | string | null>;
+export interface Topic {
+    name: string; id: number; partition_count: number; entries: number; sealed_bytes: number; rate: number | null; groups: number; partitions: Partition[];
+    settings: Settings | null; own_settings: Settings | null;
+}
+export interface Topics { topics: Topic[]; total: number; next: string | null; complete: boolean }
+export interface Bytes { text: string | null; base64: string | null; bytes: number }
+export interface Entry { offset: number; time: number; segment: number; key: Bytes | null; value: Bytes; headers: { name: string; value: Bytes | null }[] }
+export interface Entries { partition: number; start: number; entries: Entry[]; next: number; read: number; at_end: boolean }
+export interface GroupPartition { partition: number; position: number; end: number; lag: number; in_flight: number }
+export interface Group {
+    topic: string; group: string; kafka: boolean; members: number | null; lag: number; behind: number | null; in_flight: number; history: (number | null)[]; partitions: GroupPartition[];
+}
+export interface Groups { groups: Group[]; total: number; times: number[]; complete: boolean }
+export interface Events { events: { at: number; kind: string; text: string; node: number | null; topic: string | null; count: number }[] }
+export interface Failure { error: string }
+
+/** An answer that says why there is none. */
+export class Refusal extends Error {
+    constructor(readonly status: number, message: string) {
+        super(message);
+    }
+}
+
+/** A path with its names and its query written so that any text may stand in them. */
+export function path(parts: (string | number)[], query: Record<string, string | number | null | undefined> = {}): string {
+    const words = Object.entries(query).filter(([, value]) => value !== null && value !== undefined && value !== "");
+    const search = new URLSearchParams(words.map(([name, value]) => [name, String(value)])).toString();
+    return parts.map(part => encodeURIComponent(part)).join("/") + (search ? `?${search}` : "");
+}
+
+/** Asks for a document, or asks to change something. */
+export async function ask<T>(what: string, options: { method?: string; body?: unknown; signal?: AbortSignal } = {}): Promise<T> {
+    let response: Response;
+    try {
+        response = await fetch(`/api/v1/${what}`, {
+            method: options.method ?? "GET",
+            signal: options.signal ?? null,
+            ...(options.method ? { headers: { "Content-Type": "application/json" }, body: JSON.stringify(options.body ?? {}) } : {}),
+        });
+    } catch (problem) {
+        throw options.signal?.aborted ? problem : new Refusal(0, "This node does not answer.");
+    }
+
+    const answer = await response.json() as T | Failure;
+    if (!response.ok) {
+        throw new Refusal(response.status, (answer as Failure).error);
+    }
+
+    return answer as T;
+}
+
+/** Follows documents: each is told when it has changed. Goes on by itself when the node comes back, and rests while nobody sees the page, because a browser has six connections for all pages of a node. */
+export class Live {
+    #source: EventSource | null = null;
+    #again = 0;
+
+    constructor(private readonly documents: string[], private readonly told: (index: number, document: unknown) => void, private readonly answers: (does: boolean) => void) {
+        document.addEventListener("visibilitychange", this.#look);
+        this.#look();
+    }
+
+    close(): void {
+        document.removeEventListener("visibilitychange", this.#look);
+        this.#end();
+    }
+
+    readonly #look = (): void => {
+        if (document.hidden) {
+            this.#end();
+        } else if (this.#source === null) {
+            this.#open();
+        }
+    };
+
+    #end(): void {
+        clearTimeout(this.#again);
+        this.#source?.close();
+        this.#source = null;
+    }
+
+    #open(): void {
+        this.#end();
+        const source = new EventSource(`/api/v1/live?${this.documents.map(one => `of=${encodeURIComponent(one)}`).join("&")}`);
+        this.#source = source;
+        this.documents.forEach((_, index) => source.addEventListener(String(index), event => {
+            this.answers(true);
+            this.told(index, JSON.parse((event as MessageEvent<string>).data));
+        }));
+        source.onerror = () => {
+            this.answers(false);
+            this.#end(); // The browser gives up when a node that starts refuses it: so it is asked again from here.
+            this.#again = window.setTimeout(this.#look, 1000);
+        };
+    }
+}

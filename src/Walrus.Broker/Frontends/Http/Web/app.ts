@@ -1,0 +1,192 @@
+import { Live, Refusal, ask, type Session } from "./api.js";
+import { ClusterPage } from "./cluster.js";
+import { h, show, type Child, type Piece } from "./dom.js";
+import { GroupsPage } from "./groups.js";
+import { MessagesPage } from "./messages.js";
+import { field, link, type Frame, type Page } from "./page.js";
+import { TopicPage, TopicsPage } from "./topics.js";
+
+const pages: [string, string][] = [["/", "Cluster"], ["/topics", "Topics"], ["/messages", "Messages"], ["/groups", "Groups"]];
+
+let session: Session | null = null;
+let page: Page | null = null;
+let live: Live | null = null;
+let followed = "";
+let documents: unknown[] = [];
+let answers = true;
+let told: { text: string; isBad: boolean } | null = null;
+let silence = 0;
+let dialog: Piece | null = null;
+let isDrawn = true;
+let opened = 0;
+
+const frame: Frame = {
+    get session(): Session {
+        return session!;
+    },
+    refresh: () => {
+        follow();
+        draw();
+    },
+    tell: (text, isBad = false) => {
+        told = { text, isBad };
+        clearTimeout(silence);
+        silence = window.setTimeout(() => {
+            told = null;
+            draw();
+        }, isBad ? 8000 : 3000);
+        draw();
+    },
+    ask: content => {
+        dialog = content;
+        draw();
+        const element = document.querySelector("dialog");
+        if (content !== null && element?.open === false) {
+            element.showModal();
+            element.querySelector<HTMLElement>("input, select, textarea, button")?.focus();
+        } else if (content === null) {
+            element?.close();
+        }
+    },
+    go: to => {
+        history.pushState(null, "", to);
+        open(true);
+    },
+};
+
+/** Draws once for all that has changed since the last picture. */
+function draw(): void {
+    if (isDrawn) {
+        isDrawn = false;
+        queueMicrotask(() => {
+            isDrawn = true;
+            document.title = session?.needs_login ? "Log in · Walrus" : `${page?.title ?? "…"} · Walrus`;
+            show(document.body, ...view());
+        });
+    }
+}
+
+function view(): Child[] {
+    if (session?.needs_login) {
+        return [login()];
+    }
+
+    const here = location.pathname;
+    return [
+        h("a", { href: "#main", class: "skip" }, "Skip to content"),
+        h("header", { key: "header" },
+            link("/", { class: "brand" }, h("img", { src: "/icon.svg", alt: "", width: 26, height: 26 }), "Walrus"),
+            h("nav", { "aria-label": "Pages" }, pages.map(([to, name]) => link(to, { "aria-current": to === here ? "page" : null }, name))),
+            session && h("div", { class: "who" },
+                h("span", { title: `Cluster ${session.cluster}, version ${session.version}` }, session.name),
+                session.user !== null && h("button", { class: "quiet", onclick: leave, title: `Logged in as ${session.user}` }, "Log out"))),
+        !answers && h("p", { class: "banner", role: "status", key: "banner" }, "This node does not answer. The page goes on by itself when it is back."),
+        h("main", { id: "main", tabindex: "-1", key: "main" }, page && session && h("div", { class: "page", key: opened }, page.view(documents))),
+        h("dialog", { key: "dialog", onclose: () => frame.ask(null) }, dialog),
+        h("p", { key: "told", class: `told${told?.isBad ? " bad" : ""}${told ? "" : " gone"}`, role: "status" }, told?.text ?? ""),
+    ];
+}
+
+function login(): Piece {
+    return h("main", { class: "login", key: "login" },
+        h("form", {
+            onsubmit: (event: SubmitEvent) => {
+                event.preventDefault();
+                const values = new FormData(event.target as HTMLFormElement);
+                ask("login", { method: "POST", body: { user: values.get("user"), password: values.get("password") } }).then(begin, (problem: Error) => frame.tell(problem.message, true));
+            },
+        },
+            h("img", { src: "/icon.svg", alt: "", width: 48, height: 48 }),
+            h("h1", null, "Walrus"),
+            field("User", h("input", { name: "user", autocomplete: "username", required: true, autofocus: true, autocapitalize: "none", spellcheck: "false" })),
+            field("Password", h("input", { name: "password", type: "password", autocomplete: "current-password", required: true })),
+            h("button", { type: "submit", class: "primary" }, "Log in"),
+            h("p", { class: `problem${told?.isBad ? "" : " gone"}`, role: "alert" }, told?.text ?? "")));
+}
+
+function leave(): void {
+    ask("logout", { method: "POST" }).then(begin, (problem: Error) => frame.tell(problem.message, true));
+}
+
+/** Shows the page that the address names. */
+function open(isNew: boolean): void {
+    page?.leave?.();
+    const query = new URLSearchParams(location.search);
+    page = location.pathname === "/messages" ? new MessagesPage(frame, query)
+        : location.pathname === "/groups" ? new GroupsPage(frame, query)
+        : location.pathname === "/topics" ? (query.has("name") ? new TopicPage(frame, query.get("name")!) : new TopicsPage(frame, query))
+        : new ClusterPage(frame);
+    followed = "";
+    opened++;
+    frame.refresh();
+    if (isNew) {
+        scrollTo(0, 0);
+    }
+}
+
+function follow(): void {
+    const wanted = page?.documents() ?? [];
+    const key = JSON.stringify(wanted);
+    if (key === followed) {
+        return;
+    }
+
+    // What a page showed before stays until its next document comes.
+    documents = followed === "" ? [] : documents;
+    followed = key;
+    live?.close();
+    live = wanted.length === 0 ? null : new Live(wanted, (index, document) => {
+        documents[index] = document;
+        if ("error" in (document as object)) {
+            // Events carry no HTTP status, so check whether the login has ended. The stream itself reports a lost connection.
+            ask<Session>("session").then(now => now.needs_login ? begin() : undefined, () => undefined);
+        }
+
+        draw();
+    }, does => {
+        if (does !== answers) {
+            answers = does;
+            if (does) {
+                void begin(); // It may have another version now, or want a login.
+            }
+
+            draw();
+        }
+    });
+}
+
+async function begin(): Promise<void> {
+    try {
+        const next = await ask<Session>("session");
+        const isOther = session === null || session.needs_login !== next.needs_login || session.user !== next.user;
+        session = next;
+        told = null;
+        if (next.needs_login) {
+            live?.close();
+            live = null;
+            page = null;
+        } else if (isOther || page === null) {
+            open(false);
+        }
+    } catch (problem) {
+        if (problem instanceof Refusal && problem.status !== 0 && problem.status !== 503) {
+            show(document.body, h("main", { class: "login" }, h("p", { role: "alert" }, problem.message)));
+            return;
+        }
+
+        answers = false;
+        setTimeout(() => void begin(), 1000);
+    }
+
+    draw();
+}
+
+document.addEventListener("click", event => {
+    const anchor = (event.target as Element).closest("a");
+    if (anchor?.origin === location.origin && !anchor.hasAttribute("download") && !anchor.hash && !event.ctrlKey && !event.metaKey && !event.shiftKey && event.button === 0) {
+        event.preventDefault();
+        frame.go(anchor.pathname + anchor.search);
+    }
+});
+window.addEventListener("popstate", () => open(false));
+void begin();

@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using Walrus.Broker.Results;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Kafka.Access;
+
+/// <summary>The ACL and SCRAM credential APIs. They use the same table as the other front ends.</summary>
+internal sealed class AclHandler(KafkaContext context, AccessService updater, AuditLog audit)
+{
+    private const string UserKind = "User:";
+
+    /// <summary>Whether it is a request for this.</summary>
+    public static bool Takes(object request) => request is DescribeAclsRequest or CreateAclsRequest or DeleteAclsRequest or DescribeScramUsersRequest or AlterScramUsersRequest;
+
+    /// <summary>Executes an authorized request.</summary>
+    public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
+    {
+        DescribeAclsRequest when !await context.Topics.TryCatchUpAsync() => new DescribeAclsAnswer(KafkaError.RequestTimedOut, []),
+        DescribeScramUsersRequest when !await context.Topics.TryCatchUpAsync() =>
+            new DescribeScramUsersAnswer(KafkaError.RequestTimedOut, []),
+        DescribeAclsRequest describe => new DescribeAclsAnswer(KafkaError.None, [.. context.View.State.Access.Grants.Where(grant => Means(describe.Filter, grant)).Select(EntryOf)]),
+        CreateAclsRequest create => await CreateAsync(call, create),
+        DeleteAclsRequest delete => await DeleteAsync(call, delete),
+        DescribeScramUsersRequest describe => Describe(describe),
+        AlterScramUsersRequest alter => await AlterAsync(call, alter),
+        _ => throw new InvalidOperationException($"{call.Fields} is nothing about users and grants."),
+    });
+
+    private async Task<CreateAclsAnswer> CreateAsync(KafkaCall call, CreateAclsRequest request)
+    {
+        Grant?[] grants = [.. request.Entries.Select(GrantOf)];
+        KafkaError error = await ChangeAsync(call, _ => [.. grants.OfType<Grant>().Select(static grant => new AddGrant(grant))]);
+        return new CreateAclsAnswer([.. grants.Select(grant =>
+            grant is null ? (KafkaError.InvalidRequest, "The ACL is invalid.") : (error, (string?)null))]);
+    }
+
+    private async Task<DeleteAclsAnswer> DeleteAsync(KafkaCall call, DeleteAclsRequest request)
+    {
+        Grant[][] found = [.. request.Filters.Select(static _ => Array.Empty<Grant>())];
+        KafkaError error = await ChangeAsync(call, table =>
+        {
+            found = [.. request.Filters.Select(filter => table.Grants.Where(grant => Means(filter, grant)).ToArray())];
+            return [.. found.SelectMany(static grants => grants).Distinct().Select(static grant => new DropGrant(grant))];
+        });
+        return new DeleteAclsAnswer([.. found.Select(grants => (error, (IReadOnlyList<AclEntry>)(error == KafkaError.None ? [.. grants.Select(EntryOf)] : [])))]);
+    }
+
+    private DescribeScramUsersAnswer Describe(DescribeScramUsersRequest request)
+    {
+        ImmutableSortedDictionary<string, User> users = context.View.State.Access.Users;
+        IEnumerable<string> names = request.Users is { Count: > 0 } named ? named
+            : users.Values.Where(static user => user.Credentials.Length > 0).Select(static user => user.Name);
+        return new DescribeScramUsersAnswer(KafkaError.None, [.. names.Select(name =>
+            users.GetValueOrDefault(name) is { Credentials.Length: > 0 } user
+                ? new ScramUser(name, KafkaError.None,
+                    [.. user.Credentials.Select(static key => ((sbyte)key.Mechanism, key.Iterations)).Order()])
+                : new ScramUser(name, KafkaError.ResourceNotFound, []))]);
+    }
+
+    private async Task<AlterScramUsersAnswer> AlterAsync(KafkaCall call, AlterScramUsersRequest request)
+    {
+        ScramAlteration[] users = ScramAlteration.Of(request);
+        (User? User, KafkaError Error)[] results = new (User?, KafkaError)[users.Length];
+        KafkaError error = await ChangeAsync(call, table =>
+        {
+            results = [.. users.Select(user => user.ApplyTo(table))];
+            return [.. results.Select(static result => result.User).OfType<User>().Select(static user => new SetUser(user))];
+        });
+        string? reason = error == KafkaError.PolicyViolation ? "No administrator password would remain, or too many users." : null;
+        return new AlterScramUsersAnswer([.. users.Zip(results, (user, result) =>
+            result.Error == KafkaError.None ? (user.Name, error, reason) : (user.Name, result.Error, null))]);
+    }
+
+    private async ValueTask<KafkaError> ChangeAsync(KafkaCall call, Func<AccessTable, ImmutableArray<AccessChange>> plan)
+    {
+        ImmutableArray<AccessChange> changes = [];
+        BrokerError? error = await updater.UpdateAsync(call.Session, state => changes = plan(state.Access));
+        if (error is null && !changes.IsEmpty)
+        {
+            audit.Changed(call.Session, $"{call.Header.Range.Key}, {changes.Length} changes");
+        }
+
+        return error switch
+        {
+            null => KafkaError.None,
+            { Refusal: MetadataRefusal.None } => KafkaError.RequestTimedOut,
+            { Refusal: MetadataRefusal.NoAdministrator or MetadataRefusal.TooManyGrants } => KafkaError.PolicyViolation,
+            _ => KafkaError.InvalidRequest,
+        };
+    }
+
+    private static AclEntry EntryOf(Grant grant) => new(
+        (sbyte)grant.Resource, grant.Name, (sbyte)grant.Pattern, UserKind + grant.User, grant.Host, (sbyte)grant.Operation, grant.IsDenied ? AclEntry.Deny : AclEntry.Allow);
+
+    private static Grant? GrantOf(AclEntry entry)
+    {
+        if (!entry.Principal.StartsWith(UserKind, StringComparison.Ordinal) || entry.Permission is not (AclEntry.Allow or AclEntry.Deny))
+        {
+            return null;
+        }
+
+        Grant grant = new(
+            entry.Principal[UserKind.Length..], entry.Host, (ResourceKind)entry.Resource, entry.Name, (NamePattern)entry.Pattern, (Operation)entry.Operation, entry.Permission == AclEntry.Deny);
+        return grant.IsValid ? grant : null;
+    }
+
+    private static bool Means(AclFilter filter, Grant grant)
+    {
+        AclEntry entry = EntryOf(grant);
+        return (filter.Resource == AclFilter.Any || filter.Resource == entry.Resource)
+            && (filter.Principal is null || filter.Principal == entry.Principal)
+            && (filter.Host is null || filter.Host == entry.Host)
+            && (filter.Operation == AclFilter.Any || filter.Operation == entry.Operation)
+            && (filter.Permission == AclFilter.Any || filter.Permission == entry.Permission)
+            && filter.Pattern switch
+            {
+                AclFilter.Any => filter.Name is null || filter.Name == entry.Name,
+                AclFilter.Match => filter.Name is not { } name || entry.Name == name || entry.Name == Grant.Any || (grant.Pattern == NamePattern.Prefix && name.StartsWith(entry.Name, StringComparison.Ordinal)),
+                _ => filter.Pattern == entry.Pattern && (filter.Name is null || filter.Name == entry.Name),
+            };
+    }
+}

@@ -1,0 +1,78 @@
+using System.Buffers;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Access;
+
+/// <summary>Executes the allowed part of a request, and returns a response that can be extended and filtered.</summary>
+internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTopics)
+{
+    /// <summary>The first version that <see cref="OffsetFetchRequest.Write"/> supports. It can express all earlier ones.</summary>
+    private const short OffsetFetchVersion = 8;
+
+    /// <summary>Executes <paramref name="allowed"/> in place of the call's own request.</summary>
+    public ValueTask<KafkaReply> HandleAsync(KafkaCall call, object allowed, KafkaRights may) => allowed switch
+    {
+        MetadataRequest { MayCreate: true, Topics: { } topics } metadata
+            when createsTopics && topics.Any(topic => topic.Name is { } name && !may.CreateTopic(name)) => CreateAsync(call, metadata, may),
+        OffsetCommitRequest or OffsetDeleteRequest or DeleteGroupsRequest when ReferenceEquals(allowed, call.Fields) =>
+            requests.HandleAsync(call),
+        OffsetCommitRequest { Topics: [] } => Respond(new OffsetCommitAnswer([])),
+        OffsetDeleteRequest { Topics: [] } => Respond(new OffsetDeleteAnswer(KafkaError.None, [])),
+        OffsetFetchRequest { Groups: [] } => Respond(new OffsetFetchAnswer([])),
+        DescribeGroupsRequest { Groups: [] } => Respond(new DescribeGroupsAnswer([])),
+        DeleteGroupsRequest { Groups: [] } => Respond(new DeleteGroupsAnswer([])),
+        OffsetCommitRequest commit => CoordinateAsync(call, commit, OffsetCommitAnswer.Read),
+        OffsetDeleteRequest delete => CoordinateAsync(call, delete, OffsetDeleteAnswer.Read),
+        OffsetFetchRequest fetch => CoordinateAsync(call, fetch, OffsetFetchAnswer.Read, OffsetFetchVersion),
+        DescribeGroupsRequest describe => CoordinateAsync(call, describe, DescribeGroupsAnswer.Read),
+        DeleteGroupsRequest delete => CoordinateAsync(call, delete, DeleteGroupsAnswer.Read),
+        _ => requests.HandleAsync(call with { Fields = allowed }),
+    };
+
+    private static ValueTask<KafkaReply> Respond(IKafkaAnswer response) => ValueTask.FromResult(new KafkaReply(response));
+
+    /// <summary>
+    /// A group request may be relayed as bytes to a coordinator that does not authorize it again. So the frame is encoded from the
+    /// allowed items, and a relayed response is decoded.
+    /// </summary>
+    private async ValueTask<KafkaReply> CoordinateAsync<T>(KafkaCall call, IKafkaRequest request, ReadItem<T> read, short minVersion = 0)
+        where T : IKafkaAnswer
+    {
+        RequestHeader header = call.Header with { Version = Math.Max(call.Header.Version, minVersion) };
+        bool isFlexible = header.Range.IsFlexible(header.Version);
+        ArrayBufferWriter<byte> frame = new();
+        header.Write(frame);
+        request.Write(new KafkaWriter(frame, header.Version, isFlexible));
+        KafkaReply reply = await requests.HandleAsync(call with { Header = header, Fields = request, Frame = frame.WrittenMemory });
+        if (reply.Answer is null or T)
+        {
+            return reply;
+        }
+
+        ArrayBufferWriter<byte> relayed = new();
+        reply.Answer.Write(new KafkaWriter(relayed, header.Version, isFlexible));
+        KafkaReader from = new(relayed.WrittenMemory, header.Version, isFlexible);
+        T response = read(ref from);
+        return from.IsBroken ? throw new InvalidDataException($"The coordinator's {header.Range.Key} response cannot be decoded.")
+            : reply with { Answer = response };
+    }
+
+    /// <summary>Metadata with automatic creation, when the client may not create all of the topics.</summary>
+    private async ValueTask<KafkaReply> CreateAsync(KafkaCall call, MetadataRequest request, KafkaRights may)
+    {
+        ILookup<bool, TopicReference> creatable = request.Topics!.ToLookup(topic => topic.Name is { } name && may.CreateTopic(name));
+        KafkaReply created = creatable[true].Any() ? await DescribeAsync(mayCreate: true) : default;
+        KafkaReply reply = created.EndsConnection ? created : await DescribeAsync(mayCreate: false);
+        if (reply.EndsConnection || reply.Answer is not MetadataAnswer response)
+        {
+            return reply;
+        }
+
+        IEnumerable<MetadataTopic> others = response.Topics.Select(static topic =>
+            topic.Error == KafkaError.UnknownTopicOrPartition ? topic with { Error = KafkaError.TopicAuthorizationFailed } : topic);
+        return reply with { Answer = response with { Topics = [.. (created.Answer as MetadataAnswer)?.Topics ?? [], .. others] } };
+
+        ValueTask<KafkaReply> DescribeAsync(bool mayCreate) =>
+            requests.HandleAsync(call with { Fields = request with { Topics = [.. creatable[mayCreate]], MayCreate = mayCreate } });
+    }
+}

@@ -1,0 +1,105 @@
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Kafka;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Kafka.Access;
+
+/// <summary>
+/// Authenticates and authorizes every Kafka request, so handlers need not know about grants. A relayed request was authorized by the
+/// node that received it.
+/// </summary>
+internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext context, SecurityContext door, AccessService updater)
+{
+    /// <summary>The APIs that are handled here.</summary>
+    public static IReadOnlyList<ApiKey> Keys { get; } =
+    [
+        ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.DescribeAcls, ApiKey.CreateAcls, ApiKey.DeleteAcls, ApiKey.DescribeUserScramCredentials, ApiKey.AlterUserScramCredentials,
+    ];
+
+    private readonly KafkaLogin _login = new(door.Desk);
+    private readonly AclHandler _acls = new(context, updater, door.Audit);
+    private readonly FilteredDispatch _filtered = new(requests, context.Options.CreatesTopics);
+
+    /// <inheritdoc cref="Authorizer.RequestBytesMax"/>
+    public int RequestBytesMax(ClientSession session, int limit) => door.Gate.RequestBytesMax(session, limit);
+
+    public FlowControl Flow => door.Flow;
+
+    /// <inheritdoc cref="IKafkaHandler.HandleAsync"/>
+    public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
+    {
+        ClientSession session = call.Session;
+        AccessTable table = door.Gate.Table;
+        switch (call.Fields)
+        {
+            case SaslHandshakeRequest or SaslAuthenticateRequest:
+                return _login.HandleAsync(call);
+            case ApiVersionsRequest or UnsupportedApiVersions:
+                return requests.HandleAsync(call);
+        }
+
+        if (session.NeedsLogin(table))
+        {
+            // Kafka has no error code for this, and also closes the connection.
+            door.Audit.NotLoggedIn(session, call.Header.Range.Key.ToString());
+            return new ValueTask<KafkaReply>(new KafkaReply(null) { EndsConnection = true });
+        }
+
+        return session.User is not null ? HandleAsync(call, new KafkaRights(session, table))
+            : AclHandler.Takes(call.Fields) ? _acls.HandleAsync(call)
+            : requests.HandleAsync(call);
+    }
+
+    private async ValueTask<KafkaReply> HandleAsync(KafkaCall call, KafkaRights may)
+    {
+        if (RefusedWhole(call.Fields, call.Header.Version, may) is { } refused)
+        {
+            door.Audit.Refused(call.Session, call.Header.Range.Key.ToString());
+            return new KafkaReply(refused);
+        }
+
+        if (AclHandler.Takes(call.Fields))
+        {
+            return await _acls.HandleAsync(call);
+        }
+
+        TopicIds ids = await TopicIds.ResolveAsync(call.Fields, context);
+        (object allowed, Func<IKafkaAnswer, IKafkaAnswer>? add) = KafkaRequestFilter.Split(call.Fields, may, ids);
+        if (add is not null)
+        {
+            door.Audit.Refused(call.Session, $"{call.Header.Range.Key} for some items of its request");
+        }
+
+        KafkaReply reply = await _filtered.HandleAsync(call, allowed, may);
+        return reply.Answer is { } response ? reply with { Answer = KafkaRequestFilter.Show(add?.Invoke(response) ?? response, call.Fields, may) }
+            : reply with { EndsConnection = reply.EndsConnection || add is not null }; // The only way to report an error for acks=0.
+    }
+
+    /// <summary>The response to a request that is rejected as a whole; null when its items are authorized one by one.</summary>
+    internal static IKafkaAnswer? RefusedWhole(object request, short version, KafkaRights may) => request switch
+    {
+        JoinGroupRequest join when !may.Group(Operation.Read, join.Group) => new JoinGroupAnswer(KafkaError.GroupAuthorizationFailed),
+        SyncGroupRequest sync when !may.Group(Operation.Read, sync.Group) => new SyncGroupAnswer(KafkaError.GroupAuthorizationFailed, null, null, default),
+        HeartbeatRequest heartbeat when !may.Group(Operation.Read, heartbeat.Group) => new HeartbeatAnswer(KafkaError.GroupAuthorizationFailed),
+        LeaveGroupRequest leave when !may.Group(Operation.Read, leave.Group) => new LeaveGroupAnswer(KafkaError.GroupAuthorizationFailed, []),
+        OffsetCommitRequest commit when !may.Group(Operation.Read, commit.Group) => new OffsetCommitAnswer(
+            KafkaRequestFilter.Errors(commit.Topics, static item => new PartitionError(item.Partition, KafkaError.GroupAuthorizationFailed))),
+        OffsetDeleteRequest delete when !may.Group(Operation.Delete, delete.Group) =>
+            new OffsetDeleteAnswer(KafkaError.GroupAuthorizationFailed, []),
+
+        // Before version 2, only the partitions can carry the group's error.
+        OffsetFetchRequest { Groups: [var query] } when version < 2 && !may.Group(Operation.Describe, query.Group) => new OffsetFetchAnswer(
+            [new(query.Group, KafkaError.GroupAuthorizationFailed, KafkaRequestFilter.NoOffsets(query.Topics ?? [], KafkaError.None))]),
+        InitProducerIdRequest { TransactionalId: null } when !may.AnyTopic(Operation.Write) && !may.Cluster(Operation.IdempotentWrite) => new InitProducerIdAnswer(KafkaError.ClusterAuthorizationFailed),
+        DescribeLogDirsRequest when !may.Cluster(Operation.Describe) => new DescribeLogDirsAnswer(KafkaError.ClusterAuthorizationFailed, "", [], -1, -1),
+        DescribeAclsRequest when !may.Cluster(Operation.Describe) => new DescribeAclsAnswer(KafkaError.ClusterAuthorizationFailed, []),
+        CreateAclsRequest create when !may.Cluster(Operation.Alter) => new CreateAclsAnswer([.. create.Entries.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (string?)null))]),
+        DeleteAclsRequest delete when !may.Cluster(Operation.Alter) =>
+            new DeleteAclsAnswer([.. delete.Filters.Select(static _ => (KafkaError.ClusterAuthorizationFailed, (IReadOnlyList<AclEntry>)[]))]),
+        DescribeScramUsersRequest when !may.Cluster(Operation.Describe) => new DescribeScramUsersAnswer(KafkaError.ClusterAuthorizationFailed, []),
+        AlterScramUsersRequest alter when !may.Cluster(Operation.Alter) => new AlterScramUsersAnswer(
+            [.. alter.Deletions.Select(static item => item.User).Concat(alter.Upsertions.Select(static item => item.User)).Distinct(StringComparer.Ordinal).Select(static user => (user, KafkaError.ClusterAuthorizationFailed, (string?)null))]),
+        _ => null,
+    };
+}

@@ -1,0 +1,49 @@
+using Walrus.Broker.Security;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Kafka.Access;
+
+/// <summary>What one client may do, at the moment of one request.</summary>
+internal readonly record struct KafkaRights(ClientSession Session, AccessTable Table)
+{
+    /// <summary>What Kafka's tools show of a topic.</summary>
+    private static readonly Operation[] OfTopics = [Operation.Read, Operation.Write, Operation.Create, Operation.Delete, Operation.Alter, Operation.Describe, Operation.DescribeConfigs, Operation.AlterConfigs];
+
+    private static readonly Operation[] OfCluster =
+        [Operation.Create, Operation.Alter, Operation.Describe, Operation.ClusterAction, Operation.DescribeConfigs, Operation.AlterConfigs, Operation.IdempotentWrite];
+
+    private static readonly Operation[] OfGroups = [Operation.Read, Operation.Delete, Operation.Describe];
+
+    public bool CreateTopic(string name) => Cluster(Operation.Create) || Topic(Operation.Create, name);
+
+    public bool Topic(Operation operation, string name) => Session.May(Table, operation, ResourceKind.Topic, name);
+
+    public bool Group(Operation operation, string name) => Session.May(Table, operation, ResourceKind.Group, name);
+
+    public bool Transaction(Operation operation, string name) => Session.May(Table, operation, ResourceKind.TransactionalId, name);
+
+    public bool Cluster(Operation operation) => Session.May(Table, operation, ResourceKind.Cluster, Grant.ClusterName);
+
+    public bool AnyTopic(Operation operation) => Session.MayAny(Table, operation, ResourceKind.Topic);
+
+    /// <summary>A bit for each operation that is allowed.</summary>
+    public int BitsOf(string topic)
+    {
+        KafkaRights may = this;
+        return OfTopics.Where(operation => may.Topic(operation, topic)).Sum(static operation => 1 << (int)operation);
+    }
+
+    /// <inheritdoc cref="BitsOf"/>
+    public int BitsOfGroup(string group)
+    {
+        KafkaRights may = this;
+        return OfGroups.Where(operation => may.Group(operation, group)).Sum(static operation => 1 << (int)operation);
+    }
+
+    /// <inheritdoc cref="BitsOf"/>
+    public int BitsOfCluster()
+    {
+        KafkaRights may = this;
+        return OfCluster.Where(operation => may.Cluster(operation)).Sum(static operation => 1 << (int)operation);
+    }
+}

@@ -1,0 +1,49 @@
+using Walrus.Kafka;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Kafka.Access;
+
+/// <summary>The names of the topics that a request identifies by ID. Grants refer to names.</summary>
+/// <param name="Names">Null when the request has no IDs.</param>
+/// <param name="Unresolved">The error for an ID that is not in <paramref name="Names"/>.</param>
+internal readonly record struct TopicIds(IReadOnlyDictionary<Guid, string>? Names, KafkaError Unresolved)
+{
+    /// <summary>Resolves a request's IDs. Waits only when one is unknown on this node, and at most once.</summary>
+    public static async ValueTask<TopicIds> ResolveAsync(object request, KafkaContext context)
+    {
+        (IEnumerable<TopicReference> topics, KafkaError whenUncertain) = request switch
+        {
+            FetchRequest fetch => (fetch.Topics.Select(static topic => topic.Topic), KafkaError.NotLeader),
+            MetadataRequest { Topics: { } named } => (named, KafkaError.LeaderNotAvailable),
+            DeleteTopicsRequest delete => (delete.Topics, KafkaError.RequestTimedOut),
+            _ => (Enumerable.Empty<TopicReference>(), KafkaError.None),
+        };
+        Dictionary<Guid, string>? names = null;
+        bool? isCurrent = null;
+        foreach (TopicReference reference in topics.Where(static topic => topic.Name is null))
+        {
+            string? name = context.FindById(reference.Id)?.Name.Value;
+            if (name is null && isCurrent is null)
+            {
+                isCurrent = await context.Topics.TryCatchUpAsync();
+                name = context.FindById(reference.Id)?.Name.Value;
+            }
+
+            if (name is not null)
+            {
+                (names ??= [])[reference.Id] = name;
+            }
+        }
+
+        return new TopicIds(names, isCurrent == false ? whenUncertain : KafkaError.UnknownTopicId);
+    }
+
+    /// <summary>False for a forbidden topic and for an unresolved ID.</summary>
+    public bool Allows(KafkaRights may, Operation operation, TopicReference topic) =>
+        NameOf(topic) is { } name && may.Topic(operation, name);
+
+    /// <summary>The error for a topic that <see cref="Allows"/> has rejected.</summary>
+    public KafkaError ErrorOf(TopicReference topic) => NameOf(topic) is null ? Unresolved : KafkaError.TopicAuthorizationFailed;
+
+    private string? NameOf(TopicReference topic) => topic.Name ?? Names?.GetValueOrDefault(topic.Id);
+}

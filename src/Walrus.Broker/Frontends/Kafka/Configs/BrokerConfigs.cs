@@ -1,0 +1,36 @@
+using System.Globalization;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Configs;
+
+/// <summary>What tools ask of a broker's settings, by Kafka's names. Pure.</summary>
+internal static class BrokerConfigs
+{
+    /// <summary>
+    /// The settings of a node, in the order of names. They are given when it starts, or belong to the whole cluster (<c>walrus-cli cluster defaults</c>).
+    /// </summary>
+    public static IEnumerable<DescribedConfig> Describe(TopicSettings defaults, KafkaOptions options)
+    {
+        yield return Of("auto.create.topics.enable", options.CreatesTopics ? "true" : "false", ConfigType.Boolean);
+        yield return Of("compression.type", "producer", ConfigType.Text);
+        yield return Of("default.replication.factor", Text(defaults.ReplicationFactor), ConfigType.Int);
+        yield return Of("delete.topic.enable", "true", ConfigType.Boolean);
+        yield return Of("group.initial.rebalance.delay.ms", Text((long)options.FirstRebalanceDelay.TotalMilliseconds), ConfigType.Int);
+        yield return Of("group.max.session.timeout.ms", Text((long)KafkaLimits.SessionTimeoutMax.TotalMilliseconds), ConfigType.Int);
+        yield return Of("group.min.session.timeout.ms", Text((long)KafkaLimits.SessionTimeoutMin.TotalMilliseconds), ConfigType.Int);
+        yield return Of("inter.broker.protocol.version", "3.9", ConfigType.Text); // Tools tell from it what they may ask.
+        yield return Of("log.cleanup.policy", "delete", ConfigType.List);
+        yield return Of("log.retention.bytes", Text(defaults.Retention.BytesMax ?? -1), ConfigType.Long);
+        yield return Of("log.retention.ms", Text((long?)defaults.Retention.AgeMax?.TotalMilliseconds ?? -1), ConfigType.Long);
+        yield return Of("log.segment.bytes", Text(defaults.SegmentBytesMax), ConfigType.Int);
+        yield return Of("message.max.bytes", Text(options.BatchBytesMax), ConfigType.Int);
+        yield return Of("min.insync.replicas", Text(defaults.Acks == AckPolicy.Quorum ? (defaults.ReplicationFactor / 2) + 1 : 1), ConfigType.Int);
+        yield return Of("num.partitions", Text(options.Partitions), ConfigType.Int);
+        yield return Of("offsets.retention.minutes", Text((long)KafkaLimits.PositionsKept.TotalMinutes), ConfigType.Int);
+    }
+
+    private static DescribedConfig Of(string name, string value, ConfigType type) => new(name, value, ConfigSource.Static, type, IsReadOnly: true);
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+}

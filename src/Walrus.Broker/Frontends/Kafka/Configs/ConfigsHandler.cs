@@ -1,0 +1,95 @@
+using System.Globalization;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Configs;
+
+/// <summary>DescribeConfigs, AlterConfigs and IncrementalAlterConfigs.</summary>
+internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
+{
+    /// <inheritdoc/>
+    public IEnumerable<ApiKey> Keys => [ApiKey.DescribeConfigs, ApiKey.AlterConfigs, ApiKey.IncrementalAlterConfigs];
+
+    /// <inheritdoc/>
+    public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
+    {
+        if (call.Fields is DescribeConfigsRequest describe)
+        {
+            List<DescribedResource> described = [];
+            foreach (ConfigQuery query in describe.Resources)
+            {
+                described.Add(await DescribeAsync(query));
+            }
+
+            return new KafkaReply(new DescribeConfigsAnswer(described, describe.WantsSynonyms));
+        }
+
+        AlterConfigsRequest alter = (AlterConfigsRequest)call.Fields;
+        List<AlteredResource> altered = [];
+        foreach (ConfigChanges changes in alter.Resources)
+        {
+            (KafkaError error, string? reason) = await ChangeAsync(changes, alter);
+            altered.Add(new AlteredResource(changes.Type, changes.Name, error, reason));
+        }
+
+        return new KafkaReply(new AlterConfigsAnswer(altered));
+    }
+
+    private async ValueTask<DescribedResource> DescribeAsync(ConfigQuery query)
+    {
+        if (query.Type == ConfigResource.Topic)
+        {
+            (TopicMetadata? topic, KafkaError error, string? reason) = await FindAsync(query.Name);
+            return topic is null
+                ? new DescribedResource(error, query.Type, query.Name, [], reason)
+                : new DescribedResource(KafkaError.None, query.Type, query.Name, Wanted(query, context.Configs.Describe(topic.Configuration)));
+        }
+
+        return IsOwn(query)
+            ? new DescribedResource(KafkaError.None, query.Type, query.Name, Wanted(query, BrokerConfigs.Describe(context.View.State.Configuration.TopicDefaults, context.Options)))
+            : new DescribedResource(KafkaError.InvalidRequest, query.Type, query.Name, [], NotMine(query.Type, query.Name));
+    }
+
+    private async ValueTask<(KafkaError Error, string? Reason)> ChangeAsync(ConfigChanges changes, AlterConfigsRequest request)
+    {
+        if (changes.Type != ConfigResource.Topic)
+        {
+            return (KafkaError.InvalidRequest, changes.Type == ConfigResource.Broker
+                ? "a broker's settings are given when it starts (walrus --help); defaults of topics belong to the cluster (walrus-cli cluster defaults)"
+                : NotMine(changes.Type, changes.Name));
+        }
+
+        (TopicMetadata? topic, KafkaError error, string? reason) = await FindAsync(changes.Name);
+        if (topic is null)
+        {
+            return (error, reason);
+        }
+
+        ConfigOutcome outcome = context.Configs.Change(topic.Configuration, changes.Changes, request.ReplacesAll);
+        if (outcome.Configuration is not { } configuration || request.OnlyChecks)
+        {
+            return (outcome.Error, outcome.Reason);
+        }
+
+        BrokerError? failure = await context.Services.Topics.ConfigureAsync(topic, configuration);
+        return (AdminErrors.Of(failure), failure?.Message);
+    }
+
+    private async ValueTask<(TopicMetadata? Topic, KafkaError Error, string? Reason)> FindAsync(string name)
+    {
+        (TopicMetadata? topic, KafkaError error) = await context.FindAsync(new TopicReference(Guid.Empty, name));
+        return topic is { IsInternal: false } ? (topic, KafkaError.None, null)
+            : TopicName.TryParse(name, out _) ? (null, error == KafkaError.None ? KafkaError.InvalidTopic : error, null)
+            : (null, KafkaError.InvalidTopic, "no topic can have this name");
+    }
+
+    /// <summary>The empty name stands for all brokers.</summary>
+    private bool IsOwn(ConfigQuery query) =>
+        query.Type == ConfigResource.Broker && (query.Name.Length == 0 || query.Name == context.View.Own.Node.Value.ToString(CultureInfo.InvariantCulture));
+
+    private static string NotMine(ConfigResource type, string name) => type == ConfigResource.Broker ? $"this is not broker '{name}'" : $"there are no settings of kind {(sbyte)type}";
+
+    private static DescribedConfig[] Wanted(ConfigQuery query, IEnumerable<DescribedConfig> all) =>
+        query.Keys is { Count: > 0 } keys ? [.. all.Where(config => keys.Contains(config.Name, StringComparer.Ordinal))] : [.. all];
+}

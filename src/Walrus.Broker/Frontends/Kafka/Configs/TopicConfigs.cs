@@ -1,0 +1,156 @@
+using System.Globalization;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Configs;
+
+/// <summary>The end of a change: a configuration, or why there is none.</summary>
+/// <param name="Configuration">Null beside an error.</param>
+/// <param name="Error">None when it may be so.</param>
+/// <param name="Reason">For people.</param>
+internal readonly record struct ConfigOutcome(TopicConfiguration? Configuration, KafkaError Error, string? Reason = null)
+{
+    public static ConfigOutcome Refuse(KafkaError error, string reason) => new(null, error, reason);
+}
+
+/// <summary>Translates between Kafka's topic settings and <see cref="TopicConfiguration"/>. Pure.</summary>
+/// <param name="defaults">The cluster's defaults.</param>
+/// <param name="messageBytesMax">This node's default for <c>max.message.bytes</c>.</param>
+internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
+{
+    private const long Unlimited = -1;
+
+    /// <summary>What holds for a topic; all settings, in the order of names.</summary>
+    public IEnumerable<DescribedConfig> Describe(TopicConfiguration own) => TopicConfig.All.Values.Select(config => Describe(config, own));
+
+    /// <summary>The configuration of a topic after changes: all of them or none.</summary>
+    /// <param name="own">What it has now.</param>
+    /// <param name="changes">The changes.</param>
+    /// <param name="replacesAll">What is not named takes its default again.</param>
+    public ConfigOutcome Change(TopicConfiguration own, IReadOnlyList<ConfigChange> changes, bool replacesAll)
+    {
+        if (changes.Select(static change => change.Name).Distinct(StringComparer.Ordinal).Count() < changes.Count)
+        {
+            return ConfigOutcome.Refuse(KafkaError.InvalidRequest, "a setting is named twice");
+        }
+
+        TopicConfiguration after = replacesAll
+            ? own with { Retention = null, InheritedRetention = RetentionLimits.None, SegmentBytesMax = null, Kept = KeptSettings.None }
+            : own;
+        foreach (ConfigChange change in changes)
+        {
+            ConfigOutcome outcome = Change(after, change);
+            if (outcome.Configuration is not { } next)
+            {
+                return outcome;
+            }
+
+            after = next;
+        }
+
+        return Parse(after.Kept.Find(TopicConfig.MinCompactionLag)) > Parse(after.Kept.Find(TopicConfig.MaxCompactionLag))
+            ? ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"{TopicConfig.MinCompactionLag} must not exceed {TopicConfig.MaxCompactionLag}")
+            : new ConfigOutcome(after, KafkaError.None);
+    }
+
+    /// <summary>Bytes of the largest batch that a topic takes.</summary>
+    public static int MessageBytesMax(TopicConfiguration own, int nodeDefault) => own.Kept.MessageBytesMax ?? nodeDefault;
+
+    private ConfigOutcome Change(TopicConfiguration own, ConfigChange change)
+    {
+        if (!TopicConfig.All.TryGetValue(change.Name, out TopicConfig? config))
+        {
+            return ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"Unknown setting of a topic: '{change.Name}'");
+        }
+
+        if (change.Operation == ConfigOperation.Delete)
+        {
+            return Set(own, config, null);
+        }
+
+        if (change.Value is not { } value)
+        {
+            return ConfigOutcome.Refuse(KafkaError.InvalidRequest, $"'{change.Name}' has no value");
+        }
+
+        if (change.Operation is ConfigOperation.Append or ConfigOperation.Subtract)
+        {
+            if (config.Type != ConfigType.List)
+            {
+                return ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"'{change.Name}' is no list: {change.Operation} is not allowed");
+            }
+
+            string[] present = TopicConfig.Split(Describe(config, own).Value!);
+            string[] named = TopicConfig.Split(value);
+            value = string.Join(',', change.Operation == ConfigOperation.Append ? present.Union(named, StringComparer.Ordinal) : present.Except(named, StringComparer.Ordinal));
+        }
+
+        return change.Operation > ConfigOperation.Subtract || change.Operation < ConfigOperation.Set
+            ? ConfigOutcome.Refuse(KafkaError.Unknown, $"there is no operation {(sbyte)change.Operation}")
+            : config.Normalize(value) is { } valid ? Set(own, config, valid)
+            : ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"Invalid value '{value}' for {config.Name}: must be {config.Rule}");
+    }
+
+    /// <summary>Stores a valid value, or removes the setting for null.</summary>
+    private ConfigOutcome Set(TopicConfiguration own, TopicConfig config, string? value)
+    {
+        if (config.Name == TopicConfig.SegmentBytes)
+        {
+            return new ConfigOutcome(own with { SegmentBytesMax = Parse(value) }, KafkaError.None);
+        }
+
+        if (LimitOf(config) is not RetentionLimits.None and var limit)
+        {
+            // A value outside the metadata's range is also stored as text, so that DescribeConfigs returns what was set.
+            RetentionBounds? bounds = BoundsOf(value);
+            own = own.WithRetention(limit, bounds, defaults.Retention);
+            value = bounds is null || Text(bounds, limit) == value ? null : value;
+        }
+
+        return own.Kept.With(config.Name, value) is { } kept
+            ? new ConfigOutcome(own with { Kept = kept }, KafkaError.None)
+            : ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"The settings exceed {Limits.KeptSettingsCharsMax} characters: shorten {config.Name}");
+    }
+
+    private static RetentionLimits LimitOf(TopicConfig config) => config.Name switch
+    {
+        TopicConfig.RetentionMs => RetentionLimits.Age,
+        TopicConfig.RetentionBytes => RetentionLimits.Bytes,
+        _ => RetentionLimits.None,
+    };
+
+    /// <summary>Reads a value as both limits. A negative value, or one beyond the stored range, means unlimited.</summary>
+    private static RetentionBounds? BoundsOf(string? value) => Parse(value) is not { } number ? null : new(
+        number < 0 || number > Limits.RetentionAgeMax.TotalMilliseconds ? null : TimeSpan.FromMilliseconds(Math.Max(number, 1L)),
+        number is < 0 or > Limits.MetadataNumberMax ? null : Math.Max(number, 1));
+
+    private static long? Parse(string? value) => long.TryParse(value, CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    /// <summary>Prefers the stored text, unless a native request has changed the limit since.</summary>
+    private (string Value, bool IsOwn) DescribeRetention(TopicConfig config, TopicConfiguration own)
+    {
+        RetentionLimits limit = LimitOf(config);
+        string effective = Text(own.RetentionOver(defaults.Retention), limit);
+        string? stored = own.Sets(limit) ? own.Kept.Find(config.Name) : null;
+        return (BoundsOf(stored) is { } bounds && Text(bounds, limit) == effective ? stored! : effective, own.Sets(limit));
+    }
+
+    private DescribedConfig Describe(TopicConfig config, TopicConfiguration own)
+    {
+        (string value, bool isOwn) = config.Name switch
+        {
+            TopicConfig.RetentionMs or TopicConfig.RetentionBytes => DescribeRetention(config, own),
+            TopicConfig.SegmentBytes => (Text(own.SegmentBytesMax ?? defaults.SegmentBytesMax), own.SegmentBytesMax is not null),
+            _ when own.Kept.Find(config.Name) is { } kept => (kept, true),
+            TopicConfig.MaxMessageBytes => (Text(messageBytesMax), false),
+            TopicConfig.MinInSync => (Text((own.Acks ?? defaults.Acks) == AckPolicy.Quorum ? ((own.ReplicationFactor ?? defaults.ReplicationFactor) / 2) + 1 : 1), false),
+            _ => (config.Default, false),
+        };
+        return new DescribedConfig(config.Name, value, isOwn ? ConfigSource.Topic : ConfigSource.Default, config.Type);
+    }
+
+    private static string Text(RetentionBounds bounds, RetentionLimits limit) =>
+        Text(limit == RetentionLimits.Age ? (long?)bounds.AgeMax?.TotalMilliseconds : bounds.BytesMax);
+
+    private static string Text(long? number) => (number ?? Unlimited).ToString(CultureInfo.InvariantCulture);
+}

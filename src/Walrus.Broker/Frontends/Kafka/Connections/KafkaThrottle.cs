@@ -1,0 +1,55 @@
+using Walrus.Broker.Frontends.Kafka.Access;
+using Walrus.Broker.Security;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Connections;
+
+/// <summary>Applies byte quotas to Produce and Fetch. As in KIP-219, a response is not delayed and reports the next request's wait.</summary>
+internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quotas, TimeProvider time)
+{
+    /// <summary>Keeps a client that ignores the throttle time, and has a short <c>fetch.max.wait.ms</c>, from spinning.</summary>
+    private static readonly TimeSpan FetchWaitMin = TimeSpan.FromMilliseconds(100);
+
+    /// <inheritdoc cref="IKafkaHandler.HandleAsync"/>
+    public ValueTask<KafkaReply> HandleAsync(KafkaCall call) => call.Fields switch
+    {
+        ProduceRequest when quotas.Record(call.Session, QuotaKind.Produce, call.Frame.Length) is { Ticks: > 0 } throttle =>
+            ProduceAsync(call, throttle),
+        FetchRequest fetch when quotas.QuotaOf(call.Session, QuotaKind.Fetch) is { } quota => FetchAsync(call, fetch, quota),
+        _ => requests.HandleAsync(call),
+    };
+
+    private async ValueTask<KafkaReply> ProduceAsync(KafkaCall call, TimeSpan throttle)
+    {
+        KafkaReply reply = await requests.HandleAsync(call);
+        return reply.Answer is ProduceAnswer response ? reply with { Answer = response with { HeldBack = throttle } } : reply;
+    }
+
+    /// <summary>A throttled Fetch occupies its connection no longer than an idle long poll, so requests behind it stay prompt.</summary>
+    private async ValueTask<KafkaReply> FetchAsync(KafkaCall call, FetchRequest fetch, long quota)
+    {
+        long began = time.GetTimestamp();
+        using CancellationTokenSource timeout = new(fetch.WaitMax > FetchWaitMin ? fetch.WaitMax : FetchWaitMin, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.Hurry);
+        await quotas.WaitAsync(call.Session, QuotaKind.Fetch, either.Token);
+        if (quotas.Record(call.Session, QuotaKind.Fetch, 0) is { TotalMilliseconds: >= 1 } throttle)
+        {
+            return new KafkaReply(new FetchAnswer(KafkaError.None, [], fetch.IsReadCommitted) { HeldBack = throttle });
+        }
+
+        FetchRequest capped = fetch with
+        {
+            BytesMax = (int)Math.Min(fetch.BytesMax, quota),
+            BytesMin = (int)Math.Min(fetch.BytesMin, quota),
+            WaitMax = fetch.WaitMax - time.GetElapsedTime(began),
+        };
+        KafkaReply reply = await requests.HandleAsync(call with { Fields = capped, Frame = default, Memory = null });
+        if (reply.Answer is not FetchAnswer response)
+        {
+            return reply;
+        }
+
+        long bytes = response.Topics.Sum(static topic => topic.Partitions.Sum(static partition => (long)partition.Records.Length));
+        return reply with { Answer = response with { HeldBack = quotas.Record(call.Session, QuotaKind.Fetch, bytes) } };
+    }
+}

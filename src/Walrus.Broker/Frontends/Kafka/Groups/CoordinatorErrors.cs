@@ -1,0 +1,34 @@
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Groups;
+
+/// <summary>Responses to group requests that no coordinator could serve.</summary>
+internal static class CoordinatorErrors
+{
+    /// <summary>The response that reports <paramref name="error"/> for every item of the request.</summary>
+    public static IKafkaAnswer Reject(object request, KafkaError error) => request switch
+    {
+        JoinGroupRequest join => new JoinGroupAnswer(error) { MemberId = join.MemberId },
+        SyncGroupRequest => SyncGroupAnswer.Failed(error),
+        HeartbeatRequest => new HeartbeatAnswer(error),
+        LeaveGroupRequest => new LeaveGroupAnswer(error, []),
+        OffsetCommitRequest commit => new OffsetCommitAnswer([.. commit.Topics.Select(topic => new TopicItems<PartitionError>(
+            topic.Topic, [.. topic.Partitions.Select(position => new PartitionError(position.Partition, error))]))]),
+        OffsetDeleteRequest => new OffsetDeleteAnswer(error, []),
+        OffsetFetchRequest fetch => new OffsetFetchAnswer([.. fetch.Groups.Select(Unavailable)]),
+        DescribeGroupsRequest describe => new DescribeGroupsAnswer(
+            [.. describe.Groups.Select(group => new DescribedGroup(error, group, "", "", "", [], MetadataAnswer.RightsNotAsked))]),
+        DeleteGroupsRequest delete => new DeleteGroupsAnswer([.. delete.Groups.Select(group => new DeletedGroup(group, error))]),
+        _ => throw new InvalidOperationException($"{request.GetType().Name} is not a group request."),
+    };
+
+    /// <summary>
+    /// OffsetFetch always fails with COORDINATOR_LOAD_IN_PROGRESS, and the retry is relayed. librdkafka does not retry after
+    /// NOT_COORDINATOR, and leaves the partitions unread.
+    /// </summary>
+    public static GroupPositions Unavailable(GroupPositionsQuery query) => new(
+        query.Group,
+        KafkaError.CoordinatorLoading,
+        [.. (query.Topics ?? []).Select(static topic => new TopicItems<CommittedPosition>(
+            topic.Topic, [.. topic.Partitions.Select(static partition => new CommittedPosition(partition, -1, -1, ""))]))]);
+}

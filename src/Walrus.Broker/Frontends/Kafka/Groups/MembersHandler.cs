@@ -1,0 +1,40 @@
+using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Kafka;
+using Walrus.Kafka.Groups;
+
+namespace Walrus.Broker.Frontends.Kafka.Groups;
+
+/// <summary>JoinGroup, SyncGroup, Heartbeat and LeaveGroup.</summary>
+internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
+{
+    /// <inheritdoc/>
+    public IEnumerable<ApiKey> Keys => [ApiKey.JoinGroup, ApiKey.SyncGroup, ApiKey.Heartbeat, ApiKey.LeaveGroup];
+
+    /// <inheritdoc/>
+    public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(await (call.Fields switch
+    {
+        JoinGroupRequest join => groups.AskAsync(
+            join.Group,
+            (table, now, effects, asker) =>
+            {
+                table.Join(join, call.Header.Version, new GroupClient(call.Header.ClientId ?? "", call.Client.HostText), asker, now, effects);
+                return null;
+            },
+            error => new JoinGroupAnswer(error) { MemberId = join.MemberId },
+            call.Hurry),
+        SyncGroupRequest sync => groups.AskAsync(
+            sync.Group,
+            (table, now, effects, asker) =>
+            {
+                table.Sync(sync, asker, now, effects);
+                return null;
+            },
+            SyncGroupAnswer.Failed,
+            call.Hurry),
+        HeartbeatRequest heartbeat => groups.AskAsync(
+            heartbeat.Group, (table, now, _, _) => new HeartbeatAnswer(table.Heartbeat(heartbeat, now)), static error => new HeartbeatAnswer(error), call.Hurry),
+        LeaveGroupRequest leave => groups.AskAsync(
+            leave.Group, (table, now, effects, _) => table.Leave(leave, now, effects), static error => new LeaveGroupAnswer(error, []), call.Hurry),
+        _ => throw new InvalidOperationException($"{call.Fields} is nothing that members ask."),
+    }));
+}

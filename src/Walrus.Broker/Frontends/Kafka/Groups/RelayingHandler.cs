@@ -1,0 +1,161 @@
+using System.Buffers;
+using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Groups;
+
+/// <summary>Routes group requests to their coordinator. Serves them here only after this node is confirmed as that.</summary>
+/// <param name="here">Carries them out on this node; it refuses those of other coordinators.</param>
+/// <param name="context">Has the relay to other nodes, and tells which node coordinates a group.</param>
+/// <param name="departure">Tells when members are to leave this node.</param>
+internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, ControlledShutdown departure) : IKafkaHandler
+{
+    /// <summary>Longer than a member may take to join again: its answer comes when all have.</summary>
+    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(10);
+
+    /// <inheritdoc/>
+    public IEnumerable<ApiKey> Keys => here.Keys;
+
+    private GroupHost Groups => context.Data.KafkaGroups;
+
+    private NodeId Own => context.View.Own.Node;
+
+    /// <inheritdoc/>
+    public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
+    {
+        if (!call.IsRelayed && departure.FindRefusal(call.Fields) is { } refusal)
+        {
+            return new ValueTask<KafkaReply>(new KafkaReply(refusal));
+        }
+
+        NodeId[] coordinators = call.IsRelayed ? [] : [.. GroupsOf(call.Fields).Select(CoordinatorOf).Distinct()];
+        return coordinators switch
+        {
+            [_, _, ..] => SplitAsync(call),
+
+            // The acknowledgement of a commit's record confirms the coordinator.
+            _ when call.Fields is OffsetCommitRequest commit && (coordinators is [] || coordinators[0] == Own)
+                && Groups.IsServing(commit.Group) => here.HandleAsync(call),
+            [] => ConfirmAndHandleAsync(call, mayRelay: false),
+            [var coordinator] => RouteAsync(coordinator, Detach(call), TimeoutOf(call), mayRelay: true),
+        };
+    }
+
+    /// <summary>Copies the request out of the connection's buffer. Only JoinGroup and SyncGroup have fields that point into it.</summary>
+    private static KafkaCall Detach(KafkaCall call) =>
+        call.Fields is JoinGroupRequest or SyncGroupRequest ? call.Keep() : call with { Frame = call.Frame.ToArray(), Memory = null };
+
+    private NodeId CoordinatorOf(string group) => GroupHost.LeaderOf(context.View, group)?.Node ?? Own;
+
+    private async ValueTask<KafkaReply> ConfirmAndHandleAsync(KafkaCall call, bool mayRelay)
+    {
+        IReadOnlyList<string> groups = GroupsOf(call.Fields);
+        KafkaError error = await Groups.ConfirmAsync(groups, call.Hurry);
+        return error == KafkaError.None ? await here.HandleAsync(call)
+            : mayRelay && groups is [var group] && CoordinatorOf(group) is var next && next != Own
+                ? await RouteAsync(next, call, TimeoutOf(call), mayRelay: false)
+            : Reject(call, error);
+    }
+
+    /// <summary>Clients retry OffsetFetch on the same connection, so a cut-off node closes it to make them find the coordinator.</summary>
+    private KafkaReply Reject(KafkaCall call, KafkaError error) => new(CoordinatorErrors.Reject(call.Fields, error))
+    {
+        EndsConnection = call.Fields is OffsetFetchRequest && !context.View.HasMajority,
+    };
+
+    private static TimeSpan TimeoutOf(KafkaCall call)
+    {
+        TimeSpan timeout = (call.Fields as JoinGroupRequest)?.RebalanceTimeout ?? Limits.RouteWaitMax;
+        return TimeSpan.FromTicks(Math.Clamp(timeout.Ticks, 0, TimeSpan.TicksPerHour)) + Margin;
+    }
+
+    /// <summary>If the coordinator does not respond, this node may have replaced it, so the request is tried locally.</summary>
+    private async ValueTask<KafkaReply> RouteAsync(NodeId coordinator, KafkaCall call, TimeSpan timeout, bool mayRelay)
+    {
+        RoutedRequest request = new(this, context.Data.KafkaRelay, call, mayRelay);
+        return await CoordinatorRouter.SendAsync(context.View, coordinator, request, timeout)
+            is { Outcome: NodeAnswerFate.Answered, Response: { } reply }
+            ? reply
+            : await ConfirmAndHandleAsync(call, mayRelay: false);
+    }
+
+    /// <summary>Routes one coordinator's part of a split request, encoded with the client's header.</summary>
+    private async ValueTask<TAnswer> RoutePartAsync<TAnswer>(NodeId coordinator, KafkaCall call, IKafkaRequest request, ReadItem<TAnswer> read)
+    {
+        RequestHeader header = call.Header;
+        ArrayBufferWriter<byte> frame = new();
+        header.Write(frame);
+        request.Write(new KafkaWriter(frame, header.Version, header.Range.IsFlexible(header.Version)));
+        KafkaCall part = call with { Fields = request, Frame = frame.WrittenMemory };
+        KafkaReply reply = await RouteAsync(coordinator, part, Limits.RouteWaitMax, mayRelay: false);
+        if (reply.Answer is not RelayedAnswer relayed)
+        {
+            return (TAnswer)reply.Answer!;
+        }
+
+        KafkaReader from = new(relayed.Bytes, header.Version, header.Range.IsFlexible(header.Version));
+        TAnswer response = read(ref from);
+        return from.IsBroken ? (TAnswer)(await ConfirmAndHandleAsync(part, mayRelay: false)).Answer! : response;
+    }
+
+    /// <summary>A request about groups of several coordinators: each is asked about its own.</summary>
+    private async ValueTask<KafkaReply> SplitAsync(KafkaCall call) => new(call.Fields switch
+    {
+        DescribeGroupsRequest describe => new DescribeGroupsAnswer(await AskEachAsync(
+            call, describe.Groups, static group => group, groups => describe with { Groups = groups }, DescribeGroupsAnswer.Read, static answer => answer.Groups)),
+        DeleteGroupsRequest delete => new DeleteGroupsAnswer(await AskEachAsync(
+            call, delete.Groups, static group => group, static groups => new DeleteGroupsRequest(groups), DeleteGroupsAnswer.Read, static answer => answer.Groups)),
+        OffsetFetchRequest fetch => new OffsetFetchAnswer(await AskEachAsync(
+            call, fetch.Groups, static query => query.Group, static queries => new OffsetFetchRequest(queries), OffsetFetchAnswer.Read, static answer => answer.Groups)),
+        _ => throw new InvalidOperationException($"{call.Fields} is about one group."),
+    });
+
+    /// <summary>What the coordinators say of the items, in the order of the items.</summary>
+    private async Task<TSaid[]> AskEachAsync<TItem, TAnswer, TSaid>(
+        KafkaCall call, IReadOnlyList<TItem> items, Func<TItem, string> groupOf, Func<TItem[], IKafkaRequest> requestOf, ReadItem<TAnswer> read, Func<TAnswer, IReadOnlyList<TSaid>> partsOf)
+        where TAnswer : class
+    {
+        TSaid[] said = new TSaid[items.Count];
+        await Task.WhenAll(Enumerable.Range(0, items.Count).GroupBy(index => CoordinatorOf(groupOf(items[index]))).Select(async indexes =>
+        {
+            IKafkaRequest request = requestOf([.. indexes.Select(index => items[index])]);
+            TAnswer response = await RoutePartAsync(indexes.Key, call, request, read);
+            foreach ((int index, TSaid one) in indexes.Zip(partsOf(response)))
+            {
+                said[index] = one;
+            }
+        }));
+        return said;
+    }
+
+    /// <summary>Lists are of one node's own groups: tools ask all nodes for them.</summary>
+    private static IReadOnlyList<string> GroupsOf(object request) => request switch
+    {
+        JoinGroupRequest join => [join.Group],
+        SyncGroupRequest sync => [sync.Group],
+        HeartbeatRequest heartbeat => [heartbeat.Group],
+        LeaveGroupRequest leave => [leave.Group],
+        OffsetCommitRequest commit => [commit.Group],
+        OffsetDeleteRequest delete => [delete.Group],
+        OffsetFetchRequest fetch => [.. fetch.Groups.Select(static query => query.Group)],
+        DescribeGroupsRequest describe => describe.Groups,
+        DeleteGroupsRequest delete => delete.Groups,
+        _ => [],
+    };
+
+    private sealed class RoutedRequest(RelayingHandler handler, GroupRelay relay, KafkaCall call, bool mayRelay)
+        : ICoordinatorRequest<KafkaReply>
+    {
+        public ValueTask<KafkaReply> RunLocallyAsync(TimeSpan timeout) => handler.ConfirmAndHandleAsync(call, mayRelay);
+
+        public ValueTask<NodeAnswer> ForwardAsync(NodeId coordinator, TimeSpan timeout) => relay.ForwardAsync(coordinator, call.Client.HostText, call.Frame, timeout, call.Hurry);
+
+        public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload) => new(new RelayedAnswer(payload.ToArray()));
+    }
+
+    private sealed record RelayedAnswer(byte[] Bytes) : IKafkaAnswer
+    {
+        public void Write(KafkaWriter to) => to.Raw(Bytes);
+    }
+}

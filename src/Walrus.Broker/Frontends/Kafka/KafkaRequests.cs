@@ -1,0 +1,50 @@
+using Walrus.Broker.Frontends.Kafka.Access;
+using Walrus.Broker.Frontends.Kafka.Configs;
+using Walrus.Broker.Frontends.Kafka.Groups;
+using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Broker.Frontends.Kafka.Topics;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Frontends.Kafka;
+
+/// <summary>The Kafka requests of a node.</summary>
+internal static class KafkaRequests
+{
+    /// <summary>A handler for each that is offered, behind their gate.</summary>
+    public static KafkaAuthorizer Create(ClusterNode node, BrokerServices services, KafkaOptions options, SecurityContext door, ControlledShutdown departure, TimeProvider time)
+    {
+        KafkaContext context = new(node.View, services.Log, node.Data, time, options);
+        return new KafkaAuthorizer(CreateDispatcher(context, departure), context, door, services.Access);
+    }
+
+    /// <summary>The handlers, without authorization. They also serve the requests that other nodes relay.</summary>
+    public static KafkaDispatcher CreateDispatcher(KafkaContext context, ControlledShutdown departure)
+    {
+        Brokers brokers = new(context);
+        TopicCreation creation = new(context);
+        KafkaDispatcher dispatcher = new(
+        [
+            new MetadataHandler(context, brokers, creation),
+            new ProduceHandler(context, context.Services.Produce),
+            new FetchHandler(context),
+            new ListOffsetsHandler(context),
+            new DeleteRecordsHandler(context),
+            new InitProducerIdHandler(context.Services.Produce),
+            new TopicsHandler(context, creation),
+            new DescribeLogDirsHandler(context),
+            new ConfigsHandler(context),
+            new FindCoordinatorHandler(context, brokers),
+            Relaying(new MembersHandler(context.Data.KafkaGroups)),
+            Relaying(new GroupOffsetsHandler(context, context.Data.KafkaGroups)),
+            Relaying(new GroupsHandler(context.Data.KafkaGroups)),
+        ], KafkaAuthorizer.Keys);
+        context.Data.KafkaRelay.Serve(new RelayTarget(dispatcher, context.Time));
+        return dispatcher;
+
+        RelayingHandler Relaying(IKafkaHandler here) => new(here, context, departure);
+    }
+}

@@ -1,0 +1,43 @@
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Frontends.Kafka.Records;
+
+/// <summary>
+/// Works around a race in librdkafka, for one connection. A Fetch in flight can deliver records of the next epoch before the response to
+/// OffsetForLeaderEpoch arrives. librdkafka then assumes a truncation and reads those records again. It stops fetching while it
+/// validates, so rejecting the first request makes it retry from its real position. Thread-safe.
+/// </summary>
+internal sealed class EpochRequestGuard
+{
+    /// <summary>Bounds the state left by consumers that retried on another connection.</summary>
+    private const int PartitionsMax = 10_000;
+
+    /// <summary>The OffsetForLeaderEpoch version that librdkafka sends. Java and franz-go negotiate a newer one.</summary>
+    private const short LibrdkafkaVersion = 2;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<PartitionId, int> _newestWhenRefused = [];
+
+    /// <summary>The client software name from ApiVersions, if any.</summary>
+    public string? Software { get; set; }
+
+    /// <summary>Whether the client needs the workaround. Bindings can change the software name, so the version counts too.</summary>
+    public bool IsLibrdkafka(short requestVersion) => Software is { } name
+        && (requestVersion == LibrdkafkaVersion
+            || name.Contains("rdkafka", StringComparison.Ordinal)
+            || name.StartsWith("confluent-kafka-", StringComparison.Ordinal));
+
+    /// <summary>True for a first request. The retry is accepted, unless it names an epoch that began after the rejection.</summary>
+    public bool Refuse(PartitionId partition, int epoch, int newest)
+    {
+        lock (_gate)
+        {
+            if (_newestWhenRefused.Remove(partition, out int then) && epoch <= then)
+            {
+                return false;
+            }
+
+            return _newestWhenRefused.Count < PartitionsMax && _newestWhenRefused.TryAdd(partition, newest);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Frontends.Kafka.Records;
+
+/// <summary>ListOffsets and OffsetForLeaderEpoch: finds offsets by timestamp and by leader epoch.</summary>
+internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
+{
+    private const short MaxTimestampFrom = 7;
+    private const short EarliestLocalFrom = 8;
+
+    /// <inheritdoc/>
+    public IEnumerable<ApiKey> Keys => [ApiKey.ListOffsets, ApiKey.OffsetForLeaderEpoch];
+
+    /// <inheritdoc/>
+    public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields is ListOffsetsRequest list
+        ? new ListOffsetsAnswer(await EachAsync(
+            list.Topics,
+            static query => (query.Partition, query.LeaderEpoch),
+            (query, id, confirmed) => FindOffsetAsync(query, id, confirmed, call),
+            static (partition, error) => new FoundOffset(partition, error),
+            call.Left))
+        : new OffsetForLeaderEpochAnswer(await EachAsync(
+            ((OffsetForLeaderEpochRequest)call.Fields).Topics,
+            static query => (query.Partition, query.CurrentEpoch),
+            (query, id, confirmed) => ValueTask.FromResult(FindEpochEnd(query, id, confirmed, call)),
+            static (partition, error) => new EpochEnd(partition, error),
+            call.Left)));
+
+    /// <summary>Confirms each partition with its leader first, because a stale result would make a consumer reset its position.</summary>
+    private async Task<TopicItems<TResult>[]> EachAsync<TQuery, TResult>(
+        IReadOnlyList<TopicItems<TQuery>> topics,
+        Func<TQuery, (int Partition, int Epoch)> targetOf,
+        Func<TQuery, PartitionId, ConfirmedPartition, ValueTask<TResult>> find,
+        Func<int, KafkaError, TResult> reject,
+        CancellationToken cancellationToken)
+    {
+        TopicItems<TResult>[] results = new TopicItems<TResult>[topics.Count];
+        for (int i = 0; i < results.Length; i++)
+        {
+            (string name, IReadOnlyList<TQuery> queries) = topics[i];
+            (TopicMetadata? topic, KafkaError error) = await context.FindAsync(
+                new TopicReference(Guid.Empty, name), KafkaError.NotLeader, queries.Select(query => targetOf(query).Partition));
+            results[i] = new TopicItems<TResult>(name, await Task.WhenAll(queries.Select(query => OneAsync(topic, error, query))));
+        }
+
+        return results;
+
+        async Task<TResult> OneAsync(TopicMetadata? topic, KafkaError topicError, TQuery query)
+        {
+            (int partition, int epoch) = targetOf(query);
+            if (topic?.Find(new PartitionNumber(partition)) is null)
+            {
+                return reject(partition, topic is null ? topicError : KafkaError.UnknownTopicOrPartition);
+            }
+
+            PartitionId id = topic.PartitionId(partition);
+            return await context.Services.Fetch.ConfirmAsync(id, cancellationToken) is not { } confirmed ? reject(partition, KafkaError.NotLeader)
+                : Epochs.Check(confirmed.Chain, epoch) is var error and not KafkaError.None ? reject(partition, error)
+                : await find(query, id, confirmed);
+        }
+    }
+
+    private async ValueTask<FoundOffset> FindOffsetAsync(OffsetQuery query, PartitionId id, ConfirmedPartition confirmed, KafkaCall call)
+    {
+        PartitionMetadata chain = confirmed.Chain;
+        switch (query.Time)
+        {
+            case OffsetQuery.Latest:
+                return new FoundOffset(query.Partition, KafkaError.None, -1, confirmed.HighWatermark.Value, Epochs.NumberOf(chain.Last));
+            case OffsetQuery.Earliest:
+            case OffsetQuery.EarliestLocal when call.Header.Version >= EarliestLocalFrom:
+                return new FoundOffset(query.Partition, KafkaError.None, -1, chain.Start.Value, Epochs.NumberOf(chain.First));
+            case OffsetQuery.MaxTimestamp when call.Header.Version >= MaxTimestampFrom:
+                return Respond(id, await FindNewestAsync(id, call.Left));
+            case < 0:
+                return new FoundOffset(query.Partition, KafkaError.UnsupportedVersion);
+            default:
+                return Respond(id, await context.Services.Fetch.FindTimeAsync(id, new EntryTimestamp(query.Time), call.Left));
+        }
+    }
+
+    private FoundOffset Respond(PartitionId id, TimeSearch search) => search.Fate switch
+    {
+        ReadFate.Entries when context.View.State.FindPartition(id)?.At(search.Offset) is { } segment =>
+            new FoundOffset(id.Number.Value, KafkaError.None, search.Time.UnixMilliseconds, search.Offset.Value, Epochs.NumberOf(segment)),
+        ReadFate.AtEnd => new FoundOffset(id.Number.Value, KafkaError.None),
+        ReadFate.Gone => new FoundOffset(id.Number.Value, KafkaError.UnknownTopicOrPartition),
+        _ => new FoundOffset(id.Number.Value, KafkaError.NotLeader),
+    };
+
+    /// <summary>Finds the first record with the largest timestamp by a binary search over timestamps.</summary>
+    private async ValueTask<TimeSearch> FindNewestAsync(PartitionId id, CancellationToken cancellationToken)
+    {
+        TimeSearch best = await context.Services.Fetch.FindTimeAsync(id, new EntryTimestamp(0), cancellationToken);
+        long above = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+        while (best.Fate == ReadFate.Entries && best.Time.UnixMilliseconds < above - 1)
+        {
+            long middle = best.Time.UnixMilliseconds + ((above - best.Time.UnixMilliseconds) / 2);
+            TimeSearch newer = await context.Services.Fetch.FindTimeAsync(id, new EntryTimestamp(middle), cancellationToken);
+            if (newer.Fate == ReadFate.AtEnd)
+            {
+                above = middle;
+            }
+            else
+            {
+                best = newer;
+            }
+        }
+
+        return best;
+    }
+
+    private static EpochEnd FindEpochEnd(EpochQuery query, PartitionId id, ConfirmedPartition confirmed, KafkaCall call)
+    {
+        if (Epochs.FindEnd(confirmed.Chain, query.Epoch, confirmed.LogEnd) is not var (epoch, end))
+        {
+            return new EpochEnd(query.Partition, KafkaError.None);
+        }
+
+        // Only consumers send their current epoch. Their Fetch can have passed the epoch's end only if records follow it.
+        bool mayBeOvertaken = query.CurrentEpoch >= 0 && end < confirmed.HighWatermark;
+        bool isFenced = mayBeOvertaken
+            && call.EpochRequestGuard is { } guard
+            && guard.IsLibrdkafka(call.Header.Version)
+            && guard.Refuse(id, query.Epoch, Epochs.NumberOf(confirmed.Chain.Last));
+        return isFenced
+            ? new EpochEnd(query.Partition, KafkaError.FencedLeaderEpoch)
+            : new EpochEnd(query.Partition, KafkaError.None, epoch, end.Value);
+    }
+}

@@ -1,0 +1,36 @@
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Topics;
+
+/// <summary>The nodes of the cluster as Kafka's clients are told of them.</summary>
+internal sealed class Brokers(KafkaContext context)
+{
+    private readonly RecentNodes _recent = new(context.Time);
+
+    /// <summary>Recently reachable nodes, this one first. Without a majority all are listed, so that clients can find it.</summary>
+    public IReadOnlyList<KafkaBroker> All(ClientOrigin client)
+    {
+        NodeId own = context.View.Own.Node;
+        return
+        [
+            .. context.View.State.Nodes.Values
+                .Where(node => node.Status != NodeStatus.Removed && node.Id.Value <= int.MaxValue)
+                .Where(node => _recent.Has(node.Id, context.View.IsLive(node.Id)) || !context.View.HasMajority)
+                .OrderByDescending(node => node.Id == own)
+                .Select(node => Of(node, client)),
+        ];
+    }
+
+    /// <summary>A node with its address for the listener that the client is connected to.</summary>
+    public KafkaBroker Of(NodeMetadata node, ClientOrigin client)
+    {
+        NodeAddress address = context.Options.Advertised is not { } advertised || client.Local is not { } local ? node.ClientAddress
+            : node.Id == context.View.Own.Node ? advertised.OwnAddress(local)
+            : advertised.AddressOf(node, local);
+        return new KafkaBroker((int)node.Id.Value, address.Host, address.Port);
+    }
+
+    /// <summary>The node's id, as Kafka has it.</summary>
+    public static int IdOf(NodeId node) => (int)Math.Min(node.Value, int.MaxValue);
+}

@@ -1,0 +1,39 @@
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Frontends.Kafka.Topics;
+
+/// <summary>Chooses the nodes that metadata responses send clients to. Any node can forward a request to the real leader.</summary>
+internal static class ClientRouting
+{
+    /// <summary>How long a cut-off node names the same peer. It cannot tell a dead peer from an unreachable one, so it rotates.</summary>
+    private const int RotationSeconds = 3;
+
+    /// <summary>The node to report as a partition's leader.</summary>
+    public static NodeId LeaderOf(IClusterView view, PartitionMetadata partition, DateTimeOffset now)
+    {
+        if (view.IsCutOffFrom(partition))
+        {
+            return FindUnreachable(view, now);
+        }
+
+        // If only the link to the leader is down, no failover follows, but another replica can forward.
+        (SegmentMetadata last, NodeId own) = (partition.Last, view.Own.Node);
+        return view.IsLive(last.Leader.Node)
+            ? last.Leader.Node
+            : last.Replicas.Nodes.FirstOrDefault(node => node != own && view.IsLive(node), own);
+    }
+
+    /// <summary>The node to report as the controller.</summary>
+    public static NodeId ControllerOf(IClusterView view, DateTimeOffset now) =>
+        view.HasMajority ? view.Own.Node : FindUnreachable(view, now);
+
+    /// <summary>
+    /// A node that may be part of the majority. Reporting "no leader" would not do: clients keep requesting metadata on the connection
+    /// that they already have.
+    /// </summary>
+    public static NodeId FindUnreachable(IClusterView view, DateTimeOffset now)
+    {
+        NodeMetadata[] nodes = [.. view.State.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && !view.IsLive(node.Id))];
+        return nodes.Length == 0 ? view.Own.Node : nodes[now.ToUnixTimeSeconds() / RotationSeconds % nodes.Length].Id;
+    }
+}

@@ -1,0 +1,35 @@
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Topics;
+
+/// <summary>DescribeLogDirs: what this node's copies take, and how much room there is.</summary>
+internal sealed class DescribeLogDirsHandler(KafkaContext context) : IKafkaHandler
+{
+    /// <inheritdoc/>
+    public IEnumerable<ApiKey> Keys => [ApiKey.DescribeLogDirs];
+
+    /// <inheritdoc/>
+    public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
+    {
+        IReadOnlyList<TopicPartitions>? asked = ((DescribeLogDirsRequest)call.Fields).Topics;
+        List<TopicItems<PartitionSize>> topics = [];
+        foreach (TopicMetadata topic in context.View.State.Topics.Values.Where(static topic => !topic.IsInternal))
+        {
+            HashSet<int>? wanted = asked?.Where(item => item.Topic == topic.Name.Value).SelectMany(static item => item.Partitions).ToHashSet();
+            PartitionSize[] sizes = [.. topic.Partitions.Select((chain, number) => (chain, number))
+                .Where(item => wanted?.Contains(item.number) != false && item.chain.Segments.Any(segment => segment.Replicas.Contains(context.View.Own.Node)))
+                .Select(item => new PartitionSize(item.number, SizeOf(topic.PartitionId(item.number), item.chain)))];
+            if (sizes.Length > 0)
+            {
+                topics.Add(new TopicItems<PartitionSize>(topic.Name.Value, sizes));
+            }
+        }
+
+        DriveInfo volume = new(context.Options.Directory);
+        return new ValueTask<KafkaReply>(new KafkaReply(new DescribeLogDirsAnswer(KafkaError.None, context.Options.Directory, topics, volume.TotalSize, volume.AvailableFreeSpace)));
+    }
+
+    private long SizeOf(PartitionId partition, PartitionMetadata chain) =>
+        chain.Segments.Where(segment => segment.Replicas.Contains(context.View.Own.Node)).Sum(segment => context.Data.Segments.BytesOf(new SegmentId(partition, segment.Number)));
+}

@@ -1,0 +1,51 @@
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Frontends.Native.Commands;
+
+/// <summary>Finds the handler of a request.</summary>
+internal sealed class CommandDispatcher
+{
+    private readonly ICommandHandler?[] _handlers = new ICommandHandler?[Enum.GetValues<RequestKind>().Length];
+
+    private readonly Func<FormatLevel> _level;
+
+    /// <summary>Takes at most one handler per kind. <paramref name="level"/> says what the cluster may hold; the newest unless given.</summary>
+    public CommandDispatcher(IEnumerable<ICommandHandler> handlers, Func<FormatLevel>? level = null)
+    {
+        _level = level ?? (static () => FormatLevel.Newest);
+        foreach ((RequestKind kind, ICommandHandler handler) in handlers.SelectMany(static one => one.Kinds.Select(kind => (kind, one))))
+        {
+            if (_handlers[(int)kind] is not null)
+            {
+                throw new ArgumentException($"Two handlers for {kind}.", nameof(handlers));
+            }
+
+            _handlers[(int)kind] = handler;
+        }
+    }
+
+    /// <inheritdoc cref="ICommandHandler.HandleAsync(ClientSession, in Request, CancellationToken)"/>
+    public ValueTask<Reply> DispatchAsync(ClientSession session, in Request request, CancellationToken left)
+    {
+        if (request.Kind == RequestKind.Invalid)
+        {
+            return new ValueTask<Reply>(Reply.Error(request.Error ?? ErrorTexts.UnknownCommand));
+        }
+
+        if (request.Kind is RequestKind.Append or RequestKind.Read or RequestKind.Save or RequestKind.Restore && _level() == FormatLevel.First)
+        {
+            return new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownCommand)); // Builds of that level cannot take ready batches from another node.
+        }
+
+        if (request.Group is { } group && GroupAdminService.CheckName(group.Group, _level()) is { } invalid)
+        {
+            return new ValueTask<Reply>(Reply.Of(invalid));
+        }
+
+        return _handlers[(int)request.Kind] is { } handler
+            ? handler.HandleAsync(session, request, left)
+            : new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownCommand));
+    }
+}

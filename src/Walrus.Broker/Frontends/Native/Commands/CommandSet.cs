@@ -1,0 +1,21 @@
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+
+namespace Walrus.Broker.Frontends.Native.Commands;
+
+/// <summary>Connects the native command handlers to the services.</summary>
+internal static class CommandSet
+{
+    public static CommandDispatcher Create(ClusterNode node, BrokerServices services, SecurityContext door) => new(
+        [
+            new ProduceCommands(services.Log.Produce),
+            new FetchCommands(services.Log.Fetch),
+            new DeliveryCommands(services.Deliveries),
+            new GroupCommands(services.Groups, door.Gate),
+            new TopicCommands(services.Log.Topics, node.View, door.Gate),
+            new ClusterCommands(services, node),
+            new AccessCommands(services.Access, services.Log.Lookup, node.View, door.Audit),
+        ],
+        () => node.View.State.Level);
+}

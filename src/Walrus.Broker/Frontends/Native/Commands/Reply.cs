@@ -1,0 +1,135 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Walrus.Broker.Results;
+using Walrus.Broker.Telemetry;
+using Walrus.Cluster;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Frontends.Native.Commands;
+
+/// <summary>An answer that waits for its turn to be written. Its memory is its own, or held for it until then.</summary>
+internal readonly struct Reply
+{
+    private readonly Form _form;
+    private readonly ReadOnlyMemory<byte> _bytes;
+    private readonly object? _more; // The message of an error, entries, or the holder of the bytes.
+    private readonly long _number; // The next index, or the bytes of entries.
+
+    private Reply(Form form, ReadOnlyMemory<byte> bytes = default, object? more = null, long number = 0)
+    {
+        _form = form;
+        _bytes = bytes;
+        _more = more;
+        _number = number;
+    }
+
+    private enum Form : byte
+    {
+        Ok,
+        Entry,
+        Fetched,
+        Delivered,
+        Json,
+        Empty,
+        Error,
+    }
+
+    /// <summary><c>OK</c></summary>
+    public static Reply Ok => new(Form.Ok);
+
+    /// <summary><c>EMPTY</c></summary>
+    public static Reply Empty => new(Form.Empty);
+
+    /// <summary>How it ended.</summary>
+    public ReplyOutcome Outcome => _form switch
+    {
+        Form.Empty => ReplyOutcome.Empty,
+        Form.Error => ReplyOutcome.Error,
+        _ => ReplyOutcome.Ok,
+    };
+
+    /// <summary>Bytes of memory that it holds until written, about.</summary>
+    public int Bytes => Limits.ReplyBytesMin + _form switch
+    {
+        Form.Delivered => (int)_number,
+        Form.Error => ((string)_more!).Length * sizeof(char),
+        _ => _bytes.Length,
+    };
+
+    /// <summary><c>OK payload</c></summary>
+    public static Reply Entry(ReadOnlyMemory<byte> payload) => new(Form.Entry, payload);
+
+    /// <summary><c>OK next payload</c></summary>
+    public static Reply Fetched(long next, ReadOnlyMemory<byte> payload) => new(Form.Fetched, payload, number: next);
+
+    /// <summary><c>OK base batches</c>, whose bytes are held until they are written.</summary>
+    public static Reply Batches(Offset segmentBase, ReadOnlyMemory<byte> batches, PooledValues? lent) => new(Form.Fetched, batches, lent, segmentBase.Value);
+
+    /// <summary><c>OK</c> and entries of a group, whose payloads <paramref name="lender"/> lends until it is disposed.</summary>
+    public static Reply Delivered(IReadOnlyList<DeliveredEntry> entries, IDisposable lender) =>
+        new(Form.Delivered, more: new Delivery(entries, lender), number: DeliveredEntries.Measure(entries));
+
+    /// <summary>A JSON object without a word before it.</summary>
+    public static Reply Json(ReadOnlyMemory<byte> utf8) => new(Form.Json, utf8);
+
+    /// <summary><c>ERR message</c>; line ends in the message become blanks, as an answer is one line.</summary>
+    public static Reply Error(string message) => new(Form.Error, more: message.ReplaceLineEndings(" "));
+
+    public static Reply Json<T>(T document, JsonTypeInfo<T> type) => Json(JsonSerializer.SerializeToUtf8Bytes(document, type));
+
+    /// <summary>Encodes an error as <c>ERR</c>, and null as <c>OK</c>.</summary>
+    public static Reply Of(BrokerError? error) => error is null ? Ok : Error(error.Message);
+
+    public static async ValueTask<Reply> OfAsync(ValueTask<BrokerError?> operation) => Of(await operation);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public static async ValueTask<Reply> OfAsync<T>(ValueTask<Result<T>> operation, Func<T, Reply> encode)
+    {
+        Result<T> result = await operation;
+        return result.Error is { } error ? Of(error) : encode(result.Value);
+    }
+
+    public static ValueTask<Reply> JsonAsync<T>(ValueTask<Result<T>> operation, JsonTypeInfo<T> type) =>
+        OfAsync(operation, document => Json(document, type));
+
+    /// <summary>Writes the whole frame; once, as it then gives back what was lent.</summary>
+    public void WriteTo(IBufferWriter<byte> output)
+    {
+        switch (_form)
+        {
+            case Form.Ok:
+                ResponseWriter.WriteOk(output);
+                break;
+            case Form.Entry:
+                ResponseWriter.WriteEntry(output, _bytes.Span);
+                break;
+            case Form.Fetched:
+                ResponseWriter.WriteFetched(output, _number, _bytes.Span);
+                (_more as PooledValues)?.LetGo();
+                break;
+            case Form.Delivered:
+                using (Delivery delivery = (Delivery)_more!)
+                {
+                    ResponseWriter.WriteDelivered(output, delivery.Entries);
+                }
+
+                break;
+            case Form.Json:
+                ResponseWriter.WriteJson(output, _bytes.Span);
+                break;
+            case Form.Empty:
+                ResponseWriter.WriteEmpty(output);
+                break;
+            default:
+                ResponseWriter.WriteError(output, (string)_more!);
+                break;
+        }
+    }
+
+    private sealed record Delivery(IReadOnlyList<DeliveredEntry> Entries, IDisposable Lender) : IDisposable
+    {
+        public void Dispose() => Lender.Dispose();
+    }
+}

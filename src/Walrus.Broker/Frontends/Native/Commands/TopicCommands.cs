@@ -1,0 +1,114 @@
+using System.Diagnostics;
+using System.Text;
+using Walrus.Broker.Security;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Frontends.Native.Commands;
+
+/// <summary>The commands that administer and describe topics.</summary>
+internal sealed class TopicCommands(TopicService topics, IClusterView view, Authorizer authorizer) : ICommandHandler
+{
+    public IEnumerable<RequestKind> Kinds =>
+    [
+        RequestKind.Register, RequestKind.Configure, RequestKind.Delete, RequestKind.Trim,
+        RequestKind.Topics, RequestKind.State, RequestKind.Describe,
+    ];
+
+    public ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left) => request.Kind switch
+    {
+        RequestKind.Register => Reply.OfAsync(topics.EnsureAsync(request.Topic, request.Partitions)),
+        RequestKind.Configure => Reply.OfAsync(topics.ConfigureAsync(request.Topic, request.Settings!)),
+        RequestKind.Delete => Reply.OfAsync(topics.DeleteAsync(request.Topic)),
+        RequestKind.Trim => TrimAsync(request),
+        RequestKind.Topics => ListAsync(session),
+        RequestKind.State => Reply.OfAsync(topics.DescribeAsync(request.Topic), static found => EncodeState(found.Topic, found.Ends)),
+        RequestKind.Describe => Reply.OfAsync(topics.DescribeAsync(request.Topic), found => EncodeDescription(found.Topic, found.Ends)),
+        _ => throw new UnreachableException(),
+    };
+
+    private ValueTask<Reply> ListAsync(ClientSession session) => Reply.OfAsync(topics.ListAsync(), all =>
+    {
+        IEnumerable<TopicDocument> visible = all
+            .Where(topic => authorizer.Shows(session, topic.Name))
+            .Select(static topic => new TopicDocument(topic.Name.Value, topic.Partitions.Length));
+        return Reply.Json(new TopicsDocument([.. visible]), ProtocolJson.Default.TopicsDocument);
+    });
+
+    private ValueTask<Reply> TrimAsync(Request request) => Reply.OfAsync(
+        topics.TrimAsync(request.Topic, request.Partition, request.Segment, request.Index),
+        trim => trim.HasFreed ? Reply.Ok : NothingFreed(request.Topic, trim.Before, request.Partition));
+
+    /// <summary>On a full disk a plain OK would be taken for room that was made.</summary>
+    private static Reply NothingFreed(TopicName name, PartitionMetadata partition, int number)
+    {
+        string later = partition.Last.Base > partition.Start ? $"TRIM {name} {partition.Last.Number} {number} frees all sealed segments; " : "";
+        return Reply.Entry(Encoding.UTF8.GetBytes(
+            $"nothing was freed: nothing lies before that segment. {later}CONFIGURE {name} {{\"retention_bytes\":1073741824}} frees what is beyond so many bytes, also of the open segment, and DELETE {name} all of it"));
+    }
+
+    private static Reply EncodeState(TopicMetadata topic, Offset?[] endOffsets)
+    {
+        PartitionDocument[] partitions = [.. topic.Partitions.Select((chain, number) => Describe(number, chain, endOffsets[number]))];
+        PartitionDocument first = partitions[0];
+        StateDocument document = new()
+        {
+            CurrentSegment = first.CurrentSegment,
+            LeaderNode = first.LeaderNode,
+            LastSealedEntryOffset = first.LastSealedEntryOffset,
+            SealedSegments = first.SealedSegments,
+            SegmentLeaders = new SortedDictionary<int, long>(
+                topic.Partitions[0].Segments.ToDictionary(segment => segment.Number.Value, segment => segment.Leader.Node.Value)),
+            Partitions = partitions,
+            Id = topic.Id.Value,
+        };
+        return Reply.Json(document, ProtocolJson.Default.StateDocument);
+    }
+
+    private static PartitionDocument Describe(int number, PartitionMetadata chain, Offset? end)
+    {
+        SegmentMetadata open = chain.Last;
+        return new PartitionDocument
+        {
+            Partition = number,
+            CurrentSegment = open.Number.Value,
+            LeaderNode = open.Leader.Node.Value,
+            LastSealedEntryOffset = open.Base.Value,
+            StartOffset = chain.Start.Value,
+            EndOffset = end?.Value,
+            SealedSegments = new SortedDictionary<int, long>(
+                chain.Segments.Where(segment => segment.SealedEnd > chain.Start || segment.SealedLength == 0 && segment.IsSealed).ToDictionary(segment => segment.Number.Value, segment => segment.SealedLength)),
+        };
+    }
+
+    private Reply EncodeDescription(TopicMetadata topic, Offset?[] endOffsets)
+    {
+        DescriptionDocument document = new()
+        {
+            Name = topic.Name.Value,
+            Id = topic.Id.Value,
+            Settings = SettingsMapper.Of(view.State.SettingsOf(topic)),
+            OwnSettings = SettingsMapper.Described(topic.Configuration, view.State.Configuration.TopicDefaults),
+            Partitions = [.. topic.Partitions.Select((partition, number) =>
+                new DescribedPartitionDocument(number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]))]))],
+        };
+        return Reply.Json(document, ProtocolJson.Default.DescriptionDocument);
+    }
+
+    private static DescribedSegmentDocument Describe(SegmentMetadata segment, Offset? end) => new()
+    {
+        Segment = segment.Number.Value,
+        Status = segment.Status switch
+        {
+            SegmentStatus.Open => "open",
+            SegmentStatus.Sealing => "sealing",
+            _ => "sealed",
+        },
+        Base = segment.Base.Value,
+        Count = segment.IsSealed ? segment.SealedEntries : end - segment.Base,
+        Leader = segment.Leader.Node.Value,
+        Replicas = [.. segment.Replicas.Nodes.Select(node => node.Value)],
+        Epoch = segment.Epoch.Value,
+    };
+}

@@ -1,0 +1,89 @@
+using Walrus.Broker.Frontends.Native.Commands;
+using Walrus.Broker.Memory;
+using Walrus.Broker.Security;
+
+namespace Walrus.Broker.Frontends.Native.Connections;
+
+/// <summary>Applies <see cref="FlowControl"/> to the pipelined requests of one native connection. Used by its read loop only.</summary>
+#pragma warning disable CA1001 // The token source has no timer, and Stop may be called after the connection has ended.
+internal sealed class NativeFlowControl(FlowControl flow, ClientSession session, RequestWindow window, TimeProvider time)
+#pragma warning restore CA1001
+{
+    /// <summary>A smaller frame fits into one buffer of the connection's pipe.</summary>
+    private const int UncountedFrameBytes = 64 * 1024;
+
+    /// <summary>A long poll that takes longer is waiting for records, and does not need its memory yet.</summary>
+    private static readonly TimeSpan LongPollGrace = TimeSpan.FromMilliseconds(250);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private volatile MemoryLease? _frame;
+    private long _frameAdmittedAt;
+
+    /// <summary>Since when an incomplete frame holds memory that others wait for. Null if it does not.</summary>
+    public long? ContendedSince => _frame is { IsContended: true } ? Volatile.Read(ref _frameAdmittedAt) : null;
+
+    /// <summary>Ends all waits, so that a stopping node drains its connections. Thread-safe.</summary>
+    public void Stop() => _stopping.Cancel();
+
+    /// <summary>Reserves memory before the rest of a frame is received. A frame this large is nearly always an append.</summary>
+    public async ValueTask AdmitFrameAsync(long bytes)
+    {
+        if (_frame is null && bytes > UncountedFrameBytes)
+        {
+            MemoryLease? lease = await WaitAsync(flow.AdmitRequestAsync(session, bytes, isProduce: true, _stopping.Token));
+            Volatile.Write(ref _frameAdmittedAt, time.GetTimestamp());
+            _frame = lease;
+        }
+    }
+
+    /// <summary>Transfers the reservation of the frame that has just arrived to the caller.</summary>
+    public MemoryLease? TakeFrame() => _frame is null ? null : Interlocked.Exchange(ref _frame, null);
+
+    /// <summary>Waits until a request may start. Returns the memory that it holds until its response is written.</summary>
+    public ValueTask<MemoryLease?> AdmitAsync(in RequestCost demand, MemoryLease? frame)
+    {
+        if (demand.ReadsRecords)
+        {
+            frame?.Dispose();
+            return WaitAsync(flow.AdmitReadAsync(session, window.RecordBytesExpected, _stopping.Token));
+        }
+
+        return demand.Effect == Effect.Append && flow.Quotas.QuotaOf(session, QuotaKind.Produce) is not null
+            ? ThrottleAsync(demand.RequestBytes, frame)
+            : new ValueTask<MemoryLease?>(frame);
+    }
+
+    public async ValueTask<Reply> ReleaseIfIdleAsync(ValueTask<Reply> longPoll, MemoryLease lease)
+    {
+        using ITimer timer = time.CreateTimer(static state => ((MemoryLease)state!).Dispose(), lease, LongPollGrace, Timeout.InfiniteTimeSpan);
+        return await longPoll;
+    }
+
+    private async ValueTask<MemoryLease?> ThrottleAsync(int bytes, MemoryLease? frame)
+    {
+        if (frame is null)
+        {
+            _ = await WaitAsync(flow.AdmitRequestAsync(session, 0, isProduce: true, _stopping.Token));
+        }
+
+        _ = flow.Quotas.Record(session, QuotaKind.Produce, bytes);
+        return frame;
+    }
+
+    private async ValueTask<MemoryLease?> WaitAsync(ValueTask<MemoryLease?> admission)
+    {
+        if (!admission.IsCompleted)
+        {
+            window.Added.Raise(); // Earlier responses must be written meanwhile: they may hold the memory.
+        }
+
+        try
+        {
+            return await admission;
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Broker.Node.Metadata;
+using Walrus.Cluster;
+using Walrus.Peers;
+
+namespace Walrus.Broker.Node.Identity;
+
+/// <summary>A node's next step in distributing the cluster secret.</summary>
+internal enum SecretStep
+{
+    Wait,
+    Create,
+    Store,
+    Confirm,
+}
+
+/// <summary>
+/// Gives a cluster its secret when it is raised to level 2: one node's proposal wins, each node stores and confirms it, and then all
+/// require it. A new cluster has a secret from its first start, and a joining node receives it in the join response.
+/// </summary>
+internal sealed partial class SecretDistributor
+{
+    private readonly IClusterView _view;
+    private readonly IMetadataProposer _proposer;
+    private readonly NodeRecordUpdater _records;
+    private readonly PeerNetwork _network;
+    private readonly ILogger _log;
+    private PeerAuthentication? _stored;
+
+    /// <summary>Applies the stored secret to <paramref name="network"/>, which must not accept connections before that.</summary>
+    public SecretDistributor(
+        IClusterView view, IMetadataProposer proposer, NodeRecordUpdater records, PeerNetwork network, ILogger<SecretDistributor> log)
+    {
+        (_view, _proposer, _records, _network, _log) = (view, proposer, records, network, log);
+        _stored = records.Secret?.ToAuthentication();
+        if (_stored is not null)
+        {
+            network.Authenticate(_stored);
+        }
+    }
+
+    /// <summary>A starting node replays old metadata, so a state that knows less than <paramref name="stored"/> never weakens it.</summary>
+    public static SecretStep Next(ClusterMetadata state, NodeId own, PeerAuthentication? stored) => state.PeerAuthentication switch
+    {
+        null => stored is null && state.Level >= FormatLevel.Two ? SecretStep.Create : SecretStep.Wait,
+        { } agreed when stored is null || (agreed.IsRequired && !stored.IsRequired) => SecretStep.Store,
+        _ => state.FindNode(own) is { LacksSecret: true, Status: not NodeStatus.Removed } ? SecretStep.Confirm : SecretStep.Wait,
+    };
+
+    /// <summary>Runs until it is cancelled.</summary>
+    /// <exception cref="Storage.StorageException">The node record cannot be written.</exception>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            ClusterMetadata state = _view.State;
+            await (Next(state, _view.Own.Node, _stored) switch
+            {
+                SecretStep.Create => _proposer.ProposeOrWaitAsync(new CreateSecret(ClusterSecret.Generate()), _view, state, cancellationToken),
+                SecretStep.Store => StoreAsync(state.PeerAuthentication!),
+                SecretStep.Confirm => _proposer.ProposeOrWaitAsync(new ConfirmSecret(_view.Own.Node), _view, state, cancellationToken),
+                _ => _view.ChangedAsync(state, cancellationToken),
+            });
+        }
+    }
+
+    private async Task StoreAsync(PeerAuthentication authentication)
+    {
+        await _records.SaveSecretAsync(SecretRecord.Of(authentication));
+        _stored = authentication;
+        _network.Authenticate(authentication);
+        if (authentication.IsRequired)
+        {
+            LogRequired(_log);
+        }
+    }
+
+    [LoggerMessage(1331, LogLevel.Information, "The peer port is protected: every peer connection must prove the cluster secret")]
+    private static partial void LogRequired(ILogger logger);
+}

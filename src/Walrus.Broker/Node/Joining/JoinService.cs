@@ -1,0 +1,216 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using Walrus.Broker.Node.Identity;
+using Walrus.Broker.Security;
+using Walrus.Cluster;
+using Walrus.Peers;
+
+namespace Walrus.Broker.Node.Joining;
+
+/// <summary>Handles join requests: authorizes the new node and registers it. The Raft leader then adds it to the metadata group.</summary>
+/// <param name="view">This node's metadata.</param>
+/// <param name="proposer">Commits the registration.</param>
+/// <param name="members">The peer addresses of the members.</param>
+/// <param name="catchUp">A Raft read barrier. Returns false if Raft has stopped on this node.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logging">Creates the service's logger and the audit logger.</param>
+internal sealed partial class JoinService(
+    IClusterView view,
+    IMetadataProposer proposer,
+    Func<ImmutableArray<PeerRecord>> members,
+    Func<CancellationToken, ValueTask<bool>> catchUp,
+    TimeProvider time,
+    ILoggerFactory logging) : IPeerRequestHandler
+{
+    private const string Starting = "this node is still starting";
+
+    private readonly JoinAuthorizer _authorizer = new(RandomNumberGenerator.GetBytes(HMACSHA256.HashSizeInBytes));
+    private readonly ILogger _log = logging.CreateLogger<JoinService>();
+    private readonly ILogger _audit = logging.CreateLogger(AuditLog.Category);
+
+    /// <inheritdoc/>
+    public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
+    {
+        if (request.Payload.Length > Limits.JoinQuestionBytesMax || Read(request.Payload.Span) is not { } question)
+        {
+            return PeerReply.Refuse(new RefusalCode(RefusalCode.ServicesFrom), "the join request is malformed");
+        }
+
+        JoinResponse answer = new() { Cluster = view.State.Cluster.Value };
+        bool isRegistered = false;
+        if (question.Register is { } registration)
+        {
+            answer = await JoinAsync(request, registration, question.Login, answer, cancellationToken);
+            isRegistered = answer.Refusal is null;
+            if (answer is { Refusal: { } refusal, ComeAs: null, NeedsLogin: false })
+            {
+                LogRefused(_log, registration.Node, request.From.Advertised.Host, request.From.Advertised.Port, refusal);
+            }
+        }
+
+        // Read after the registration was applied: a secret that is created later lists the new node as one that must confirm it.
+        ClusterMetadata state = view.State;
+        answer = answer with
+        {
+            Cluster = state.Cluster.Value,
+            Members = isRegistered || JoinAuthorizer.MayListMembers(state, question) ? members() : [],
+            Secret = isRegistered && state.PeerAuthentication is { } authentication ? SecretRecord.Of(authentication) : null,
+        };
+        return PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(answer, JoinJson.Default.JoinResponse));
+    }
+
+    private static JoinRequest? Read(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(bytes, JoinJson.Default.JoinRequest);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static JoinResponse Refuse(JoinResponse answer, string why, bool mayPass = false) => answer with { Refusal = why, MayPass = mayPass };
+
+    private async Task<JoinResponse> JoinAsync(
+        PeerMessage sender, JoinRegistration asked, JoinLogin? login, JoinResponse answer, CancellationToken cancellationToken)
+    {
+        if (view.State.Cluster == ClusterId.None)
+        {
+            return Refuse(answer, Starting, mayPass: true);
+        }
+
+        using CancellationTokenSource timeout = new(Limits.JoinProposalMax, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            // Stale metadata may still show open access or an old password. The first node registers itself only after it has set both.
+            if (!await catchUp(either.Token) || view.State.Nodes.IsEmpty)
+            {
+                return Refuse(answer, Starting, mayPass: true);
+            }
+
+            (string? rejection, byte[]? token) = _authorizer.Authorize(view.State.Access, sender, asked, login);
+            if (rejection is null)
+            {
+                return await RegisterAsync(asked, answer, either.Token);
+            }
+
+            if (token is null)
+            {
+                LogDenied(_audit, asked.Node, sender.From.Advertised, rejection);
+                await Task.Delay(Limits.LoginPause, time, cancellationToken);
+            }
+
+            return Refuse(answer, rejection) with { NeedsLogin = true, LoginToken = token };
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            // This also applies if most voters have lost their disks: no empty node may replace them.
+            string problem = "has no leader, for most of its voters do not answer: a node that joins has to wait for them";
+            return Refuse(answer, $"cluster {view.State.Cluster} {problem}", mayPass: true);
+        }
+    }
+
+    private async Task<JoinResponse> RegisterAsync(JoinRegistration asked, JoinResponse answer, CancellationToken cancellationToken)
+    {
+        if (asked.Cluster != Guid.Empty && asked.Cluster != view.State.Cluster.Value)
+        {
+            return Refuse(answer, $"its data directory belongs to cluster {asked.Cluster} already, this node to cluster {view.State.Cluster}; start it with an empty directory to join this one");
+        }
+
+        if (!NodeAddress.TryCreate(asked.ClientHost, asked.ClientPort, out NodeAddress client)
+            || !NodeAddress.TryCreate(asked.PeerHost, asked.PeerPort, out NodeAddress peer)
+            || !NodeMetadata.IsName(asked.Name) || asked.Node <= 0)
+        {
+            return Refuse(answer, "its name, id or addresses are out of range");
+        }
+
+        if (await ResolveAsync(peer.Host, cancellationToken) is { } unresolved)
+        {
+            return Refuse(answer, $"it says that it is reached at {peer}, which node {view.Own.Node} cannot resolve ({unresolved}); set --raft-advertise-host");
+        }
+
+        if (asked.Replaces && IsOfAnotherStore(asked) && view.IsLive(new NodeId(asked.Node)))
+        {
+            return InUse(answer, asked.Node);
+        }
+
+        RegisterNode command = new()
+        {
+            Cluster = view.State.Cluster,
+            Node = new NodeId(asked.Node),
+            Store = new StoreId(asked.Store),
+            ReplacesStore = asked.Replaces,
+            Incarnation = new Incarnation(asked.Incarnation),
+            Name = asked.Name,
+            ClientAddress = client,
+            PeerAddress = peer,
+        };
+        return await proposer.ProposeAsync(command, cancellationToken) switch
+        {
+            { IsSuccess: true } => answer with { StoreNumber = view.State.FindNode(new NodeId(asked.Node))?.StoreNumber ?? 0 },
+            { Result: { } refused } => Refused(answer, asked, refused),
+            _ => Refuse(answer, "the cluster did not answer whether it is registered", mayPass: true),
+        };
+    }
+
+    /// <summary>
+    /// The id of a node that does not answer, from a store that the cluster does not know: its directory was deleted, or its disk replaced. A node that is
+    /// alive keeps its id. If it only seems gone from here, it is the one that is refused from now on, and does no harm: what it is was taken from it before,
+    /// by a committed command.
+    /// </summary>
+    private JoinResponse Refused(JoinResponse answer, JoinRegistration asked, MetadataResult refused)
+    {
+        bool isKnownOtherwise = refused.Refusal == MetadataRefusal.NodeIdTaken
+            || (refused.Refusal == MetadataRefusal.StaleIncarnation && asked.Replaces && IsOfAnotherStore(asked));
+        if (!isKnownOtherwise)
+        {
+            return Refuse(answer, RefusalTexts.Describe(refused));
+        }
+
+        return view.IsLive(refused.Node.Node)
+            ? InUse(answer, asked.Node)
+            : Refuse(answer, RefusalTexts.Describe(refused), mayPass: true) with { ComeAs = refused.Node.Incarnation.Value + 1 };
+    }
+
+    private JoinResponse InUse(JoinResponse answer, long node)
+    {
+        NodeMetadata? known = view.State.FindNode(new NodeId(node));
+        return Refuse(
+            answer,
+            $"node id {node} belongs to another data directory, whose node answers at {known?.PeerAddress}; give each node an id of its own",
+            mayPass: true) with { IsIdInUse = true };
+    }
+
+    private bool IsOfAnotherStore(JoinRegistration asked) => view.State.FindNode(new NodeId(asked.Node)) is { } known && known.Store.Value != asked.Store;
+
+    /// <summary>Null when the host has an address; else why not.</summary>
+    private static async Task<string?> ResolveAsync(string host, CancellationToken cancellationToken)
+    {
+        if (IPAddress.TryParse(host, out _))
+        {
+            return null;
+        }
+
+        try
+        {
+            return (await Dns.GetHostAddressesAsync(host, cancellationToken)).Length > 0 ? null : "it has no address";
+        }
+        catch (SocketException problem)
+        {
+            return problem.Message;
+        }
+    }
+
+    [LoggerMessage(1302, LogLevel.Warning, "Node {Node}, which says that it is at {Host}:{Port}, was not taken in: {Refusal}")]
+    private static partial void LogRefused(ILogger logger, long node, string host, int port, string refusal);
+
+    [LoggerMessage(1306, LogLevel.Warning, "Denied the registration of node {Node}, advertised at {Address}: {Reason}")]
+    private static partial void LogDenied(ILogger logger, long node, PeerAddress address, string reason);
+}

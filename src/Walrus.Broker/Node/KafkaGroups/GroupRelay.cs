@@ -1,0 +1,52 @@
+using System.Text;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Peers;
+
+namespace Walrus.Broker.Node.KafkaGroups;
+
+/// <summary>
+/// Carries requests about groups to the node that coordinates them: so any node answers, and a client that comes to the wrong one need not look for the right
+/// one first. A request travels as the client sent it, behind the client's address; the answer comes back as the client gets it.
+/// </summary>
+internal sealed class GroupRelay(INodeCalls calls) : IPeerRequestHandler
+{
+    private static readonly MessageKind Kind = new(3);
+    public static readonly RefusalCode NotReady = new(RefusalCode.ServicesFrom);
+
+    private IRelayTarget? _target;
+
+    /// <summary>What other nodes ask of it.</summary>
+    public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, Kind, this);
+
+    /// <summary>From here on <paramref name="target"/> carries out what others send.</summary>
+    public void Serve(IRelayTarget target) => Volatile.Write(ref _target, target);
+
+    /// <summary>Sends the client's request frame to another node.</summary>
+    public async ValueTask<NodeAnswer> ForwardAsync(NodeId node, string clientHost, ReadOnlyMemory<byte> frame, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        byte[] host = Encoding.UTF8.GetBytes(clientHost);
+        PeerPayload request = new((byte[])[(byte)host.Length, .. host], frame);
+        if (request.Length > Limits.PeerFrameBytesMax)
+        {
+            return new NodeAnswer(NodeAnswerFate.NotTaken, default, "the request is too large to forward");
+        }
+
+        try
+        {
+            return await calls.AskAsync(node, ClusterChannels.Groups, Kind, request, timeout, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            return new NodeAnswer(NodeAnswerFate.Lost, default, "the request was cancelled");
+        }
+    }
+
+    /// <inheritdoc cref="IRelayTarget.CommitAsync"/>
+    public ValueTask<BrokerError?> CommitAsync(string group, IReadOnlyList<TopicItems<CommittedPosition>> positions) =>
+        Volatile.Read(ref _target)?.CommitAsync(group, positions) ?? new(BrokerError.Unavailable("this node is still starting"));
+
+    public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) =>
+        Volatile.Read(ref _target)?.HandleAsync(request, cancellationToken) ?? new(PeerReply.Refuse(NotReady, "The node is still starting."));
+}

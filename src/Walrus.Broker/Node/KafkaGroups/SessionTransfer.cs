@@ -1,0 +1,87 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Kafka.Groups;
+using Walrus.Peers;
+
+namespace Walrus.Broker.Node.KafkaGroups;
+
+/// <summary>
+/// Carries members' sessions across a rollover of the group log, which does not store heartbeats. Best effort: without a transfer,
+/// each member gets a full session. A failover raises the segment's epoch and so transfers nothing, because the members may have been
+/// unable to reach the failed coordinator. Thread-safe.
+/// </summary>
+/// <param name="view">The metadata.</param>
+/// <param name="calls">Reaches the previous coordinator.</param>
+/// <param name="refresh">Makes a coordinator that has not seen the rollover yet publish its sessions.</param>
+internal sealed class SessionTransfer(IClusterView view, INodeCalls calls, Action<PartitionNumber> refresh) : IPeerRequestHandler
+{
+    private static readonly MessageKind Kind = new(4);
+
+    private readonly ConcurrentDictionary<PartitionId, (StandRequest Source, MemberSession[] Sessions)> _published = new();
+
+    public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, Kind, this);
+
+    /// <summary>Keeps the sessions of a segment's coordinator for its successor.</summary>
+    public void Publish(OwnedSegment segment, MemberSession[] sessions) =>
+        _published[segment.Partition] = (new StandRequest(new SegmentId(segment.Partition, segment.Number), segment.Epoch), sessions);
+
+    /// <summary>The sessions of the last coordinator before <paramref name="next"/>, as far as they are available.</summary>
+    public async Task<MemberSession[]> FetchAsync(OwnedSegment next)
+    {
+        // A segment can roll over again before its coordinator has loaded.
+        PartitionMetadata? chain = view.State.FindPartition(next.Partition);
+        for (int number = next.Number.Value - 1; chain?.Find(new SegmentNumber(number)) is { } earlier; number--)
+        {
+            StandRequest request = new(new SegmentId(next.Partition, earlier.Number), earlier.Epoch);
+            if ((earlier.Leader.Node == view.Own.Node ? Find(request) : await RequestAsync(earlier.Leader.Node, request)) is { } sessions)
+            {
+                return sessions;
+            }
+        }
+
+        return [];
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
+    {
+        MemberSession[]? sessions = [];
+        if (StandRequest.TryDecode(request.Payload.Span) is { } segment)
+        {
+            refresh(segment.Segment.Partition.Number);
+            sessions = Find(segment);
+        }
+
+        return new ValueTask<PeerReply>(PeerReply.Answer(sessions is null ? PeerPayload.Empty : Encode(sessions)));
+    }
+
+    private async Task<MemberSession[]?> RequestAsync(NodeId node, StandRequest request)
+    {
+        using NodeAnswer response =
+            await calls.AskAsync(node, ClusterChannels.Groups, Kind, request.Encode(), Limits.EndWaitMax, CancellationToken.None);
+        return response.Fate != NodeAnswerFate.Answered ? [] : response.Payload.IsEmpty ? null : Decode(response.Payload);
+    }
+
+    /// <summary>Null if no coordinator published sessions for the segment here. Empty after a failover.</summary>
+    private MemberSession[]? Find(StandRequest request) =>
+        !_published.TryGetValue(request.Segment.Partition, out var published) || published.Source.Segment != request.Segment ? null
+        : published.Source == request ? published.Sessions
+        : [];
+
+    private static PeerPayload Encode(MemberSession[] sessions)
+    {
+        ArrayBufferWriter<byte> bytes = new();
+        new KafkaWriter(bytes, version: 0, isFlexible: true).Values(sessions, static (to, session) =>
+        {
+            to.Text(session.Group);
+            to.Text(session.MemberId);
+            to.Int32((int)session.Remaining.TotalMilliseconds);
+        });
+        return new PeerPayload(bytes.WrittenMemory);
+    }
+
+    private static MemberSession[] Decode(ReadOnlyMemory<byte> bytes) => new KafkaReader(bytes, version: 0, isFlexible: true)
+        .Values(static (ref KafkaReader from) => new MemberSession(from.Text(), from.Text(), TimeSpan.FromMilliseconds(from.Int32())));
+}

@@ -1,0 +1,110 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.Joining;
+using Walrus.Cluster;
+using Walrus.Peers;
+
+namespace Walrus.Broker.Node.Links;
+
+/// <summary>The node's port for other nodes, and what it needs to reach theirs. The port stands first, so that its number can be advertised.</summary>
+internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
+{
+    private readonly IConnectionFactory _connections;
+    private readonly PeerListener _listener;
+    private readonly NodeCertificates? _certificates;
+    private readonly TimeProvider _time;
+    private readonly ILoggerFactory _logging;
+    private PeerNetwork? _network;
+
+    private NodeLinks(PeerListener listener, NodeCertificates? certificates, NodeOptions options, TimeProvider time, ILoggerFactory logging)
+    {
+        SocketConnectionFactory sockets = new();
+        _connections = options.Faults is { } faults ? faults.Links.For(faults.Node, sockets) : sockets;
+        options.Faults?.Links.Listens(options.Faults.Node, listener.EndPoint.Port);
+        _listener = listener;
+        _certificates = certificates;
+        _time = time;
+        _logging = logging;
+    }
+
+    /// <summary>The port that was really bound.</summary>
+    public IPEndPoint EndPoint => _listener.EndPoint;
+
+    /// <summary>Binds the port. Connections wait until <see cref="Start"/>.</summary>
+    /// <exception cref="NodeStartException">The address cannot be bound, or a certificate cannot be read.</exception>
+    public static async Task<NodeLinks> BindAsync(NodeOptions options, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
+    {
+        IPEndPoint asked = await ListenEndPoint.ResolveAsync(options.Raft, "--raft-host", cancellationToken);
+        NodeCertificates? certificates = options.PeerTls is { } files ? NodeCertificates.BetweenNodes(files, options.PeerTlsTakesPlain, time, logging.CreateLogger<NodeCertificates>()) : null;
+        try
+        {
+            return new NodeLinks(new PeerListener(asked, time, logging), certificates, options, time, logging);
+        }
+        catch (SocketException problem)
+        {
+            certificates?.Dispose();
+            throw new NodeStartException($"--raft-port: cannot listen for other nodes at {asked}: {problem.Message}", problem);
+        }
+    }
+
+    /// <summary>When the node's certificate expires; null without TLS.</summary>
+    public DateTimeOffset? CertificateExpires => _certificates?.Tls.Expires;
+
+    /// <summary>Handshakes from now on use what the certificates' files hold now; connections that stand go on.</summary>
+    /// <exception cref="NodeStartException">They cannot be used: those that were read before stay.</exception>
+    public void RereadCertificates() => _certificates?.Reread();
+
+    /// <inheritdoc/>
+    public PeerGuest Guest(PeerAddress advertised) =>
+        new(Options(new PeerIdentity(ClusterId.None, NodeId.None, default, advertised)), _connections, _time);
+
+    /// <inheritdoc/>
+    public IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service)
+    {
+        // A made-up cluster: this node is no member of any yet.
+        PeerIdentity outsider = new(new ClusterId(Guid.NewGuid()), node, new Incarnation(1), advertised);
+        PeerServices services = new PeerServices().OnGuestRequest(ClusterChannels.Joining, JoinClient.Kind, service);
+        PeerNetwork waiting = new(Options(outsider) with { TakesOnlyGuests = true }, services, _connections, new Random(0), _time, _logging);
+        waiting.Start();
+        _listener.Serve(waiting);
+        return waiting;
+    }
+
+    /// <inheritdoc/>
+    public PeerNetwork Open(PeerIdentity identity, PeerServices services, Random jitter)
+    {
+        _network = new PeerNetwork(Options(identity), services, _connections, jitter, _time, _logging);
+        return _network;
+    }
+
+    /// <inheritdoc/>
+    public void Start()
+    {
+        _network!.Start();
+        _listener.Serve(_network);
+    }
+
+    /// <summary>Ends every connection, lets what is in flight end before (both bounded), and gives the port back.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_network is not null)
+        {
+            await _network.DisposeAsync();
+        }
+
+        await _listener.DisposeAsync();
+        _certificates?.Dispose();
+    }
+
+    private PeerOptions Options(PeerIdentity identity) => new()
+    {
+        Identity = identity,
+        Tls = _certificates?.Tls,
+        TakesGuests = true,
+        KeepAlive = Limits.NodeKeepAlive,
+        IdleTimeout = Limits.NodeSilenceMax,
+    };
+}

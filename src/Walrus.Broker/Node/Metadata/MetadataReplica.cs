@@ -1,0 +1,19 @@
+using System.Buffers;
+using Walrus.Cluster;
+using Walrus.Consensus;
+using Walrus.Consensus.Runtime;
+
+namespace Walrus.Broker.Node.Metadata;
+
+/// <summary>The metadata machine as what Raft replicates. Answers are <see cref="MetadataResult"/>s.</summary>
+internal sealed class MetadataReplica(MetadataMachine machine) : IStateMachine
+{
+    /// <inheritdoc/>
+    public object? Apply(LogPosition position, ReadOnlyMemory<byte> command) => machine.Apply(position.Index.Value, command.Span);
+
+    /// <inheritdoc/>
+    public void TakeSnapshot(IBufferWriter<byte> into) => machine.TakeSnapshot(into);
+
+    /// <inheritdoc/>
+    public void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot) => machine.Restore(position.Index.Value, snapshot.Span);
+}

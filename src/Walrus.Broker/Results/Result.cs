@@ -1,0 +1,17 @@
+namespace Walrus.Broker.Results;
+
+/// <summary>Either a value or an error. Operations without a value return a nullable <see cref="BrokerError"/> instead.</summary>
+internal readonly struct Result<T>
+{
+    private readonly T? _value;
+
+    private Result(T? value, BrokerError? error) => (_value, Error) = (value, error);
+
+    public BrokerError? Error { get; }
+
+    public T Value => Error is null ? _value! : throw new InvalidOperationException($"The operation failed: {Error.Message}");
+
+    public static implicit operator Result<T>(T value) => new(value, null);
+
+    public static implicit operator Result<T>(BrokerError error) => new(default, error);
+}

@@ -1,0 +1,144 @@
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using Walrus.Protocol;
+using Walrus.Security;
+
+namespace Walrus.Broker.Security;
+
+/// <summary>Users and grants as the text protocol says them, and back.</summary>
+internal static class AccessMapper
+{
+    private const string Open = "open";
+    private const string Required = "required";
+
+    /// <summary>The words of operations, by their numbers.</summary>
+    private static readonly FrozenDictionary<string, Operation> Operations = Enum.GetValues<Operation>().Where(operation => operation != Operation.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
+
+    private static readonly FrozenDictionary<string, ResourceKind> Resources = Enum.GetValues<ResourceKind>().Where(resource => resource != ResourceKind.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
+
+    /// <summary>The answer to ACCESS.</summary>
+    public static AccessDocument Of(AccessTable table) => new(
+        table.Mode == AccessMode.Open ? Open : Required,
+        [.. table.Users.Values.Select(user => new UserDocument(
+            user.Name, user.IsAdministrator,
+            [.. user.Credentials.Select(credential => credential.Mechanism.NameOf()).Order(StringComparer.Ordinal)],
+            user.SentBytesMax, user.ReceivedBytesMax))],
+        [.. table.Grants.Select(Of)]);
+
+    /// <summary>All of it with the users' keys, as a change that makes the same in an empty cluster.</summary>
+    public static AccessPatch Save(AccessTable table) => new()
+    {
+        Mode = table.Mode == AccessMode.Open ? Open : Required,
+        Users =
+        [
+            .. table.Users.Values.Select(static user => new UserPatch(user.Name)
+            {
+                IsNew = true,
+                IsAdministrator = user.IsAdministrator,
+                Credentials = [.. user.Credentials.Select(static key => new CredentialDocument(key.Mechanism.NameOf(), key.Iterations, [.. key.Salt], [.. key.StoredKey], [.. key.ServerKey]))],
+                SentBytesMax = user.SentBytesMax,
+                ReceivedBytesMax = user.ReceivedBytesMax,
+            }),
+        ],
+        Grants = [.. table.Grants.Select(Of)],
+        RevokedUsers = table.Revocations.IsEmpty ? null : [.. table.Revocations.Keys.Where(table.IsRevoked)],
+    };
+
+    /// <summary>The changes that a patch asks for, over a table; or what is wrong with it.</summary>
+    public static (ImmutableArray<AccessChange> Changes, string? Problem) Read(AccessPatch patch, AccessTable table, FormatLevel level)
+    {
+        ImmutableArray<AccessChange>.Builder changes = ImmutableArray.CreateBuilder<AccessChange>();
+        string? problem = null;
+        foreach (UserPatch user in patch.Users ?? [])
+        {
+            problem ??= Read(user, table.Users.GetValueOrDefault(user.Name), changes);
+        }
+
+        foreach (string name in patch.DropUsers ?? [])
+        {
+            // A user of certificates or tokens may be known only from its grants.
+            bool isKnown = table.Users.ContainsKey(name) || (name != Grant.Any && table.Grants.Any(grant => grant.User == name));
+            problem ??= isKnown ? null : $"there is no user {name}";
+            changes.AddRange(AccessChanges.DeleteUser(table, name, level));
+        }
+
+        changes.AddRange((patch.RevokedUsers ?? []).SelectMany(name => AccessChanges.DeleteUser(table, name, level)));
+        foreach ((GrantDocument grant, bool isNew) in (patch.Grants ?? []).Select(grant => (grant, true)).Concat((patch.DropGrants ?? []).Select(grant => (grant, false))))
+        {
+            if (Read(grant) is { IsValid: true } read)
+            {
+                changes.Add(isNew ? new AddGrant(read) : new DropGrant(read));
+            }
+            else
+            {
+                problem ??= $"no such grant can be: {grant.User} {grant.Operation} {grant.Resource} {grant.Name}";
+            }
+        }
+
+        switch (patch.Mode)
+        {
+            case null:
+                break;
+            case Open or Required:
+                changes.Add(new SetMode(patch.Mode == Open ? AccessMode.Open : AccessMode.Required));
+                break;
+            default:
+                problem ??= $"mode is {Open} or {Required}";
+                break;
+        }
+
+        return (changes.ToImmutable(), problem ?? (changes.Count == 0 ? "it changes nothing" : null));
+    }
+
+    /// <summary>What changed, for the audit log.</summary>
+    public static string Describe(AccessPatch patch) => string.Join(", ", new[]
+    {
+        Names("users set", patch.Users?.Select(user => user.Name)),
+        Names("users deleted", patch.DropUsers),
+        Names("users revoked", patch.RevokedUsers),
+        Names("granted", patch.Grants?.Select(Describe)),
+        Names("taken back", patch.DropGrants?.Select(Describe)),
+        patch.Mode is null ? null : $"access {patch.Mode}",
+    }.OfType<string>());
+
+    private static string? Names(string what, IEnumerable<string>? names) => names is null ? null : $"{what}: {string.Join("; ", names)}";
+
+    private static string Describe(GrantDocument grant) => $"{grant.User} {(grant.IsDenied ? "not " : "")}{grant.Operation} {grant.Resource} {grant.Name}{(grant.IsPrefix ? "*" : "")}";
+
+    private static string? Read(UserPatch patch, User? known, ImmutableArray<AccessChange>.Builder changes)
+    {
+        if (patch.IsNew == (known is not null))
+        {
+            return known is null ? $"there is no user {patch.Name}" : $"there is a user {patch.Name} already";
+        }
+
+        User user = known ?? new User(patch.Name);
+        user = user with
+        {
+            IsAdministrator = patch.IsAdministrator ?? user.IsAdministrator,
+            SentBytesMax = patch.SentBytesMax is { } sent ? sent == 0 ? null : sent : user.SentBytesMax,
+            ReceivedBytesMax = patch.ReceivedBytesMax is { } received ? received == 0 ? null : received : user.ReceivedBytesMax,
+        };
+        if (patch.Credentials is { } credentials)
+        {
+            // Reversed, so that the first one in the list becomes the newest.
+            user = credentials.Reverse().Aggregate(user with { Credentials = [] }, (present, next) => present.With(
+                new ScramCredential(ScramMechanisms.Find(next.Mechanism), next.Iterations, [.. next.Salt], [.. next.StoredKey], [.. next.ServerKey])));
+        }
+
+        changes.Add(new SetUser(user));
+        return user.IsValid ? null : $"no such user can be: {patch.Name}";
+    }
+
+    private static GrantDocument Of(Grant grant) =>
+        new(grant.User, Word(grant.Operation), Word(grant.Resource), grant.Name, grant.Pattern == NamePattern.Prefix, grant.Host, grant.IsDenied);
+
+    private static Grant Read(GrantDocument grant) => new(
+        grant.User, grant.Host, Resources.GetValueOrDefault(grant.Resource ?? ""), grant.Name, grant.IsPrefix ? NamePattern.Prefix : NamePattern.Literal,
+        Operations.GetValueOrDefault(grant.Operation ?? ""), grant.IsDenied);
+
+    /// <summary>AlterConfigs is alter-configs.</summary>
+    private static string Word<T>(T value)
+        where T : struct, Enum =>
+        string.Concat(value.ToString().Select((letter, at) => char.IsUpper(letter) ? (at == 0 ? "" : "-") + char.ToLowerInvariant(letter) : letter.ToString()));
+}

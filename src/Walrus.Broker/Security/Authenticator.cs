@@ -1,0 +1,155 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Walrus.Cluster;
+using Walrus.Protocol;
+using Walrus.Security;
+
+namespace Walrus.Broker.Security;
+
+/// <summary>Authenticates the clients of all front ends. A wrong password or token is audited, and its response is delayed.</summary>
+internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? tokens, AuditLog audit, TimeProvider time)
+{
+    /// <summary>The SASL mechanism that sends the password in clear text.</summary>
+    public const string Plain = "PLAIN";
+
+    private const string Certificate = "certificate";
+    private const int NonceBytes = 18;
+
+    private readonly PasswordVerifier _passwords = new(static (credential, password) => credential.Matches(password));
+
+    /// <summary>The enabled SASL mechanisms.</summary>
+    public IReadOnlyList<string> Mechanisms { get; } =
+        [.. ScramMechanisms.All.Select(mechanism => mechanism.NameOf()), Plain, .. tokens is null ? [] : new[] { BearerText.Mechanism }];
+
+    /// <summary>Whether a mechanism sends a secret in clear text.</summary>
+    public static bool NeedsTls(string mechanism) => mechanism is Plain or BearerText.Mechanism;
+
+    /// <summary>Starts a SASL exchange. Null when the mechanism is not enabled.</summary>
+    public SaslExchange? Begin(string mechanism)
+    {
+        if (!Mechanisms.Contains(mechanism, StringComparer.Ordinal))
+        {
+            return null;
+        }
+
+        ScramMechanism scram = ScramMechanisms.Find(mechanism);
+        return new SaslExchange(mechanism, scram == ScramMechanism.None ? null : new ScramServer(
+            scram,
+            (user, kind) => state().Access.FindCredential(user, kind),
+            Convert.ToBase64String(RandomNumberGenerator.GetBytes(NonceBytes)),
+            state().Seed.ToByteArray()));
+    }
+
+    /// <summary>Processes the next message of the session's SASL exchange.</summary>
+    public async ValueTask<LoginStep> NextAsync(ClientSession session, ReadOnlyMemory<byte> message)
+    {
+        AccessTable table = state().Access;
+        string mechanism = session.Login?.Mechanism ?? "SASL";
+        LoginStep step = session.Login?.Scram?.Next(message.Span) ?? LoginStep.Failed;
+        if (step.State == LoginState.GoesOn)
+        {
+            return step;
+        }
+
+        session.Login = null;
+        bool isLoggedIn = await (mechanism switch
+        {
+            Plain when PlainServer.Parse(message.Span) is var (user, password) => LogInAsync(session, mechanism, user, password),
+            BearerText.Mechanism when BearerText.Read(message.Span) is { } token => LogInAsync(session, mechanism, token),
+            _ when step.User is { } user => AdmitAsync(session, mechanism, user, LoginTerms.At(table, user) with { UsedPassword = true }),
+            _ => RejectAsync(session, mechanism),
+        });
+        return isLoggedIn ? new LoginStep(LoginState.Done, step.Token, session.User) : LoginStep.Failed;
+    }
+
+    /// <summary>Logs in with a clear-text password.</summary>
+    public async ValueTask<bool> LogInAsync(ClientSession session, string mechanism, string user, string password)
+    {
+        long startedAt = time.GetTimestamp();
+        ScramCredential? credential = state().Access.Users.GetValueOrDefault(user)?.NewestCredential;
+        bool isMatch = password.Length > 0 && await _passwords.VerifyAsync(session.Host, credential, password);
+        AccessTable table = state().Access; // The password may have changed while the check was queued.
+        return isMatch && table.Users.GetValueOrDefault(user)?.NewestCredential == credential
+            ? await AdmitAsync(session, mechanism, user, LoginTerms.At(table, user) with { UsedPassword = true })
+            : await RejectAsync(session, mechanism, elapsed: time.GetElapsedTime(startedAt));
+    }
+
+    /// <summary>Logs in with a bearer token.</summary>
+    public async ValueTask<bool> LogInAsync(ClientSession session, string mechanism, string token)
+    {
+        (ValidatedToken? valid, string? problem) = tokens is null ? (null, "this node has no --token-issuer") : await tokens.CheckAsync(token);
+        if (valid is var (user, expires))
+        {
+            return await AdmitAsync(session, mechanism, user, LoginTerms.At(state().Access, user) with { Expires = expires });
+        }
+
+        audit.TokenRefused(problem!);
+        return await RejectAsync(session, mechanism, "the token is invalid");
+    }
+
+    /// <summary>
+    /// Logs in with a certificate that TLS has validated. Without <paramref name="rules"/> the user is the common name. A certificate
+    /// that maps to no user leaves the client anonymous, and free to use SASL.
+    /// </summary>
+    public void LogIn(ClientSession session, X509Certificate2 certificate, SubjectRules? rules)
+    {
+        string? subject = SubjectName.Format(certificate.SubjectName);
+        string? user = subject is null ? null
+            : rules is null ? certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false)
+            : rules.Map(subject);
+        if (string.IsNullOrEmpty(user))
+        {
+            audit.LoginFailed(session, Certificate, $"the subject '{subject}' maps to no user (--client-cert-rules)");
+            return;
+        }
+
+        AccessTable table = state().Access;
+        session.Enter(user, LoginTerms.At(table, user) with { Subject = subject });
+        if (session.NeedsLogin(table))
+        {
+            audit.LoginFailed(session, Certificate, Deleted(user));
+        }
+        else
+        {
+            audit.LoggedIn(session, Certificate);
+        }
+    }
+
+    private static string Deleted(string user) => $"user {user} was deleted; `walrus-cli users create` enables the name again";
+
+    private ValueTask<bool> AdmitAsync(ClientSession session, string mechanism, string user, LoginTerms terms)
+    {
+        // As in Kafka, the first SASL login replaces the identity of a certificate. Later ones can only renew it.
+        if (session is { User: { } current, Terms.Subject: null } && current != user)
+        {
+            return RejectAsync(session, mechanism, $"re-authentication cannot change the user from {current} to {user}");
+        }
+
+        if (!terms.HoldIn(state().Access, user))
+        {
+            return RejectAsync(session, mechanism, Deleted(user));
+        }
+
+        session.Enter(user, terms, time);
+        audit.LoggedIn(session, mechanism);
+        return ValueTask.FromResult(true);
+    }
+
+    /// <summary>Counts <paramref name="elapsed"/> towards the delay, which hides how long the user's credential takes to check.</summary>
+    private async ValueTask<bool> RejectAsync(
+        ClientSession session, string mechanism, string reason = AccessErrors.WrongNameOrPassword, TimeSpan elapsed = default)
+    {
+        audit.LoginFailed(session, mechanism, reason);
+        if (elapsed < Limits.LoginPause)
+        {
+            await Task.Delay(Limits.LoginPause - elapsed, time);
+        }
+
+        return false;
+    }
+}
+
+/// <summary>A SASL exchange in progress.</summary>
+/// <param name="Mechanism">The mechanism's name.</param>
+/// <param name="Scram">The state of a SCRAM exchange; null for mechanisms with a single message.</param>
+internal sealed record SaslExchange(string Mechanism, ScramServer? Scram);

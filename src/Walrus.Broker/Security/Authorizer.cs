@@ -1,0 +1,80 @@
+using Walrus.Broker.Results;
+using Walrus.Protocol;
+using Walrus.Security;
+
+namespace Walrus.Broker.Security;
+
+/// <summary>Authorizes native and HTTP requests against this node's current access table.</summary>
+internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditLog audit)
+{
+    /// <summary>The largest request before login. Equal to the default of Kafka's <c>sasl.server.max.receive.size</c>.</summary>
+    public const int PreLoginBytesMax = 512 * 1024;
+
+    private readonly RequestRight[] _rights = [.. Enum.GetValues<RequestKind>().Select(kind => RequestRight.All[kind])];
+
+    /// <summary>The newest users and grants.</summary>
+    public AccessTable Table => newest();
+
+    /// <summary>Whether the client must log in before it is served.</summary>
+    public bool NeedsLogin(ClientSession session) => session.NeedsLogin(Table) && !MayAll(session);
+
+    /// <summary>The size limit of the client's next request, given the front end's own <paramref name="limit"/>.</summary>
+    public int RequestBytesMax(ClientSession session, int limit) => NeedsLogin(session) ? Math.Min(limit, PreLoginBytesMax) : limit;
+
+    /// <summary>Why the client may not have that carried out; null when it may.</summary>
+    public BrokerError? Authorize(ClientSession session, RequestKind kind, TopicName name = default, CursorName? group = null)
+    {
+        AccessTable table = Table;
+        if ((session.User is null && table.Mode == AccessMode.Open) || MayAll(session))
+        {
+            return null;
+        }
+
+        RequestRight right = _rights[(int)kind];
+        if (kind is not (RequestKind.Auth or RequestKind.Invalid) && session.NeedsLogin(table))
+        {
+            audit.NotLoggedIn(session, kind.ToString());
+            return new BrokerError(BrokerErrorCode.Unauthenticated, AccessErrors.LogIn);
+        }
+
+        if (right.Operation == Operation.None || (kind == RequestKind.Groups && ShowsCluster(session)))
+        {
+            return null;
+        }
+
+        string topic = name.Value;
+        bool isAllowed = right.Resource switch
+        {
+            ResourceKind.Topic => session.May(table, right.Operation, ResourceKind.Topic, topic) || (right.Operation == Operation.Create && session.May(table, Operation.Create, ResourceKind.Cluster, Grant.ClusterName)),
+            ResourceKind.Cluster => session.May(table, right.Operation, ResourceKind.Cluster, Grant.ClusterName),
+            _ => session.MayAny(table, right.Operation, ResourceKind.Topic),
+        };
+        string? refused = isAllowed ? null : right.Resource == ResourceKind.Topic ? $"{right.Words} topic {topic}" : right.Words;
+        if (isAllowed && right.GroupOperation != Operation.None && !session.May(table, right.GroupOperation, ResourceKind.Group, group!.Value.Value))
+        {
+            refused = $"use group {group.Value.Value}";
+        }
+
+        if (refused is not null)
+        {
+            audit.Refused(session, refused);
+        }
+
+        return refused is null ? null : new BrokerError(BrokerErrorCode.Forbidden, AccessErrors.MayNot(session.User, refused));
+    }
+
+    /// <summary>Whether the client may know of a topic.</summary>
+    public bool Shows(ClientSession session, TopicName topic) => MayAll(session) || session.Sees(Table, ResourceKind.Topic, topic.Value);
+
+    /// <summary>Whether the client may know of a consumer group.</summary>
+    public bool Shows(ClientSession session, CursorName group) => ShowsGroup(session, group.Value);
+
+    /// <summary>The same for one of Kafka's clients, whose names may be any text.</summary>
+    public bool ShowsGroup(ClientSession session, string group) => ShowsCluster(session) || session.Sees(Table, ResourceKind.Group, group);
+
+    /// <summary>Whether the client may describe the cluster. As in Kafka, that includes listing all groups.</summary>
+    public bool ShowsCluster(ClientSession session) => MayAll(session) || session.Sees(Table, ResourceKind.Cluster, Grant.ClusterName);
+
+    /// <summary>Whether this node lets the client do everything, whatever is granted, until its next start.</summary>
+    public bool MayAll(ClientSession session) => recovers && session.IsLocal;
+}

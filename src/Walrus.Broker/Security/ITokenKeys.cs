@@ -1,0 +1,15 @@
+using Microsoft.IdentityModel.Tokens;
+
+namespace Walrus.Broker.Security;
+
+/// <summary>The signing keys of a token issuer.</summary>
+/// <param name="Keys">Empty until they have been loaded once.</param>
+/// <param name="Issuer">The issuer's name in its discovery document; null for keys from a file.</param>
+internal sealed record TokenKeySet(IReadOnlyList<SecurityKey> Keys, string? Issuer = null);
+
+/// <summary>A source of signing keys. When a reload fails, the source logs why and returns the previous keys.</summary>
+internal interface ITokenKeys
+{
+    /// <summary>Returns the keys. With <paramref name="reload"/>, they come from a load that starts after this call.</summary>
+    ValueTask<TokenKeySet> GetAsync(bool reload);
+}

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.IdentityModel.Protocols;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+
+namespace Walrus.Broker.Security;
+
+/// <summary>
+/// Fetches signing keys by OpenID Connect discovery. Callers that need a reload share the next fetch and wait for it. Forged tokens
+/// can therefore neither flood the issuer nor cause a token with a new key to be rejected.
+/// </summary>
+internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<IssuerKeys> log) : ITokenKeys
+{
+    /// <summary>How long a key is still accepted after the issuer has withdrawn it.</summary>
+    internal static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
+
+    /// <summary>The shortest time between two fetches.</summary>
+    internal static readonly TimeSpan FetchInterval = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private TokenKeySet _keys = new([]);
+    private long? _fetchedAt;
+    private Task<TokenKeySet>? _lastFetch;
+    private bool _isFetchQueued;
+
+    private TimeSpan Age => _fetchedAt is { } at ? time.GetElapsedTime(at) : MaxAge;
+
+    /// <inheritdoc/>
+    public ValueTask<TokenKeySet> GetAsync(bool reload)
+    {
+        lock (_lock)
+        {
+            if (!reload && Age < MaxAge)
+            {
+                return ValueTask.FromResult(_keys);
+            }
+
+            if (_lastFetch is not { IsCompleted: false } || (reload && !_isFetchQueued))
+            {
+                _isFetchQueued = true;
+                _lastFetch = FetchAfterAsync(_lastFetch ?? Task.CompletedTask);
+            }
+
+            return new ValueTask<TokenKeySet>(_lastFetch);
+        }
+    }
+
+    private async Task<TokenKeySet> FetchAfterAsync(Task previous)
+    {
+        await previous;
+        if (FetchInterval - Age is { Ticks: > 0 } pause)
+        {
+            await Task.Delay(pause, time);
+        }
+
+        lock (_lock)
+        {
+            _isFetchQueued = false;
+        }
+
+        TokenKeySet? fetched = await Task.Run(FetchAsync);
+        lock (_lock)
+        {
+            _fetchedAt = time.GetTimestamp();
+            return _keys = fetched ?? _keys;
+        }
+    }
+
+    private async Task<TokenKeySet?> FetchAsync()
+    {
+        using CancellationTokenSource timeout = new(FetchTimeout, time);
+        try
+        {
+            OpenIdConnectConfiguration document = await OpenIdConnectConfigurationRetriever.GetAsync(
+                issuer.OriginalString.TrimEnd('/') + "/.well-known/openid-configuration",
+                new HttpDocumentRetriever { RequireHttps = !issuer.IsLoopback },
+                timeout.Token);
+            return document.SigningKeys.Count > 0
+                ? new TokenKeySet([.. document.SigningKeys], document.Issuer)
+                : throw new InvalidDataException("The key set is empty.");
+        }
+        catch (Exception failure)
+        {
+            LogFailed(log, issuer, failure.GetBaseException().Message);
+            return null;
+        }
+    }
+
+    [LoggerMessage(1705, LogLevel.Warning, "The signing keys of {Issuer} could not be fetched. The previous keys stay in use. {Problem}")]
+    private static partial void LogFailed(ILogger logger, Uri issuer, string problem);
+}

@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using Walrus.Security;
+
+namespace Walrus.Broker.Security;
+
+internal enum QuotaKind
+{
+    /// <summary>Bytes of requests that append records.</summary>
+    Produce,
+
+    /// <summary>Bytes of responses that carry records.</summary>
+    Fetch,
+}
+
+/// <summary>Tracks each user's byte rates over all its connections to this node. The two kinds are independent.</summary>
+internal sealed class QuotaTracker(Func<AccessTable> access, TimeProvider time)
+{
+    private readonly ConcurrentDictionary<(string User, QuotaKind Kind), RateBound> _rates = new();
+    private readonly long _began = time.GetTimestamp();
+
+    /// <summary>Bytes per second, or null if the user has no such quota.</summary>
+    public long? QuotaOf(ClientSession session, QuotaKind kind) => session.User is { } name && access().Users.TryGetValue(name, out User? user)
+        ? kind == QuotaKind.Produce ? user.SentBytesMax : user.ReceivedBytesMax
+        : null;
+
+    /// <summary>Counts bytes. Returns the throttle time: how long the user's next request of this kind must wait.</summary>
+    public TimeSpan Record(ClientSession session, QuotaKind kind, long bytes)
+    {
+        if (session.User is not { } user || QuotaOf(session, kind) is not { } quota)
+        {
+            return TimeSpan.Zero;
+        }
+
+        RateBound rate = _rates.GetOrAdd((user, kind), static _ => new RateBound());
+        lock (rate)
+        {
+            return rate.Take(bytes, quota, time.GetElapsedTime(_began) + TimeSpan.FromSeconds(1)); // The first second's burst is available.
+        }
+    }
+
+    /// <summary>Waits until the user is within its quota. Cancellation ends the wait without an exception.</summary>
+    public async ValueTask WaitAsync(ClientSession session, QuotaKind kind, CancellationToken cancellationToken)
+    {
+        while (Record(session, kind, 0) is var throttle && throttle > TimeSpan.Zero && !cancellationToken.IsCancellationRequested)
+        {
+            // Short steps notice a quota that was removed. A timer rounds down, so less than a millisecond would spin.
+            TimeSpan step = throttle < Limits.RateWaitMax ? throttle + TimeSpan.FromMilliseconds(1) : Limits.RateWaitMax;
+            await Task.Delay(step, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using Walrus.Protocol;
+using Walrus.Security;
+
+namespace Walrus.Broker.Security;
+
+/// <summary>
+/// What a text command needs, as data. A command without a row here cannot be dispatched, so a new one fails the first test that starts a broker.
+/// </summary>
+/// <param name="Operation">What its client must be allowed to do; none for commands that every client may use.</param>
+/// <param name="Resource">To what.</param>
+/// <param name="Words">How an error says it.</param>
+/// <param name="GroupOperation">What it must be allowed to do to the consumer group, too.</param>
+internal readonly record struct RequestRight(Operation Operation, ResourceKind Resource, string Words, Operation GroupOperation = Operation.None)
+{
+    /// <summary>The rows by command.</summary>
+    public static IReadOnlyDictionary<RequestKind, RequestRight> All { get; } = new Dictionary<RequestKind, RequestRight>
+    {
+        [RequestKind.Invalid] = default,
+        [RequestKind.Auth] = default,
+        [RequestKind.Topics] = default, // The answer holds what the client may describe.
+        [RequestKind.Groups] = new(Operation.Describe, ResourceKind.Topic, "describe"),
+        [RequestKind.Put] = new(Operation.Write, ResourceKind.Topic, "write to"),
+        [RequestKind.Produce] = new(Operation.Write, ResourceKind.Topic, "write to"),
+        [RequestKind.Append] = new(Operation.Write, ResourceKind.Topic, "write to"),
+        [RequestKind.Producer] = new(Operation.Write, ResourceKind.None, "write to any topic"),
+        [RequestKind.Get] = new(Operation.Read, ResourceKind.Topic, "read"),
+        [RequestKind.Fetch] = new(Operation.Read, ResourceKind.Topic, "read"),
+        [RequestKind.Read] = new(Operation.Read, ResourceKind.Topic, "read"),
+        [RequestKind.Take] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.Receive] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.Ack] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.Release] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.Extend] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.Seek] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.Group] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Describe),
+        [RequestKind.Forget] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Delete),
+        [RequestKind.State] = new(Operation.Describe, ResourceKind.Topic, "describe"),
+        [RequestKind.Describe] = new(Operation.Describe, ResourceKind.Topic, "describe"),
+        [RequestKind.Register] = new(Operation.Create, ResourceKind.Topic, "create"),
+        [RequestKind.Delete] = new(Operation.Delete, ResourceKind.Topic, "delete"),
+        [RequestKind.Trim] = new(Operation.Delete, ResourceKind.Topic, "delete entries of"),
+        [RequestKind.Configure] = new(Operation.AlterConfigs, ResourceKind.Topic, "configure"),
+        [RequestKind.Defaults] = new(Operation.DescribeConfigs, ResourceKind.Cluster, "see the defaults of the cluster"),
+        [RequestKind.SetDefaults] = new(Operation.AlterConfigs, ResourceKind.Cluster, "change the defaults of the cluster"),
+        [RequestKind.Cluster] = new(Operation.Describe, ResourceKind.Cluster, "describe the cluster"),
+        [RequestKind.Metrics] = new(Operation.Describe, ResourceKind.Cluster, "describe the cluster"),
+        [RequestKind.Access] = new(Operation.Alter, ResourceKind.Cluster, "see users and grants"),
+        [RequestKind.SetAccess] = new(Operation.Alter, ResourceKind.Cluster, "change users and grants"),
+        [RequestKind.Save] = new(Operation.All, ResourceKind.Cluster, "back up the cluster"), // With the keys of all users.
+        [RequestKind.Restore] = new(Operation.All, ResourceKind.Cluster, "restore the cluster"),
+        [RequestKind.Drain] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
+        [RequestKind.Undrain] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
+        [RequestKind.Remove] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
+        [RequestKind.Level] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
+    };
+}

@@ -1,0 +1,102 @@
+using Walrus.Broker.Node.Membership;
+using Walrus.Cluster;
+using Walrus.Consensus;
+using Walrus.Consensus.Runtime;
+using Walrus.Peers;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary><c>CLUSTER</c>: nodes, metadata group, and how whole the segments are, for which every node that answers is asked what it lacks.</summary>
+internal sealed class ClusterStatusService(
+    RaftHost group, IClusterView view, Func<NodeId, CancellationToken, ValueTask<CopyReport?>> report, Func<NodeId, FormatLevel?> levelOf)
+{
+    /// <summary>Returns the current security warning, or null.</summary>
+    public Func<string?>? Warning { get; init; }
+
+    /// <summary>The document for what this node knows, and what the others tell it now.</summary>
+    public async Task<ClusterDocument> DescribeAsync()
+    {
+        IEnumerable<Task<(NodeId Node, CopyReport? Report)>> asked = view.State.Nodes.Values
+            .Where(node => node.Status != NodeStatus.Removed && view.IsLive(node.Id))
+            .Select(node => AskAsync(node.Id));
+        Dictionary<NodeId, CopyReport> reports = [];
+        foreach ((NodeId node, CopyReport? told) in await Task.WhenAll(asked))
+        {
+            if (told is not null)
+            {
+                reports[node] = told;
+            }
+        }
+
+        return Describe(view, group.Status, reports, levelOf) with { Warnings = Warning?.Invoke() is { } warning ? [warning] : null };
+    }
+
+    /// <summary>The document for what a node knows, and what others have told it. Walks all segments.</summary>
+    internal static ClusterDocument Describe(
+        IClusterView view, RaftStatus status, IReadOnlyDictionary<NodeId, CopyReport> reports, Func<NodeId, FormatLevel?> levelOf)
+    {
+        ClusterMetadata state = view.State;
+        ReplicationHealth strength = new(state, view.IsLive, reports);
+        int members = state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive); // There cannot be more copies than nodes that take them.
+        Dictionary<NodeId, long> led = [];
+        Dictionary<NodeId, long> held = [];
+        foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
+        {
+            int wanted = Math.Min(state.SettingsOf(topic).ReplicationFactor, Math.Max(members, 1));
+            led[partition.Last.Leader.Node] = led.GetValueOrDefault(partition.Last.Leader.Node) + 1;
+            foreach (SegmentMetadata segment in partition.Segments)
+            {
+                foreach (NodeId node in segment.Replicas.Nodes)
+                {
+                    held[node] = held.GetValueOrDefault(node) + 1;
+                }
+
+                strength.Count(new SegmentId(id, segment.Number), segment.Replicas, wanted);
+            }
+        }
+
+        return new ClusterDocument
+        {
+            ClusterId = state.Cluster.ToString(),
+            AnsweredBy = view.Own.Node.Value,
+            Level = state.Level.Value,
+            Raft = new ClusterRaftDocument(
+                status.Leader.IsNone ? null : RaftMember.NodeOf(status.Leader).Value,
+                status.Term.Value,
+                [.. GroupMembers.NodesOf(status.Members.Voters).Order()],
+                [.. GroupMembers.NodesOf(status.Members.Learners).Order()]),
+            Nodes = [.. state.Nodes.Values.Select(node => Describe(node, view.IsLive(node.Id), status.Members, (led.GetValueOrDefault(node.Id), held.GetValueOrDefault(node.Id)), reports.GetValueOrDefault(node.Id)) with { Level = levelOf(node.Id)?.Value })],
+            Topics = state.Topics.Values.LongCount(topic => !topic.IsInternal),
+            Segments = state.SegmentCount,
+            UnderReplicatedSegments = strength.Lacking,
+            Repair = strength.Repair,
+        };
+    }
+
+    private async Task<(NodeId Node, CopyReport? Report)> AskAsync(NodeId node) => (node, await report(node, CancellationToken.None));
+
+    private static ClusterNodeDocument Describe(NodeMetadata node, bool isLive, MemberSet members, (long Led, long Held) segments, CopyReport? report) => new()
+    {
+        Id = node.Id.Value,
+        Name = node.Name,
+        Status = StatusOf(node.Status),
+        Incarnation = node.Incarnation.Value,
+        ClientAddress = node.ClientAddress.ToString(),
+        PeerAddress = node.PeerAddress.ToString(),
+        IsLive = isLive && node.Status != NodeStatus.Removed,
+        SegmentsLed = segments.Led,
+        Replicas = segments.Held,
+        Lacking = report?.Lacking,
+        Damaged = report?.Damaged,
+        RaftRole = members.IsVoter(GroupMembers.MemberOf(node)) ? "voter" : members.IsLearner(GroupMembers.MemberOf(node)) ? "learner" : "none",
+    };
+
+    private static string StatusOf(NodeStatus status) => status switch
+    {
+        NodeStatus.Joining => "joining",
+        NodeStatus.Alive => "alive",
+        NodeStatus.Draining => "draining",
+        _ => "removed",
+    };
+}

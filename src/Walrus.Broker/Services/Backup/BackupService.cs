@@ -1,0 +1,86 @@
+using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Results;
+using Walrus.Broker.Security;
+using Walrus.Cluster;
+using Walrus.Kafka.Groups;
+using Walrus.Protocol;
+using GroupTable = Walrus.Kafka.Groups.GroupTable;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Reads the cluster's metadata and its consumers' offsets for a backup.</summary>
+internal sealed class BackupService(IClusterView view, TopicLookup topics, IPartitionReader reader, TimeProvider time)
+{
+    private readonly StateSurvey _survey = new(reader, view);
+    private readonly PositionSurvey _positions = new(new StateSurvey(reader, view), view);
+
+    private int KafkaShares => view.State.FindTopic(GroupTopic.Name)?.Partitions.Length ?? 0;
+
+    public async ValueTask<Result<SavedClusterDocument>> DescribeAsync() => await topics.CatchUpAsync() is { } stale ? stale : Describe();
+
+    public async ValueTask<Result<PositionsDocument>> PositionsAsync(int share)
+    {
+        if (await topics.CatchUpAsync() is { } stale)
+        {
+            return stale;
+        }
+
+        int cursorShares = _positions.Shares;
+        return share < cursorShares ? await CursorsAsync(share)
+            : share < cursorShares + KafkaShares ? await KafkaAsync(share - cursorShares)
+            : BrokerError.Invalid(SavingErrors.UnknownShare);
+    }
+
+    private SavedClusterDocument Describe()
+    {
+        ClusterMetadata state = view.State;
+        return new(
+            state.Cluster.ToString(),
+            state.Level.Value,
+            _positions.Shares + KafkaShares,
+            SettingsMapper.OwnOf(state.Configuration.TopicDefaults),
+            [
+                .. state.Topics.Values.Where(static topic => !topic.IsInternal).OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal).Select(static topic =>
+                    new SavedTopicDocument(topic.Name.Value, topic.Id.Value, topic.Uuid.Value, topic.Partitions.Length, SettingsMapper.Of(topic.Configuration), topic.Configuration.Kept.Text)),
+            ],
+            AccessMapper.Save(state.Access));
+    }
+
+    private async ValueTask<Result<PositionsDocument>> CursorsAsync(int share)
+    {
+        (IReadOnlyList<CursorStanding> cursors, IReadOnlyList<GroupReach> groups, string? problem) = await _positions.ReadAsync(share, CancellationToken.None);
+        ClusterMetadata state = view.State;
+        return problem is not null ? BrokerError.Unavailable(problem) : new PositionsDocument(
+            [
+                .. cursors.Where(cursor => state.FindPartition(cursor.Partition) is not null).Select(cursor =>
+                    new SavedCursorDocument(NameOf(state, cursor.Partition.Topic), cursor.Partition.Topic.Value, cursor.Partition.Number.Value, cursor.Name.Value, cursor.Position.Value)),
+            ],
+            [
+                .. groups.Where(group => state.FindPartition(group.Partition) is not null).Select(group => new SavedGroupDocument(
+                    NameOf(state, group.Partition.Topic), group.Partition.Topic.Value, group.Partition.Number.Value, group.Name.Value, group.Position.Value,
+                    [.. group.Done.SelectMany(static range => new[] { range.From.Value, range.To.Value })])),
+            ],
+            []);
+    }
+
+    private async ValueTask<Result<PositionsDocument>> KafkaAsync(int share)
+    {
+        if (view.State.FindTopic(GroupTopic.Name) is not { } topic)
+        {
+            return BrokerError.Invalid(SavingErrors.UnknownShare);
+        }
+
+        (GroupLog? log, string? problem) = await _survey.ReadAsync(
+            topic.PartitionId(share), isWhole => new GroupLog(isWhole, static () => new GroupTable(TimeSpan.Zero, static () => Guid.Empty), () => GroupCoordinator.Now(time)), CancellationToken.None);
+        ClusterMetadata state = view.State;
+        return log is null ? BrokerError.Unavailable(problem) : new PositionsDocument([], [],
+        [
+            .. log.Table.Snapshot().OfType<PositionsStored>().SelectMany(static stored => stored.Positions.Select(position => (stored.Group, position.Key, position.Value)))
+                .Where(position => position.Value.Offset >= 0 && state.FindTopic(position.Key.Topic)?.Find(new PartitionNumber(position.Key.Partition)) is not null)
+                .Select(position => new SavedCommitDocument(
+                    NameOf(state, position.Key.Topic), position.Key.Topic.Value, position.Key.Partition, position.Group, position.Value.Offset, position.Value.Metadata)),
+        ]);
+    }
+
+    private static string NameOf(ClusterMetadata state, TopicId topic) => state.FindTopic(topic)!.Name.Value;
+}

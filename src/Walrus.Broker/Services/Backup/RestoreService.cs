@@ -1,0 +1,137 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Text.Json;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Protocol;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Recreates topics and consumers' offsets from a backup. The records are restored through ordinary appends.</summary>
+internal sealed class RestoreService(IClusterView view, TopicLookup topics, TopicService topicService, DataPlane data)
+{
+    public async ValueTask<BrokerError?> RestoreAsync(RestorePatch patch) =>
+        (patch.Topic is null ? null : await RestoreTopicAsync(patch.Topic))
+        ?? (patch.Positions is null ? null : await RestoreOffsetsAsync(patch.Positions));
+
+    private async ValueTask<BrokerError?> RestoreTopicAsync(RestoredTopicDocument topic)
+    {
+        if (!TopicName.TryParse(topic.Name, out TopicName name) || name.IsReserved)
+        {
+            return BrokerError.Invalid(SavingErrors.Invalid($"{topic.Name} is no name of a topic"));
+        }
+
+        string? problem = null;
+        if (topic.Starts.Count > Limits.TopicPartitionsMax || topic.Starts.Any(static start => start is < 0 or > Limits.MetadataNumberMax)
+            || !SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(JsonSerializer.SerializeToUtf8Bytes(topic.Settings, ProtocolJson.Default.OwnSettingsDocument)), out SettingsPatch? settings, out problem)
+            || KeptSettings.TryParse(topic.Kept) is not { } kept)
+        {
+            return BrokerError.Invalid(SavingErrors.Invalid(problem ?? $"topic {name} has no sound partitions or settings"));
+        }
+
+        TopicConfiguration configuration = SettingsMapper.Apply(settings, TopicConfiguration.Default, view.State.Configuration.TopicDefaults) with { Kept = kept };
+        if (topic.Starts.Count == 0)
+        {
+            TopicSearch search = await topics.FindAsync(name);
+            return search.Topic is { } there ? await topicService.ConfigureAsync(there, configuration) : search.Error;
+        }
+
+        Result<TopicCreationResult> created = await topicService.CreateAsync(new TopicDefinition(name, topic.Starts.Count)
+        {
+            Starts = [.. topic.Starts.Select(static start => new Offset(start))],
+            Configuration = configuration,
+        });
+        return created.Error ?? (created.Value.AlreadyExisted ? BrokerError.Invalid(SavingErrors.TopicIsThere(name)) : null);
+    }
+
+    private async ValueTask<BrokerError?> RestoreOffsetsAsync(PositionsDocument positions)
+    {
+        foreach (SavedCursorDocument cursor in positions.Cursors)
+        {
+            if (!CursorName.TryParse(cursor.Cursor, out CursorName name) || cursor.Position < 0)
+            {
+                return BrokerError.Invalid(SavingErrors.Invalid($"cursor {cursor.Cursor} has no sound name or position"));
+            }
+
+            (PartitionId partition, BrokerError? missing) = await FindAsync(cursor.Topic, cursor.Partition);
+            if (missing is { } notThere)
+            {
+                return notThere;
+            }
+
+            CursorAnswer place = await data.Cursors.CommitAsync(partition, name, new Offset(cursor.Position), CancellationToken.None);
+            if (place.Fate != CursorFate.Done)
+            {
+                return GroupAdminService.ErrorOf(place.Fate, new TopicName(cursor.Topic), place.Reason);
+            }
+        }
+
+        foreach (SavedGroupDocument group in positions.Groups)
+        {
+            if (!CursorName.TryParse(group.Group, out CursorName name) || RangesOf(group) is not { } done)
+            {
+                return BrokerError.Invalid(SavingErrors.Invalid($"group {group.Group} has no sound name or position"));
+            }
+
+            (PartitionId partition, BrokerError? missing) = await FindAsync(group.Topic, group.Partition);
+            if (missing is { } notThere)
+            {
+                return notThere;
+            }
+
+            GroupAnswer change = await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, CancellationToken.None);
+            if (change.Fate != CursorFate.Done)
+            {
+                return GroupAdminService.ErrorOf(change, new TopicName(group.Topic));
+            }
+        }
+
+        foreach (IGrouping<string, SavedCommitDocument> group in positions.KafkaGroups.GroupBy(static commit => commit.Group, StringComparer.Ordinal))
+        {
+            TopicItems<CommittedPosition>[] items =
+            [
+                .. group.GroupBy(static commit => commit.Topic, StringComparer.Ordinal).Select(static topic => new TopicItems<CommittedPosition>(
+                    topic.Key, [.. topic.Select(static commit => new CommittedPosition(commit.Partition, commit.Position, -1, commit.Metadata))])),
+            ];
+            if (await data.KafkaRelay.CommitAsync(group.Key, items) is { } problem)
+            {
+                return problem;
+            }
+        }
+
+        return null;
+    }
+
+    private async ValueTask<(PartitionId Partition, BrokerError? Missing)> FindAsync(string topic, int partition)
+    {
+        if (!TopicName.TryParse(topic, out TopicName name))
+        {
+            return (default, BrokerError.Invalid(SavingErrors.Invalid($"{topic} is no name of a topic")));
+        }
+
+        TopicSearch search = await topics.FindAsync(name);
+        return search.Topic is not { } found ? (default, search.Error)
+            : partition < 0 || partition >= found.Partitions.Length ? (default, BrokerError.UnknownPartition(name, partition))
+            : (found.PartitionId(partition), null);
+    }
+
+    /// <summary>The ranges above the position; null when they are none.</summary>
+    private static ImmutableArray<OffsetRange>? RangesOf(SavedGroupDocument group)
+    {
+        long before = group.Position;
+        bool isSound = before >= 0 && group.Done.Count % 2 == 0;
+        ImmutableArray<OffsetRange>.Builder ranges = ImmutableArray.CreateBuilder<OffsetRange>();
+        for (int index = 0; isSound && index < group.Done.Count; index += 2)
+        {
+            (long from, long to) = (group.Done[index], group.Done[index + 1]);
+            isSound = from >= before && to > from && to <= Limits.MetadataNumberMax;
+            ranges.Add(isSound ? new OffsetRange(new Offset(from), new Offset(to)) : default);
+            before = to;
+        }
+
+        return isSound ? ranges.ToImmutable() : null;
+    }
+}

@@ -1,0 +1,46 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Membership;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>A node's services, shared by all front ends. Services do not authorize: a front end must do that before each call.</summary>
+internal sealed class BrokerServices
+{
+    public BrokerServices(ClusterNode node, NodeOptions options, TimeProvider time)
+    {
+        (IClusterView view, DataPlane data) = (node.View, node.Data);
+        TopicLookup lookup = new(view, node.CatchUpAsync, time);
+        Log = new LogServices(view, lookup, node.Proposer, data, time, options.Faults?.Errors);
+        Groups = new GroupAdminService(lookup, data.Groups, data.Ends);
+        Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
+        Access = new AccessService(view, Log.Metadata, node.CatchUpAsync);
+        Status = new ClusterStatusService(node.Group, view, data.ReportAsync, node.LevelOf) { Warning = () => node.PeerPortWarning.Current };
+        Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
+        Backup = new BackupService(view, lookup, data.Reader, time);
+        Restore = new RestoreService(view, lookup, Log.Topics, data);
+        MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
+
+        bool HasVote(NodeId member) => GroupMembers.HasVote(node.Group.Status.Members, member);
+    }
+
+    public LogServices Log { get; }
+
+    public GroupAdminService Groups { get; }
+
+    public DeliveryService Deliveries { get; }
+
+    public AccessService Access { get; }
+
+    public ClusterStatusService Status { get; }
+
+    public ClusterAdminService Admin { get; }
+
+    public BackupService Backup { get; }
+
+    public RestoreService Restore { get; }
+
+    public MessageSizeLimits MessageSizes { get; }
+}

@@ -1,0 +1,111 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Protocol;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Delivers records to native consumers, and acknowledges, releases or extends their deliveries.</summary>
+internal sealed class DeliveryService(
+    TopicLookup topics, ITopicResolver resolver, SharedCursors cursors, ConsumerGroups groups, TimeProvider time)
+{
+    private readonly PartitionRotation _rotation = new();
+
+    /// <summary>Consumes the next record of the topic's shared cursor. The value is null if there is no record.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Result<Entry?>> NextAsync(TopicName name)
+    {
+        Result<TopicMetadata> topic = resolver.TryResolve(name) ?? await resolver.ResolveAsync(name, TopicId.None);
+        if (topic.Error is { } error)
+        {
+            return error;
+        }
+
+        CursorAnswer read = await cursors.NextOfAnyAsync(topic.Value, _rotation.Next(topic.Value), CursorName.Shared);
+        return read.Fate switch
+        {
+            CursorFate.Done => read.Entry,
+            CursorFate.Empty => (Entry?)null,
+            CursorFate.Refused => BrokerError.Unavailable(read.Reason),
+            _ => GroupAdminService.ErrorOf(read.Fate, name, read.Reason),
+        };
+    }
+
+    /// <summary>Reads for a consumer group (TAKE or RECEIVE). If records were delivered, the caller must dispose <c>Read</c>.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Result<(TopicId Topic, GroupAnswer Read)>> ReadAsync(RequestKind kind, TopicName name, GroupRequest group, CancellationToken left)
+    {
+        Result<TopicMetadata> topic = resolver.TryResolve(name) ?? await resolver.ResolveAsync(name, TopicId.None);
+        if (topic.Error is { } error)
+        {
+            return error;
+        }
+
+        try
+        {
+            TopicId id = topic.Value.Id;
+            GroupAnswer read = await (group.Wait == TimeSpan.Zero ? CallAsync(kind, id, group, CancellationToken.None) : WaitAsync(kind, id, group, left));
+            return read.Fate is CursorFate.Done or CursorFate.Empty ? (id, read) : GroupAdminService.ErrorOf(read.Fate, name, read.Reason);
+        }
+        catch (OperationCanceledException)
+        {
+            return BrokerError.OutcomeUnknown("the client disconnected during the long poll");
+        }
+    }
+
+    public async ValueTask<Result<SettledReceipts>> SettleAsync(RequestKind kind, TopicName name, GroupRequest group, List<(TopicId Topic, DeliveryReceipt Receipt)> given)
+    {
+        TopicSearch search = await topics.FindAsync(name);
+        if (search.Topic is not { } topic)
+        {
+            return search.Error;
+        }
+
+        // Those of a deleted topic of that name say nothing of this one, whose offsets have begun again.
+        ImmutableArray<DeliveryReceipt> receipts = [.. given.Where(one => one.Topic == topic.Id).Select(one => one.Receipt)];
+        GroupSettlement settled = kind switch
+        {
+            RequestKind.Ack => await groups.AcknowledgeAsync(topic.Id, group.Group, receipts, CancellationToken.None),
+            RequestKind.Release => await groups.ReleaseAsync(topic.Id, group.Group, receipts, CancellationToken.None),
+            _ => await groups.ExtendAsync(topic.Id, group.Group, receipts, group.Visibility, CancellationToken.None),
+        };
+        if (settled.Fate != CursorFate.Done)
+        {
+            return GroupAdminService.ErrorOf(settled.Fate, name, settled.Reason);
+        }
+
+        string[] late = [.. given.Where(one => one.Topic != topic.Id).Select(one => one.Receipt.ToText(one.Topic)), .. settled.Late.Select(one => one.ToText(topic.Id))];
+        return new SettledReceipts(given.Count - late.Length, late);
+    }
+
+    /// <summary>
+    /// Ends with the connection: what came later would reach no consumer, and be lost (TAKE) or held back for its time (RECEIVE). But a client may close its
+    /// side right behind its last request, and still gets what is there.
+    /// </summary>
+    private async ValueTask<GroupAnswer> WaitAsync(RequestKind kind, TopicId topic, GroupRequest group, CancellationToken left)
+    {
+        long began = time.GetTimestamp();
+        using CancellationTokenSource over = new(Timeout.InfiniteTimeSpan, time);
+        await using CancellationTokenRegistration leaving = left.UnsafeRegister(
+            _ =>
+            {
+                TimeSpan looks = Limits.GroupLookMin - time.GetElapsedTime(began);
+                if (looks > TimeSpan.Zero)
+                {
+                    over.CancelAfter(looks);
+                }
+                else
+                {
+                    over.Cancel();
+                }
+            },
+            null);
+        return await CallAsync(kind, topic, group, over.Token);
+    }
+
+    private ValueTask<GroupAnswer> CallAsync(RequestKind kind, TopicId topic, GroupRequest group, CancellationToken cancellationToken) => kind == RequestKind.Take
+        ? groups.TakeAsync(topic, group.Group, group.EntriesMax, group.Wait, cancellationToken)
+        : groups.ReceiveAsync(topic, group.Group, group.EntriesMax, group.Visibility, group.Wait, cancellationToken);
+}

@@ -1,0 +1,142 @@
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Lists, describes, seeks and deletes native consumer groups.</summary>
+internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups groups, CommittedEnds ends)
+{
+    /// <summary>Rejects a group name that the cluster's format level cannot store.</summary>
+    public static BrokerError? CheckName(CursorName group, FormatLevel level) =>
+        group is { Value.Length: > 0, IsPlain: false } && level == FormatLevel.First ? BrokerError.Invalid(GroupErrors.NameNeedsLevel(group)) : null;
+
+    /// <summary>What a call that was not done is answered with.</summary>
+    public static BrokerError ErrorOf(CursorFate fate, TopicName topic, string? reason) => fate switch
+    {
+        CursorFate.TopicGone => BrokerError.TopicGone(topic),
+        CursorFate.Unknown => BrokerError.OutcomeUnknown(reason),
+        CursorFate.Refused => BrokerError.Invalid(reason ?? "refused"),
+        _ => BrokerError.Unavailable(reason),
+    };
+
+    /// <summary><c>OK</c>, or why not.</summary>
+    public static BrokerError? ErrorOf(GroupAnswer change, TopicName topic) => change.Fate == CursorFate.Done ? null : ErrorOf(change.Fate, topic, change.Reason);
+
+    public async ValueTask<Result<CursorName[]>> ListAsync(TopicName name)
+    {
+        TopicSearch search = await topics.FindAsync(name);
+        if (search.Topic is not { } topic)
+        {
+            return search.Error;
+        }
+
+        GroupAnswer list = await groups.ListAsync(topic.Id, CancellationToken.None);
+        return ErrorOf(list, name) is { } error ? error : list.Names.ToArray();
+    }
+
+    public async ValueTask<Result<GroupDocument>> DescribeAsync(TopicName name, CursorName group)
+    {
+        TopicSearch search = await topics.FindAsync(name);
+        if (search.Topic is not { } topic)
+        {
+            return search.Error;
+        }
+
+        GroupAnswer description = await groups.DescribeAsync(topic.Id, group, CancellationToken.None);
+        if (description.Fate == CursorFate.Empty)
+        {
+            return BrokerError.NotFound(GroupErrors.UnknownGroup(name, group));
+        }
+
+        if (description.Fate != CursorFate.Done)
+        {
+            return ErrorOf(description.Fate, name, description.Reason);
+        }
+
+        List<GroupPartitionDocument> partitions = [];
+        for (int number = 0; number < topic.Partitions.Length; number++)
+        {
+            GroupPlace known = description.Places.FirstOrDefault(place => place.Partition.Value == number, new GroupPlace(new PartitionNumber(number), Offset.Zero, 0, 0));
+            Offset position = Offset.Max(known.Position, topic.Partitions[number].Start);
+            if (await ends.FindAsync(topic.PartitionId(number), CancellationToken.None) is not { } committed)
+            {
+                return BrokerError.EndUnavailable;
+            }
+
+            Offset end = Offset.Max(position, committed);
+            partitions.Add(new GroupPartitionDocument(
+                number, position.Value, end.Value, Math.Max(0, end - position - known.DoneAbove), known.InFlight, known.DoneAbove));
+        }
+
+        return new GroupDocument(name.Value, group.Value, partitions);
+    }
+
+    public async ValueTask<BrokerError?> DeleteAsync(TopicName name, CursorName group)
+    {
+        TopicSearch search = await topics.FindAsync(name);
+        return search.Topic is { } topic ? ErrorOf(await groups.DeleteAsync(topic.Id, group, CancellationToken.None), name) : search.Error;
+    }
+
+    public async ValueTask<BrokerError?> SeekAsync(TopicName name, GroupRequest group)
+    {
+        TopicSearch search = await topics.FindAsync(name, TopicId.None, group.Partition ?? 0);
+        if (search.Topic is not { } topic)
+        {
+            return search.Error;
+        }
+
+        int partitions = topic.Partitions.Length;
+        if (group.Partition >= partitions)
+        {
+            return BrokerError.UnknownPartition(name, group.Partition.Value);
+        }
+
+        if (group is { Place: SeekPlace.Offset, Partition: null } && partitions > 1)
+        {
+            return BrokerError.Invalid(GroupErrors.SeekRequiresPartition);
+        }
+
+        // All places first: "unavailable" says that nothing was done.
+        int first = group.Partition ?? 0;
+        Offset[] positions = new Offset[group.Partition is null ? partitions : 1];
+        for (int index = 0; index < positions.Length; index++)
+        {
+            Offset start = topic.Partitions[first + index].Start;
+            Offset? found = group.Place == SeekPlace.Start ? start : await ends.FindAsync(topic.PartitionId(first + index), CancellationToken.None);
+            if (found is not { } end)
+            {
+                return BrokerError.EndUnavailable;
+            }
+
+            if (group.Place == SeekPlace.Offset && group.Offset > end.Value)
+            {
+                return BrokerError.Invalid(GroupErrors.BeyondEnd(name, first + index, group.Offset, end.Value));
+            }
+
+            positions[index] = group.Place switch
+            {
+                SeekPlace.Start => start,
+                SeekPlace.End => end,
+                _ => Offset.Max(start, new Offset(group.Offset)),
+            };
+        }
+
+        return await MoveAsync(topic, first, positions, group.Group);
+    }
+
+    private async ValueTask<BrokerError?> MoveAsync(TopicMetadata topic, int first, Offset[] positions, CursorName group)
+    {
+        for (int index = 0; index < positions.Length; index++)
+        {
+            GroupAnswer change = await groups.SeekAsync(topic.PartitionId(first + index), group, positions[index], CancellationToken.None);
+            if (change.Fate != CursorFate.Done)
+            {
+                bool isPartDone = index > 0 && change.Fate == CursorFate.Unavailable;
+                return ErrorOf(isPartDone ? change with { Fate = CursorFate.Unknown } : change, topic.Name);
+            }
+        }
+
+        return null;
+    }
+}

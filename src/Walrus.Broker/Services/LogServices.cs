@@ -1,0 +1,34 @@
+using Walrus.Broker.Faults;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>The topic, produce and fetch services. They need no real node, so the cluster simulator runs them too.</summary>
+internal sealed class LogServices
+{
+    public LogServices(
+        IClusterView view, TopicLookup lookup, IMetadataProposer proposer, IDataPlane data, TimeProvider time, InjectedErrors? injected = null)
+    {
+        Lookup = lookup;
+        FetchResolver = ResolverFor(ClientRequest.Fetch);
+        Metadata = new MetadataUpdater(proposer, time);
+        Topics = new TopicService(view, lookup, Metadata, data.Ends, time);
+        Produce = new ProduceService(view, lookup, ResolverFor(ClientRequest.Produce), data.Router, Metadata, time);
+        Fetch = new FetchService(view, FetchResolver, data.Reader, data.Ends);
+
+        ITopicResolver ResolverFor(ClientRequest request) => injected is null ? lookup : new FaultInjectingResolver(lookup, injected, request);
+    }
+
+    public TopicLookup Lookup { get; }
+
+    public ITopicResolver FetchResolver { get; }
+
+    public MetadataUpdater Metadata { get; }
+
+    public TopicService Topics { get; }
+
+    public ProduceService Produce { get; }
+
+    public FetchService Fetch { get; }
+}

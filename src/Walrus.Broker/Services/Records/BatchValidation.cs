@@ -1,0 +1,15 @@
+using Walrus.Storage;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>The result of validating a record batch. <c>Reason</c> is null if the batch is valid.</summary>
+internal readonly record struct BatchValidation(IntakeFault Fault, string? Reason)
+{
+    public ReadyBatch Batch { get; init; }
+
+    /// <summary>The timestamp that the broker assigned, if the topic uses LogAppendTime.</summary>
+    public EntryTimestamp? AppendTime { get; init; }
+
+    /// <summary>The indexes of the invalid records within the batch.</summary>
+    public IReadOnlyList<int> RejectedRecords { get; init; } = [];
+}

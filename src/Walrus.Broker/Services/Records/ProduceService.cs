@@ -1,0 +1,105 @@
+using System.Buffers;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Appends records. Every append method reaches the router before it first yields, so call order is log order.</summary>
+internal sealed class ProduceService(
+    IClusterView view, TopicLookup topics, ITopicResolver resolver, PartitionRouter router, MetadataUpdater metadata, TimeProvider time)
+{
+    private static readonly TimeSpan CutOffCheckInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly BatchValidator _validator = new(time);
+    private readonly ProducerIds _ids = new(metadata);
+    private readonly PendingLookupQueue _lookups = new();
+    private readonly PartitionRotation _valueRotation = new();
+    private readonly PartitionRotation _batchRotation = new();
+
+    /// <summary>Converts an append that was not acknowledged to an error.</summary>
+    public static BrokerError ErrorOf(TopicName name, in RoutedAppend end) => end.Fate switch
+    {
+        RouteFate.TopicGone => BrokerError.TopicGone(name),
+        RouteFate.Unknown => BrokerError.OutcomeUnknown(end.Reason),
+        RouteFate.Failed => BrokerError.Invalid(end.Reason ?? "the store failed"),
+        RouteFate.OutOfOrder => BrokerError.Invalid(ProducerTexts.OutOfOrder(end.Number)),
+        RouteFate.Fenced => BrokerError.Invalid(ProducerTexts.Fenced(end.Number)),
+        RouteFate.UnknownProducer => BrokerError.OutcomeUnknown(ProducerTexts.UnknownProducer),
+        RouteFate.TooManyProducers => BrokerError.Invalid(ProducerTexts.TooManyProducers),
+        _ => BrokerError.Unavailable(end.Reason),
+    };
+
+    public ValueTask<Result<ProducerId>> AllocateProducerIdAsync() => _ids.TakeAsync();
+
+    /// <summary>Applies back pressure: completes when the router can accept another append.</summary>
+    public ValueTask WaitForCapacityAsync() => router.Room.WaitAsync(CancellationToken.None);
+
+    /// <inheritdoc cref="ITopicResolver.TryResolve"/>
+    public Result<TopicMetadata>? TryResolve(TopicName name) => resolver.TryResolve(name);
+
+    /// <summary>Like <see cref="TryResolve"/>, but also returns null while earlier appends wait in <see cref="ResolveInOrderAsync"/>.</summary>
+    public Result<TopicMetadata>? TryResolveInOrder(TopicName name) => _lookups.IsLooking(name) ? null : resolver.TryResolve(name);
+
+    /// <summary>Looks a topic up at the metadata leader, then calls <paramref name="append"/> in request order.</summary>
+    public ValueTask<T> ResolveInOrderAsync<T>(TopicName name, Func<Result<TopicMetadata>, ValueTask<T>> append) =>
+        _lookups.RunAsync(name, () => topics.FindAsync(name), search => append(resolver.TryResolve(name) ?? search.Error));
+
+    /// <summary>Appends one value to the next partition in round-robin order.</summary>
+    public ValueTask<RoutedAppend> AppendValueAsync(TopicMetadata topic, in ReadOnlySequence<byte> value) =>
+        router.AppendAsync(topic.PartitionId(_valueRotation.Next(topic)), value);
+
+    /// <summary>Appends the values of an idempotent native producer.</summary>
+    public ValueTask<RoutedAppend> AppendValuesAsync(
+        PartitionId partition, in ProducerStamp producer, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
+        router.AppendAsync(partition, producer, lengths, values);
+
+    /// <inheritdoc cref="BatchValidator.Validate"/>
+    public BatchValidation Validate(TopicMetadata topic, ReadOnlyMemory<byte> batch, int defaultBytesMax) =>
+        _validator.Validate(topic.Configuration, batch, defaultBytesMax);
+
+    /// <summary>Validates a native or HTTP batch, and chooses its partition if the client did not.</summary>
+    public Result<(PartitionId Partition, BatchAppend Append)> Prepare(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch)
+    {
+        if (partition != Request.AnyPartition && (uint)partition >= topic.Partitions.Length)
+        {
+            return BrokerError.UnknownPartition(topic.Name, partition);
+        }
+
+        BatchValidation validation = Validate(topic, batch, int.MaxValue); // The front end has enforced the frame size limit.
+        if (validation.Reason is { } reason)
+        {
+            return BrokerError.Invalid(BatchTexts.Invalid(reason));
+        }
+
+        int chosen = partition == Request.AnyPartition ? Choose(topic, validation.Batch.Bytes) : partition;
+        return (topic.PartitionId(chosen), new BatchAppend(validation.Batch, AckPolicy.Quorum));
+    }
+
+    public ValueTask<RoutedAppend> AppendBatchAsync(PartitionId partition, in BatchAppend append) => router.AppendAsync(partition, append);
+
+    /// <summary>Stops waiting for the followers once this node is cut off: the client cannot move on before it has a response.</summary>
+    public async ValueTask<RoutedAppend> AppendUnlessCutOffAsync(PartitionId partition, BatchAppend append)
+    {
+        Task<RoutedAppend> routed = router.AppendAsync(partition, append).AsTask();
+        while (!routed.IsCompleted)
+        {
+            await routed.WaitAsync(CutOffCheckInterval, time, CancellationToken.None).Quietly();
+            if (!routed.IsCompleted && IsCutOffFrom(partition))
+            {
+                return new RoutedAppend(RouteFate.Unknown, default, Reachability.CutOffReason);
+            }
+        }
+
+        return await routed;
+    }
+
+    /// <summary>Whether clients of the partition should use another node; see <see cref="Reachability.IsCutOffFrom"/>.</summary>
+    public bool IsCutOffFrom(PartitionId partition) => view.State.FindPartition(partition) is { } chain && view.IsCutOffFrom(chain);
+
+    /// <summary>Equal keys go to the same partition, the one that <c>PutTarget.ByKey</c> of our client names.</summary>
+    private int Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch) =>
+        topic.Partitions.Length == 1 ? 0
+        : RecordBatchReader.TryRead(batch) is [{ Key: { } key }, ..] ? (int)(Crc32C.Compute(key.Span) % (uint)topic.Partitions.Length)
+        : _batchRotation.Next(topic);
+}

@@ -1,0 +1,28 @@
+using System.Collections.Immutable;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>A topic to create.</summary>
+internal sealed record TopicDefinition(TopicName Name, int Partitions)
+{
+    public TopicConfiguration Configuration { get; init; } = TopicConfiguration.Default;
+
+    /// <summary>The replicas of each partition, or null to place them automatically.</summary>
+    public ImmutableArray<SegmentAssignment>? Assignments { get; init; }
+
+    /// <summary>The start offset of each partition of a restored topic.</summary>
+    public ImmutableArray<Offset>? Starts { get; init; }
+
+    /// <summary>If true, an existing topic with a different partition count is not an error.</summary>
+    public bool AcceptsAnyCount { get; init; } = true;
+
+    /// <summary>If true, the partitions are placed but the topic is not created.</summary>
+    public bool IsDryRun { get; init; }
+}
+
+/// <summary>The result of creating a topic. If the topic already existed, the UUID and the assignments were not used.</summary>
+internal sealed record TopicCreationResult(TopicUuid Uuid, ImmutableArray<SegmentAssignment> Assignments, bool AlreadyExisted);
+
+/// <summary>The result of a trim, with the partition's metadata from before the trim.</summary>
+internal readonly record struct TrimOutcome(PartitionMetadata Before, bool HasFreed);

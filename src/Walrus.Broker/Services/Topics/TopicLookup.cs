@@ -1,0 +1,144 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>
+/// Finds topics by name. One that this node does not know may have been registered elsewhere a moment ago, so before a client is told that there is no such
+/// topic, this node catches up with the cluster.
+/// </summary>
+/// <param name="view">The metadata.</param>
+/// <param name="catchUp">Completes when everything is applied here that was answered anywhere before; false when the metadata has no leader.</param>
+/// <param name="time">The clock.</param>
+internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, ValueTask<bool>> catchUp, TimeProvider time) : ITopicResolver
+{
+    private volatile UuidIndex _uuids = new(ClusterMetadata.Empty);
+    private volatile FoundTopics _found = new(ClusterMetadata.Empty.Topics);
+
+    /// <summary>The topic as known here now, or null.</summary>
+    public TopicMetadata? Find(TopicName name)
+    {
+        ClusterMetadata state = view.State;
+        FoundTopics found = _found;
+        if (!ReferenceEquals(found.Of, state.Topics))
+        {
+            _found = found = new FoundTopics(state.Topics);
+        }
+
+        return found.ByName.TryGetValue(name, out TopicMetadata? known) ? known
+            : state.FindTopic(name) is { } topic ? found.ByName.GetOrAdd(name, topic)
+            : null;
+    }
+
+    /// <summary>The topic with this Kafka topic ID as known here now, or null. One Fetch can name tens of thousands.</summary>
+    public TopicMetadata? Find(Guid uuid)
+    {
+        ClusterMetadata state = view.State;
+        UuidIndex index = _uuids;
+        if (!index.Covers(state))
+        {
+            _uuids = index = new UuidIndex(state);
+        }
+
+        return index.Ids.TryGetValue(uuid, out TopicId id) ? state.FindTopic(id) : null;
+    }
+
+    /// <summary>Looks for the topic in the whole cluster.</summary>
+    public ValueTask<TopicSearch> FindAsync(TopicName name) =>
+        Find(name) is { } known ? new ValueTask<TopicSearch>(new TopicSearch(name, known, IsCertain: true)) : CatchUpAndFindAsync(name);
+
+    /// <summary>Looks for the topic with this id, or for any of that name when it is none: one that was made anew is not it.</summary>
+    public async ValueTask<TopicSearch> FindAsync(TopicName name, TopicId id)
+    {
+        TopicSearch search = await FindAsync(name);
+        if (id == TopicId.None || search.Topic is null || search.Topic.Id == id)
+        {
+            return search;
+        }
+
+        search = await CatchUpAndFindAsync(name); // The one known here may be that of before.
+        return search.Topic?.Id == id ? search : search with { Topic = null };
+    }
+
+    /// <summary>
+    /// Finds the topic for a request that names a partition and optionally a segment. If this node does not know those yet, it catches up
+    /// first. If that fails, the result is uncertain and has no topic.
+    /// </summary>
+    public async ValueTask<TopicSearch> FindAsync(TopicName name, TopicId id, int partition, SegmentNumber segment = default)
+    {
+        TopicSearch search = await FindAsync(name, id);
+        if (search.Topic is not { } topic
+            || (partition < topic.Partitions.Length && segment.Value <= topic.Partitions[partition].Last.Number.Value))
+        {
+            return search;
+        }
+
+        return await TryCatchUpAsync() ? await FindAsync(name, id) : new TopicSearch(name, null, IsCertain: false);
+    }
+
+    /// <summary>Catches up even when this node knows the topic, which may have just been deleted on another node.</summary>
+    public async ValueTask<TopicSearch> CatchUpAndFindAsync(TopicName name)
+    {
+        bool isCertain = await TryCatchUpAsync();
+        return new TopicSearch(name, Find(name), isCertain);
+    }
+
+    /// <summary>Applies every metadata change acknowledged before this call. False when the metadata leader is unreachable.</summary>
+    public async ValueTask<bool> TryCatchUpAsync()
+    {
+        using CancellationTokenSource timeout = new(Limits.TopicLookupMax, time);
+        try
+        {
+            return view.HasMajority && await catchUp(timeout.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Catches up with the metadata leader. Returns an error if this node's metadata may still be stale.</summary>
+    public async ValueTask<BrokerError?> CatchUpAsync() =>
+        await TryCatchUpAsync() ? null : BrokerError.Unavailable("this node cannot reach the metadata leader; retry or use another node");
+
+    public Result<TopicMetadata>? TryResolve(TopicName name) => Find(name) is { } topic ? topic : default(Result<TopicMetadata>?);
+
+    public async ValueTask<Result<TopicMetadata>> ResolveAsync(TopicName name, TopicId id, int partition = 0, SegmentNumber segment = default)
+    {
+        TopicSearch search = await FindAsync(name, id, partition, segment);
+        return search.Topic is not { } topic ? search.Error
+            : partition >= topic.Partitions.Length ? BrokerError.UnknownPartition(name, partition)
+            : topic;
+    }
+
+    /// <summary>
+    /// How far readers see in each partition, null where that is not known, and the topic as it is known after that was found out. It takes time, in which
+    /// segments are sealed and opened: an end may lie in one that <paramref name="topic"/> does not have yet.
+    /// </summary>
+    public async Task<(TopicMetadata Topic, Offset?[] Ends)> FindEndsAsync(TopicMetadata topic, CommittedEnds ends)
+    {
+        Offset?[] found = await Task.WhenAll(topic.Partitions.Select((_, number) => ends.FindAsync(topic.PartitionId(number), CancellationToken.None).AsTask()));
+        TopicMetadata after = view.State.FindTopic(topic.Id) ?? topic;
+        return (after, [.. after.Partitions.Zip(found, static (chain, end) => end < chain.Last.Base ? chain.Last.Base : end)]); // What is sealed is seen.
+    }
+
+    /// <summary>The topics that were found in one version of the metadata's. Those stand in two trees, and walking both for each PUT misses the processor's cache.</summary>
+    private sealed record FoundTopics(ImmutableSortedDictionary<TopicId, TopicMetadata> Of)
+    {
+        public ConcurrentDictionary<TopicName, TopicMetadata> ByName { get; } = new();
+    }
+
+    /// <summary>Topics get their UUID when they are created, or when the format level is raised.</summary>
+    private sealed class UuidIndex(ClusterMetadata state)
+    {
+        private readonly (TopicId, FormatLevel) _version = (state.NextTopic, state.Level);
+
+        public Dictionary<Guid, TopicId> Ids { get; } = state.Topics.Values
+            .DistinctBy(static topic => topic.Uuid.Value)
+            .ToDictionary(static topic => topic.Uuid.Value, static topic => topic.Id);
+
+        public bool Covers(ClusterMetadata current) => _version == (current.NextTopic, current.Level);
+    }
+}

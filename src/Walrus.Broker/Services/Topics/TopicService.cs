@@ -1,0 +1,162 @@
+using System.Collections.Immutable;
+using System.Text;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Protocol;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Creates, describes, configures, trims and deletes topics.</summary>
+internal sealed class TopicService(IClusterView view, TopicLookup topics, MetadataUpdater metadata, CommittedEnds ends, TimeProvider time)
+{
+    private static readonly BrokerError TooFewNodes = BrokerError.Unavailable("too few nodes are reachable to place the partitions; retry later");
+
+    private readonly TopicPlacer _placer = new(view, time);
+
+    /// <summary>Lists the non-internal topics, sorted by name.</summary>
+    public async ValueTask<Result<TopicMetadata[]>> ListAsync() => await topics.CatchUpAsync() is { } stale
+        ? stale
+        : view.State.Topics.Values.Where(static topic => !topic.IsInternal).OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal).ToArray();
+
+    /// <summary>Returns a topic's metadata and high watermarks. A high watermark is null if its leader is unavailable.</summary>
+    public async ValueTask<Result<(TopicMetadata Topic, Offset?[] Ends)>> DescribeAsync(TopicName name)
+    {
+        TopicSearch search = await topics.FindAsync(name);
+        return search.Topic is { } topic ? await topics.FindEndsAsync(topic, ends) : search.Error;
+    }
+
+    /// <summary>Creates a topic with default settings, unless it exists.</summary>
+    public async ValueTask<BrokerError?> EnsureAsync(TopicName name, int partitions)
+    {
+        // The local metadata may still contain a topic that was deleted through another node.
+        if (topics.Find(name) is not null && (await topics.CatchUpAndFindAsync(name)).Topic is not null)
+        {
+            return null;
+        }
+
+        return KafkaNames.IsReserved(name.Value)
+            ? BrokerError.Invalid($"{ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name.Value))}: {KafkaNames.ReservedReason(name.Value)}")
+            : (await CreateAsync(new TopicDefinition(name, partitions))).Error;
+    }
+
+    public async ValueTask<Result<TopicCreationResult>> CreateAsync(TopicDefinition topic)
+    {
+        if ((topic.Assignments ?? await _placer.BeginAsync(topic.Partitions, topic.Configuration.ReplicationFactor)) is not { } assignments)
+        {
+            return TooFewNodes;
+        }
+
+        try
+        {
+            if (topic.IsDryRun)
+            {
+                return new TopicCreationResult(TopicUuid.None, assignments, AlreadyExisted: false);
+            }
+
+            CreateTopic command = new()
+            {
+                Uuid = TopicUuid.Of(Guid.NewGuid()),
+                Name = topic.Name,
+                Partitions = assignments,
+                AcceptsAnyCount = topic.AcceptsAnyCount,
+                Configuration = topic.Configuration,
+            };
+            Result<MetadataResult> result = await metadata.ProposeAsync(command with { Starts = topic.Starts ?? command.Starts });
+            return result.Error is { } error
+                ? error
+                : new TopicCreationResult(command.Uuid, assignments, result.Value.Outcome == MetadataOutcome.AlreadyApplied);
+        }
+        finally
+        {
+            _placer.End(assignments);
+        }
+    }
+
+    public async ValueTask<BrokerError?> AddPartitionsAsync(TopicMetadata topic, int count, ImmutableArray<SegmentAssignment>? requested)
+    {
+        if ((requested ?? await _placer.BeginAsync(count, view.State.SettingsOf(topic).ReplicationFactor)) is not { } assignments)
+        {
+            return TooFewNodes;
+        }
+
+        try
+        {
+            return await metadata.ChangeAsync(new AddPartitions(topic.Id, topic.Partitions.Length, assignments));
+        }
+        finally
+        {
+            _placer.End(assignments);
+        }
+    }
+
+    public async ValueTask<BrokerError?> ConfigureAsync(TopicName name, SettingsPatch patch)
+    {
+        TopicSearch search = await topics.FindAsync(name);
+        if (search.Topic is not { } topic)
+        {
+            return search.Error;
+        }
+
+        TopicConfiguration configuration = SettingsMapper.Apply(patch, topic.Configuration, view.State.Configuration.TopicDefaults);
+        return patch.IsDryRun ? null : await ConfigureAsync(topic, configuration);
+    }
+
+    /// <summary>Replaces a topic's configuration. Fails if the configuration has changed since <paramref name="topic"/> was read.</summary>
+    public ValueTask<BrokerError?> ConfigureAsync(TopicMetadata topic, TopicConfiguration configuration) =>
+        metadata.ChangeAsync(new ConfigureTopic(topic.Id, topic.ConfigurationVersion, configuration));
+
+    public async ValueTask<BrokerError?> DeleteAsync(TopicName name)
+    {
+        TopicSearch search = await topics.FindAsync(name);
+        return search.Topic is { } topic ? await DeleteAsync(topic) : search.Error;
+    }
+
+    public ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic) => metadata.ChangeAsync(new DeleteTopic(topic.Id));
+
+    /// <summary>Advances log start offsets. The caller must have checked them against the high watermarks.</summary>
+    public ValueTask<BrokerError?> DeleteRecordsAsync(ImmutableArray<PartitionStart> starts) => metadata.ChangeAsync(new AdvanceStarts(starts));
+
+    /// <summary>Deletes the records before record <paramref name="index"/> of segment <paramref name="first"/>.</summary>
+    public async ValueTask<Result<TrimOutcome>> TrimAsync(TopicName name, int number, SegmentNumber first, long index)
+    {
+        Result<TopicMetadata> topic = await topics.ResolveAsync(name, TopicId.None, number, first);
+        if (topic.Error is { } missing)
+        {
+            return missing;
+        }
+
+        // A segment that is already deleted is not an error, so that a retry succeeds.
+        PartitionMetadata partition = topic.Value.Partitions[number];
+        SegmentMetadata? segment = partition.Find(first);
+        if (segment is null && !(first.Value >= SegmentNumber.First.Value && first.Value < partition.First.Number.Value))
+        {
+            return BrokerError.UnknownSegment(name, first);
+        }
+
+        if (segment is null || (index == 0 && first == partition.First.Number))
+        {
+            return new TrimOutcome(partition, HasFreed: false);
+        }
+
+        PartitionId id = topic.Value.PartitionId(number);
+        BrokerError? error = index > 0
+            ? await TrimAsync(id, segment, index)
+            : await metadata.ChangeAsync(new TrimSegments(id, new SegmentNumber(first.Value - 1)));
+        return error is null ? new TrimOutcome(partition, index > 0 || segment.Base > partition.Start) : error;
+    }
+
+    /// <summary>Never beyond what readers see: what lies there is not known yet.</summary>
+    private async ValueTask<BrokerError?> TrimAsync(PartitionId partition, SegmentMetadata segment, long index)
+    {
+        if ((segment.SealedEnd ?? await ends.FindAsync(partition, CancellationToken.None)) is not { } end)
+        {
+            return BrokerError.EndUnavailable;
+        }
+
+        return index > end - segment.Base
+            ? BrokerError.Invalid(ErrorTexts.TrimBeyondEnd)
+            : await DeleteRecordsAsync([new PartitionStart(partition, segment.Base + index)]);
+    }
+}

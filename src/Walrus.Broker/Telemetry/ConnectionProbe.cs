@@ -1,0 +1,74 @@
+using System.Collections.Frozen;
+using System.Diagnostics.Metrics;
+using Walrus.Kafka;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Telemetry;
+
+/// <summary>What connections count. Recording allocates nothing.</summary>
+internal sealed class ConnectionProbe
+{
+    private static readonly object[] CommandTags = [.. Enum.GetValues<RequestKind>().Select(kind => (object)kind.ToString().ToUpperInvariant())];
+    private static readonly FrozenDictionary<ApiKey, object> KafkaTags = Enum.GetValues<ApiKey>().ToFrozenDictionary(key => key, key => (object)$"kafka.{key}");
+    private static readonly object[] OutcomeTags = ["ok", "empty", "error"];
+
+    private readonly UpDownCounter<long> _active;
+    private readonly Counter<long> _opened;
+    private readonly Counter<long> _refused;
+    private readonly Counter<long> _failed;
+    private readonly Counter<long> _requests;
+    private readonly Histogram<double> _duration;
+    private readonly Counter<long> _received;
+    private readonly Counter<long> _sent;
+    private readonly Counter<long> _protocolErrors;
+
+    public ConnectionProbe(Meter meter)
+    {
+        _active = meter.CreateUpDownCounter<long>("walrus.node.connections.active", "{connections}", "Client connections open now.");
+        _opened = meter.CreateCounter<long>("walrus.node.connections.opened", "{connections}", "Client connections accepted.");
+        _refused = meter.CreateCounter<long>("walrus.node.connections.refused", "{connections}", "Client connections refused because there were too many.");
+        _failed = meter.CreateCounter<long>("walrus.node.connections.failed", "{connections}", "Client connections closed by an unexpected exception; each is a defect.");
+        _requests = meter.CreateCounter<long>("walrus.node.requests", "{requests}", "Requests answered, by command and outcome.");
+        _duration = meter.CreateHistogram<double>("walrus.node.request.duration", "s", "From the start of a request to the turn of its answer, by command.");
+        _received = meter.CreateCounter<long>("walrus.node.received", "By", "Bytes received from clients.");
+        _sent = meter.CreateCounter<long>("walrus.node.sent", "By", "Bytes sent to clients.");
+        _protocolErrors = meter.CreateCounter<long>("walrus.node.protocol.errors", "{errors}", "Frames that break the protocol, by kind.");
+    }
+
+    public void Opened()
+    {
+        _active.Add(1);
+        _opened.Add(1);
+    }
+
+    public void Closed() => _active.Add(-1);
+
+    public void Refused() => _refused.Add(1);
+
+    public void Failed() => _failed.Add(1);
+
+    public void BytesReceived(long bytes) => _received.Add(bytes);
+
+    public void BytesSent(long bytes) => _sent.Add(bytes);
+
+    /// <summary>A frame of length 0 or above the limit.</summary>
+    public void InvalidFrame() => _protocolErrors.Add(1, new KeyValuePair<string, object?>("kind", "frame_length"));
+
+    /// <summary>A connection was closed in the middle of a frame.</summary>
+    public void IdleFrame() => _protocolErrors.Add(1, new KeyValuePair<string, object?>("kind", "idle_frame"));
+
+    /// <summary>So many requests were answered alike.</summary>
+    public void Answered(RequestKind kind, ReplyOutcome outcome, int count) =>
+        _requests.Add(count, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]), new KeyValuePair<string, object?>("outcome", OutcomeTags[(int)outcome]));
+
+    /// <summary>How long one request took.</summary>
+    public void Took(RequestKind kind, TimeSpan took) => _duration.Record(took.TotalSeconds, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]));
+
+    /// <summary>A request of a Kafka client was answered. Its errors stand in the answer, one for each partition.</summary>
+    public void AnsweredKafka(ApiKey key, TimeSpan took)
+    {
+        KeyValuePair<string, object?> command = new("command", KafkaTags[key]);
+        _requests.Add(1, command, new KeyValuePair<string, object?>("outcome", OutcomeTags[0]));
+        _duration.Record(took.TotalSeconds, command);
+    }
+}

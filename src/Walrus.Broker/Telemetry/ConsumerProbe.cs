@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using System.Diagnostics.Metrics;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Cluster;
+using Walrus.Kafka.Groups;
+
+namespace Walrus.Broker.Telemetry;
+
+/// <summary>
+/// How far topics have come, and how far consumer groups are behind them. Each node tells of the partitions that it leads and of the groups that it owns, so
+/// that sums over the nodes are those of the cluster. Ends are with other nodes: <see cref="RefreshAsync"/> asks for them before a scrape; a collector that
+/// does not call it gets what was known, and sets it going.
+/// </summary>
+internal sealed class ConsumerProbe
+{
+    /// <summary>Stands for all topics that are not named; no topic can have it for a name.</summary>
+    private const string Others = "(other topics)";
+
+    private readonly Lock _gate = new();
+    private readonly ClusterNodeHandle _cluster;
+    private readonly TimeProvider _time;
+    private volatile IReadOnlyList<Measurement<long>> _lags = [];
+    private Task _refreshing = Task.CompletedTask;
+    private long? _refreshedAt;
+
+    public ConsumerProbe(Meter meter, ClusterNodeHandle cluster, TimeProvider time)
+    {
+        _cluster = cluster;
+        _time = time;
+        meter.CreateObservableGauge("walrus.topic.end.offset", Ends, "{entries}", "Offsets given out by the partitions of a topic that this node leads, summed up.");
+        meter.CreateObservableGauge("walrus.group.lag", Lags, "{entries}", "Entries of a topic that a consumer group has not done with, by the group's owner.");
+    }
+
+    /// <summary>Finds out how far the groups here are behind; concurrent callers share one look.</summary>
+    public Task RefreshAsync()
+    {
+        lock (_gate)
+        {
+            return _refreshing = _refreshing.IsCompleted ? LookAsync() : _refreshing;
+        }
+    }
+
+    private IEnumerable<Measurement<long>> Ends()
+    {
+        if (_cluster.Part is not { } part)
+        {
+            return [];
+        }
+
+        ClusterMetadata state = part.View.State;
+        return part.Data.Segments.LedEnds
+            .GroupBy(static led => led.Partition.Topic, static led => led.End.Value)
+            .OrderBy(static topic => topic.Key)
+            .Select(topic => (state.FindTopic(topic.Key)?.Name, End: topic.Sum()))
+            .Where(static topic => topic.Name is { IsReserved: false })
+            .Select(static (topic, index) => (Name: index < Limits.NamesInMetricsMax ? topic.Name!.Value.Value : Others, topic.End))
+            .GroupBy(static topic => topic.Name, static topic => topic.End, StringComparer.Ordinal)
+            .Select(static topic => new Measurement<long>(topic.Sum(), KeyValuePair.Create<string, object?>("topic", topic.Key)));
+    }
+
+    private IReadOnlyList<Measurement<long>> Lags()
+    {
+        if (_refreshedAt is not { } at || _time.GetElapsedTime(at) > Limits.MetricsPatience)
+        {
+            _ = RefreshAsync();
+        }
+
+        return _lags;
+    }
+
+    private async Task LookAsync()
+    {
+        if (_cluster.Part is not { } part)
+        {
+            return;
+        }
+
+        ClusterMetadata state = part.View.State;
+        Dictionary<PartitionId, Offset?> ends = [];
+        List<(string Group, string Topic, long Lag)> found = [];
+        foreach (GroupStanding group in part.Data.OwnedGroups)
+        {
+            if (state.FindTopic(group.Topic) is { } topic)
+            {
+                ImmutableDictionary<PartitionNumber, GroupPlace> places = group.Places.ToImmutableDictionary(static place => place.Partition);
+                await AddAsync(group.Name.Value, topic, topic.Partitions.Select((_, number) => places.GetValueOrDefault(new PartitionNumber(number), new GroupPlace(new PartitionNumber(number), Offset.Zero, 0, 0))));
+            }
+        }
+
+        foreach (PositionsStored group in part.Data.KafkaGroups.Serving.SelectMany(static coordinator => coordinator.Positions()))
+        {
+            foreach (IGrouping<TopicId, KeyValuePair<PositionKey, GroupPosition>> positions in group.Positions.Where(static position => position.Value.Offset >= 0).GroupBy(static position => position.Key.Topic))
+            {
+                if (state.FindTopic(positions.Key) is { } topic)
+                {
+                    await AddAsync(group.Group, topic, positions.Select(static position => new GroupPlace(new PartitionNumber(position.Key.Partition), new Offset(position.Value.Offset), 0, 0)));
+                }
+            }
+        }
+
+        _lags =
+        [
+            .. found.GroupBy(static group => (group.Group, group.Topic), static group => group.Lag)
+                .Select(static group => (group.Key, Lag: group.Sum()))
+                .OrderByDescending(static group => group.Lag)
+                .Take(Limits.NamesInMetricsMax)
+                .Select(static group => new Measurement<long>(group.Lag, KeyValuePair.Create<string, object?>("group", group.Key.Group), KeyValuePair.Create<string, object?>("topic", group.Key.Topic))),
+        ];
+        _refreshedAt = _time.GetTimestamp();
+
+        async Task AddAsync(string group, TopicMetadata topic, IEnumerable<GroupPlace> places)
+        {
+            long lag = 0;
+            foreach (GroupPlace place in places)
+            {
+                if (topic.Find(place.Partition) is not { } partition)
+                {
+                    continue;
+                }
+
+                PartitionId id = topic.PartitionId(place.Partition.Value);
+                if (!ends.TryGetValue(id, out Offset? end))
+                {
+                    ends[id] = end = await part.Data.Ends.FindAsync(id, CancellationToken.None);
+                }
+
+                if (end is not { } known)
+                {
+                    return; // Not known at the moment: no figure is better than a wrong one.
+                }
+
+                lag += Math.Max(0, known - Offset.Max(place.Position, partition.Start) - place.DoneAbove);
+            }
+
+            found.Add((group, topic.Name.Value, lag));
+        }
+    }
+}

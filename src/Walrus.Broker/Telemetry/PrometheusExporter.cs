@@ -1,0 +1,70 @@
+using System.Diagnostics.Metrics;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
+
+namespace Walrus.Broker.Telemetry;
+
+/// <summary>Renders what the SDK collects at a scrape, and only then. One scrape at a time.</summary>
+[ExportModes(ExportModes.Pull)]
+internal sealed class PrometheusExporter : BaseExporter<Metric>, IPullMetricExporter
+{
+    private readonly SemaphoreSlim _oneScrape = new(1, 1);
+    private string _text = string.Empty;
+
+    /// <summary>Set by the reader that this exporter is given to; returns false when collecting failed.</summary>
+    public Func<int, bool>? Collect { get; set; }
+
+    /// <summary>Counters to tell of before they have counted anything; null for none.</summary>
+    public CounterNames? Counters { get; set; }
+
+    /// <summary>Finds out beforehand what cannot be had while collecting; not waited for longer than <see cref="Limits.MetricsPatience"/>.</summary>
+    public Func<Task>? Prepare { get; set; }
+
+    /// <summary>Collects and renders all metrics; null when collecting failed.</summary>
+    public async Task<string?> ScrapeAsync(CancellationToken cancellationToken)
+    {
+        await _oneScrape.WaitAsync(cancellationToken);
+        try
+        {
+            if (Prepare is { } prepare)
+            {
+                await prepare().WaitAsync(Limits.MetricsPatience, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            }
+
+            _text = string.Empty;
+            return Collect?.Invoke(Timeout.Infinite) == true ? _text : null;
+        }
+        finally
+        {
+            _oneScrape.Release();
+        }
+    }
+
+    /// <summary>Called by the reader within <see cref="ScrapeAsync"/>.</summary>
+    public override ExportResult Export(in Batch<Metric> batch)
+    {
+        PrometheusText text = new();
+        foreach (Metric metric in batch)
+        {
+            text.Append(metric);
+        }
+
+        foreach (Instrument counter in Counters?.All ?? [])
+        {
+            text.AppendUnlessThere(counter);
+        }
+
+        _text = text.ToString();
+        return ExportResult.Success;
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            _oneScrape.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+}

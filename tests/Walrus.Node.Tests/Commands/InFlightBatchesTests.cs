@@ -1,0 +1,55 @@
+using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Cluster;
+using Walrus.Storage;
+
+namespace Walrus.Node.Tests.Commands;
+
+public sealed class InFlightBatchesTests
+{
+    private static readonly PartitionId Partition = new(new TopicId(1), new PartitionNumber(0));
+
+    private readonly InFlightBatches _open = new();
+
+    [Fact]
+    public void Add_BehindABatchThatIsNotAcknowledged_FollowsIt()
+    {
+        _open.Add(Partition, Stamp(0), 3).ShouldBeFalse();
+        _open.Add(Partition, Stamp(3), 2).ShouldBeTrue();
+        _open.Acknowledge(Partition, Stamp(0), 3);
+
+        _open.Add(Partition, Stamp(5), 1).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void Add_BehindAnAcknowledgedBatch_FollowsNone()
+    {
+        _open.Add(Partition, Stamp(0), 3);
+        _open.Acknowledge(Partition, Stamp(0), 3);
+
+        _open.Add(Partition, Stamp(3), 1).ShouldBeFalse();
+    }
+
+    /// <summary>Else a producer whose numbers have a real gap would be told to try again for ever.</summary>
+    [Fact]
+    public void Add_OfABatchThatIsSentAgain_FollowsNone()
+    {
+        _open.Add(Partition, Stamp(0), 3);
+        _open.Add(Partition, Stamp(3), 2);
+
+        _open.Add(Partition, Stamp(3), 2).ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(0, 7, 0, 4)]
+    [InlineData(0, 8, 0, 3)]
+    [InlineData(0, 7, 1, 3)]
+    [InlineData(1, 7, 0, 3)]
+    public void Add_OfAnotherPartitionProducerEpochOrNumber_FollowsNone(int partition, long producer, short epoch, int first)
+    {
+        _open.Add(Partition, Stamp(0), 3);
+
+        _open.Add(new PartitionId(Partition.Topic, new PartitionNumber(partition)), Stamp(first, producer, epoch), 1).ShouldBeFalse();
+    }
+
+    private static ProducerStamp Stamp(int first, long producer = 7, short epoch = 0) => new(new ProducerId(producer), new ProducerEpoch(epoch), new SequenceNumber(first));
+}
