@@ -3,31 +3,25 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Where a cursor is.</summary>
-/// <param name="Partition">Whose entries it hands out.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Position">The next offset that it hands out.</param>
+/// <summary>A cursor and the next offset that it delivers.</summary>
 public readonly record struct CursorStanding(PartitionId Partition, CursorName Name, Offset Position);
 
-/// <summary>What a consumer group has done with in one partition.</summary>
-/// <param name="Partition">Which.</param>
-/// <param name="Name">The group's name.</param>
-/// <param name="Position">Everything below.</param>
-/// <param name="Done">And these above it, in order.</param>
+/// <summary>
+/// A group's acknowledged offsets in one partition: everything below <paramref name="Position"/>, plus the sorted ranges in
+/// <paramref name="Done"/>.
+/// </summary>
 public readonly record struct GroupReach(PartitionId Partition, CursorName Name, Offset Position, ImmutableArray<OffsetRange> Done);
 
-/// <summary>Tells where all cursors and consumer groups are, as the log of their moves says it: for backups.</summary>
-/// <param name="survey">Reads the log.</param>
-/// <param name="view">The metadata.</param>
+/// <summary>Reads the committed positions of all cursors and native groups, for backups.</summary>
 public sealed class PositionSurvey(StateSurvey survey, IClusterView view)
 {
-    /// <summary>How many parts the answer has; 0 while the cluster is being made.</summary>
+    /// <summary>The cursor topic's partition count, or 0 during cluster bootstrap.</summary>
     public int Shares => view.State.FindTopic(CursorTopic.Name)?.Partitions.Length ?? 0;
 
-    /// <summary>The positions of one part: every move that was acknowledged before is in it. A reason when it cannot be had at the moment.</summary>
-    /// <param name="share">From 0, below <see cref="Shares"/>.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>
+    /// Reads the positions in cursor topic partition <paramref name="share"/>, including all previously acknowledged updates. Returns an
+    /// error message if it is unavailable.
+    /// </summary>
     public async Task<(ImmutableArray<CursorStanding> Cursors, ImmutableArray<GroupReach> Groups, string? Problem)> ReadAsync(int share, CancellationToken cancellationToken)
     {
         if (view.State.FindTopic(CursorTopic.Name) is not { } topic)
@@ -49,7 +43,7 @@ public sealed class PositionSurvey(StateSurvey survey, IClusterView view)
             null);
     }
 
-    /// <summary>A group's own item says that it is there: at the start of partitions that have no item.</summary>
+    /// <summary>A group's header item maps to offset 0 of partition 0, which records that the group exists.</summary>
     private static GroupReach ReachOf(ClusterMetadata state, in GroupItem item)
     {
         if (item.Part is not { } part)
@@ -67,6 +61,6 @@ public sealed class PositionSurvey(StateSurvey survey, IClusterView view)
             [.. part.Ranges.Where(range => range.From < end).Select(range => range with { To = Offset.Min(range.To, end) })]);
     }
 
-    /// <summary>What of a position still counts: entries below it may have been lost with their only copy, and others have their offsets.</summary>
+    /// <summary>Rewinds a position if the log was truncated below it, because those offsets have been reused.</summary>
     private static Offset Still(PartitionMetadata? partition, Offset position, SegmentNumber newest) => partition?.CutBelow(position, newest) ?? position;
 }

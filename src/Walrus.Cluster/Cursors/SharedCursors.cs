@@ -4,16 +4,14 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The cursors of the cluster, from any node: calls go to the owner, here or elsewhere, and wait for up to <see cref="Limits.RouteWaitMax"/> while no owner
-/// accepts them and nothing was moved. What may have been carried out is never sent again.
+/// The shared cursor API, usable on any node. Requests are routed to the coordinator and retried for up to
+/// <see cref="Limits.RouteWaitMax"/>, but never after an unknown outcome. Requests to one cursor keep their order unless one fails.
 /// </summary>
-/// <remarks>Calls to one cursor are carried out in the order in which this node was asked, as long as none of them fails.</remarks>
 internal sealed class SharedCursors : IAsyncDisposable
 {
     private readonly OwnerRoute _route;
     private readonly RouteGates<CursorKey> _gates;
 
-    /// <summary>Asks <paramref name="host"/> where this node is the owner, and other nodes by <paramref name="calls"/>.</summary>
     public SharedCursors(IClusterView view, CursorHost host, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
         ILogger<SharedCursors> logger = loggers.CreateLogger<SharedCursors>();
@@ -22,44 +20,40 @@ internal sealed class SharedCursors : IAsyncDisposable
         Service = new CursorService(host, _route.Log);
     }
 
-    /// <summary>What answers other nodes.</summary>
     public IPeerRequestHandler Service { get; }
 
-    /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
+    /// <summary>Registers the peer request handler. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Cursors, CursorService.Kind, Service);
 
     /// <summary>
-    /// The next committed entry at the cursor, which has moved past it for good: no other caller gets it. A cursor that is not there begins at the partition's
-    /// start, and one whose entries were trimmed goes on there. The place in the order is decided before this returns.
+    /// Consumes the next committed record, at most once, so cancelling can lose it. A new cursor, or one below the log start, begins at the
+    /// log start. The request is ordered before the task is returned.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. An entry may have been consumed without reaching any caller.</exception>
     public ValueTask<CursorAnswer> NextAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
         CallAsync(new CursorQuestion(CursorVerb.Next, new CursorKey(partition, name)), cancellationToken);
 
     /// <summary>
-    /// The next entry of whichever partition has one, looked for from <paramref name="first"/> on. One that cannot be read does not hold up the others. When
-    /// they have nothing it is tried again for up to <see cref="Limits.RouteWaitMax"/>, and then the call ends as unavailable: empty is answered only when
-    /// every partition is. Calls for several partitions keep no order.
+    /// Consumes a record from any partition, starting the search at <paramref name="first"/>. Unreadable partitions are skipped, then
+    /// retried for up to <see cref="Limits.RouteWaitMax"/>. Returns Empty only if all partitions are empty. With several partitions,
+    /// requests are not ordered.
     /// </summary>
     public ValueTask<CursorAnswer> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name) =>
         topic.Partitions.Length == 1 ? NextAsync(topic.PartitionId(0), name, CancellationToken.None) : NextOfSeveralAsync(topic, first, name);
 
     /// <summary>
-    /// Puts a cursor at <paramref name="position"/>, forwards or back: the next offset that it hands out. Refused beyond the committed end; below the start it
-    /// goes there.
+    /// Sets the cursor's next offset. An offset below the log start is raised to it, and one beyond the committed end is rejected. A
+    /// cancelled request may have taken effect.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. The cursor may have been put there.</exception>
     public ValueTask<CursorAnswer> CommitAsync(PartitionId partition, CursorName name, Offset position, CancellationToken cancellationToken) =>
         position.Value > Limits.MetadataNumberMax
             ? new ValueTask<CursorAnswer>(new CursorAnswer(CursorFate.Refused, Reason: $"offset {position} is beyond the committed end of partition {partition}"))
             : CallAsync(new CursorQuestion(CursorVerb.Place, new CursorKey(partition, name), position), cancellationToken);
 
-    /// <summary>Where a cursor is, after the moves that were acknowledged.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Returns the cursor's committed position.</summary>
     public ValueTask<CursorAnswer> PositionAsync(PartitionId partition, CursorName name, CancellationToken cancellationToken) =>
         CallAsync(new CursorQuestion(CursorVerb.Position, new CursorKey(partition, name)), cancellationToken);
 
-    /// <summary>Ends what waits, as not done. Answers that are on their way end as unknown.</summary>
+    /// <summary>Fails queued requests as not executed, and in-flight requests with an unknown outcome.</summary>
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 
     private async ValueTask<CursorAnswer> NextOfSeveralAsync(TopicMetadata topic, int first, CursorName name)

@@ -5,8 +5,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Seals the open segments of nodes that failed, were removed or have started again, and what others have begun to seal. Every node has one; it acts while its
-/// node leads Raft. That two act for a moment is no danger: each seal has an epoch of its own, and the first commit wins.
+/// Seals the open segments of failed, removed or restarted leaders, and finishes interrupted seals. Active only on the Raft leader. Two
+/// briefly active controllers are safe, because each seal has its own epoch and the first commit wins.
 /// </summary>
 internal sealed class FailoverController : IDisposable
 {
@@ -22,13 +22,7 @@ internal sealed class FailoverController : IDisposable
     private (ClusterMetadata State, string Silent)? _seen;
     private bool _isLeading;
 
-    /// <summary>A controller that does nothing before <see cref="RunAsync"/>.</summary>
-    /// <param name="view">What the node knows of the cluster.</param>
-    /// <param name="proposer">Where it proposes.</param>
-    /// <param name="peers">Asks the replicas.</param>
-    /// <param name="leads">Whether this node leads Raft now: quick, any thread.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="loggers">Where logs go.</param>
+    /// <summary><paramref name="leads"/> reports whether this node is the Raft leader. It must be fast and thread-safe.</summary>
     public FailoverController(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
     {
         _view = view;
@@ -42,20 +36,19 @@ internal sealed class FailoverController : IDisposable
         _runs = new SegmentRuns(Limits.SealsAtOnceMax, Limits.FailoverInterval, time) { Ended = Trigger, Failed = _log.Failed };
     }
 
-    /// <summary>
-    /// Lets it know at once which nodes cannot be reached. Before the network starts; without it only <see cref="IClusterView.IsLive"/> counts.
-    /// </summary>
+    /// <summary>Subscribes to connection events for faster failure detection. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services.Observe(_silence);
 
-    /// <summary>The metadata, its leader, or the set of nodes that answer has changed. Any thread, never waits.</summary>
+    /// <summary>Requests a scan after a change of metadata, Raft leader or liveness. Thread-safe and non-blocking.</summary>
     public void Trigger() => _loop.Trigger();
 
-    /// <summary>Runs until the token is cancelled; once. Ends only when all that it began has ended.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    /// <exception cref="Exception">A defect; logged. The node should stop, or failover is gone while it leads.</exception>
+    /// <summary>
+    /// Runs until cancelled, then waits for all seals to stop. On any other exception the node should stop, or the cluster has no failover
+    /// while it leads.
+    /// </summary>
     public Task RunAsync(CancellationToken cancellationToken) => _runs.RunAsync(_loop, LookAsync, _log.Died, cancellationToken);
 
-    /// <summary>Releases its instruments. After <see cref="RunAsync"/> has ended.</summary>
+    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose()
     {
         _runs.Dispose();
@@ -64,7 +57,7 @@ internal sealed class FailoverController : IDisposable
 
     private async ValueTask LookAsync(CancellationToken cancellationToken)
     {
-        // What has ended first, then the state: what ended shows in it, and is not begun again.
+        // Collect finished seals before reading the metadata, so that they are not started again.
         bool hasEnded = await _runs.SweepAsync();
         ClusterMetadata state = _view.State;
         _silence.Look(state);
@@ -88,7 +81,7 @@ internal sealed class FailoverController : IDisposable
             _log.Leads();
         }
 
-        // Walking all partitions is for when something may have come of it.
+        // Scan all partitions only if something relevant changed.
         string silent = Silent(state);
         _loop.Interval = silent.Length > 0 || _runs.Resting > 0 ? Limits.FailoverInterval : Limits.FailoverRestInterval;
         bool isSame = _seen is { } seen && ReferenceEquals(seen.State, state) && string.Equals(seen.Silent, silent, StringComparison.Ordinal);
@@ -121,7 +114,7 @@ internal sealed class FailoverController : IDisposable
         }
     }
 
-    /// <summary>Which nodes do not answer, and which have not for too long: what the policy makes of the nodes.</summary>
+    /// <summary>A fingerprint of the unreachable and timed-out nodes, for change detection.</summary>
     private string Silent(ClusterMetadata state) => string.Join(
         ' ',
         from node in state.Nodes.Values

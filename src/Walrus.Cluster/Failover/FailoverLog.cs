@@ -4,12 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster;
 
-/// <summary>What failover logs and counts.</summary>
-/// <param name="log">Where logs go.</param>
-/// <param name="meter">Where it counts, named <see cref="MeterName"/>; the caller disposes it.</param>
+/// <summary>Failover logs and metrics. The caller owns the meter.</summary>
 internal sealed partial class FailoverLog(ILogger log, Meter meter)
 {
-    /// <summary>Also the name of the meters of repair and retention: <c>RepairLog</c>.</summary>
+    /// <summary>Repair and retention use the same meter name.</summary>
     public const string MeterName = "Walrus.Cluster.Failover";
 
     private readonly Counter<long> _sealsBegun = meter.CreateCounter<long>("walrus.failover.seals.begun", "{segment}", "Seals that this node began as the controller, by reason.");
@@ -17,19 +15,20 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     private readonly Histogram<double> _sealDuration = meter.CreateHistogram<double>("walrus.failover.seal.duration", "s", "From the beginning of a seal to the next open segment.");
 
     /// <summary>
-    /// Segments that wait until an operator makes room, which may take days: once that is said, there is nothing to add to it while it is so. And whether the
-    /// present attempt has met it, too.
+    /// Segments whose seal is blocked by a full disk, to suppress repeated warnings. The value is true if the current attempt is blocked
+    /// too.
     /// </summary>
     private readonly ConcurrentDictionary<SegmentId, bool> _lackRoom = new();
 
-    /// <summary>Segments that go on elsewhere since the last <see cref="Rest"/>, with their former leader and the reason.</summary>
+    /// <summary>The failovers completed since the last summary.</summary>
     private readonly ConcurrentQueue<(NodeId Leader, SealReason Reason, NodeId Heir)> _taken = new();
 
-    /// <summary>Nodes that were said not to answer.</summary>
+    /// <summary>The nodes already logged as unreachable.</summary>
     private readonly HashSet<NodeId> _silent = [];
 
-    /// <summary>Nothing is being sealed, and nothing is to be: says what has come of the nodes since the last time, a line for each.</summary>
-    /// <param name="silent">Nodes that do not answer.</param>
+    /// <summary>
+    /// Logs one summary line per affected node, once no seal is pending. <paramref name="silent"/> lists the unreachable nodes.
+    /// </summary>
     public void Rest(IEnumerable<NodeId> silent)
     {
         foreach (IGrouping<(NodeId, SealReason), NodeId> taken in _taken.GroupBy(static item => (item.Leader, item.Reason), static item => item.Heir))

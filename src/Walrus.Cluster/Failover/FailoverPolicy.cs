@@ -1,21 +1,18 @@
 namespace Walrus.Cluster;
 
-/// <summary>Which segments to seal because no leader writes them any more. Pure.</summary>
+/// <summary>Decides which segments need a failover.</summary>
 public static class FailoverPolicy
 {
     /// <summary>
-    /// Open segments whose leader is no longer what it was or does not answer, and segments that are being sealed: by which node does not matter, because the
-    /// caller is the one controller there is. Only those of which a seal quorum of replicas answers: beginning with fewer would fence the leader off to no
-    /// purpose. In the order of partitions.
+    /// Returns the segments whose leader has failed, restarted or been removed, and those with an unfinished seal. A seal quorum must be
+    /// reachable, because otherwise the leader would be fenced in vain.
     /// </summary>
     /// <remarks>
-    /// A node that still holds an open segment is removed only by force, which is the operator's word that its copies are lost. When that leaves fewer replicas
-    /// than acknowledge an entry, the segment takes nothing any more, whichever node leads it, and its leader cannot roll it over: it is sealed, too. When it
-    /// leaves fewer than a seal quorum, all that are left must answer: no copy that may be longer is passed over, because the others were given up by the
-    /// operator, never for their silence.
+    /// A segment is also sealed if forced removals left fewer replicas than its ack quorum. If fewer than a seal quorum remain, all of them
+    /// must be reachable, so that no longer replica is overlooked.
     /// </remarks>
     /// <param name="state">The metadata.</param>
-    /// <param name="silence">For how long a node has not answered, zero for one that does.</param>
+    /// <param name="silence">How long a node has been unreachable, or zero.</param>
     public static IEnumerable<SegmentToSeal> Decide(ClusterMetadata state, Func<NodeId, TimeSpan> silence)
     {
         HashSet<NodeId> live = [.. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && silence(node.Id) == TimeSpan.Zero).Select(node => node.Id)];

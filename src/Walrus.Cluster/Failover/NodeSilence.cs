@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// For how long each node has not answered. A node whose connection ended and cannot be made again counts at once as silent for ever, and so does one whose
-/// link was given up because nothing came: that took longer than <see cref="Limits.LeaderSilenceMax"/> already.
+/// The failure detector: tracks how long each node has been unreachable. A failed reconnect marks a node as dead immediately. So does an
+/// idle timeout, which already exceeds <see cref="Limits.LeaderSilenceMax"/>.
 /// </summary>
 internal sealed class NodeSilence(IClusterView view, TimeProvider time) : IPeerObserver
 {
@@ -13,10 +13,10 @@ internal sealed class NodeSilence(IClusterView view, TimeProvider time) : IPeerO
     private readonly ConcurrentDictionary<NodeId, bool> _gone = new();
     private readonly long _start = time.GetTimestamp();
 
-    /// <summary>Called when a node is gone for good as far as can be seen, or is back.</summary>
+    /// <summary>Called when a node is marked dead or reconnects.</summary>
     public Action Changed { get; set; } = static () => { };
 
-    /// <summary>Notes which nodes answer; between two looks a silence is not noticed.</summary>
+    /// <summary>Samples the liveness of all nodes. Outages between samples are not seen.</summary>
     public void Look(ClusterMetadata state)
     {
         TimeSpan now = time.GetElapsedTime(_start);
@@ -33,7 +33,7 @@ internal sealed class NodeSilence(IClusterView view, TimeProvider time) : IPeerO
         }
     }
 
-    /// <summary>Zero for a node that answered at the last look; the longest time there is for one that is gone.</summary>
+    /// <summary>Returns zero for a node that was live at the last sample, and the maximum value for a dead node.</summary>
     public TimeSpan Of(NodeId node)
     {
         if (_gone.ContainsKey(node))
@@ -46,7 +46,7 @@ internal sealed class NodeSilence(IClusterView view, TimeProvider time) : IPeerO
             return TimeSpan.Zero;
         }
 
-        // Silent since this very look is silent, too.
+        // Zero means live, so return at least one tick.
         TimeSpan silence = time.GetElapsedTime(_start) - since;
         return silence > TimeSpan.Zero ? silence : TimeSpan.FromTicks(1);
     }

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Where the segments go that follow those which are being sealed. Many are placed from one count of the nodes' load, each knowing of those before.
-/// Thread-safe.
+/// Places the successors of failed-over segments. Caches node load and updates it with each placement, so that concurrent failovers spread
+/// evenly. Thread-safe.
 /// </summary>
 internal sealed class SealPlacement(IClusterView view, TimeProvider time)
 {
@@ -10,7 +10,7 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     private PlacementFacts? _facts;
     private long _counted;
 
-    /// <summary>Where the next segment goes; null when no node takes part and answers.</summary>
+    /// <summary>Assigns the next segment's leader and replicas. Returns null if too few nodes are available.</summary>
     public SegmentAssignment? Next(PartitionId partition, SegmentMetadata current)
     {
         ClusterMetadata state = view.State;
@@ -29,8 +29,8 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     }
 
     /// <summary>
-    /// Whether half of the segment's replicas are fewer copies than its topic promises: it was opened on an even number of nodes while others were away. Nodes
-    /// of the first level cannot be spares.
+    /// True if the seal must reach an ack quorum, because the segment is under-replicated with an even replica count. Always false at
+    /// format level 0, which has no spare replicas.
     /// </summary>
     public bool NeedsAckQuorum(PartitionId partition, ReplicaSet replicas)
     {
@@ -39,12 +39,14 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
         return state.Level > FormatLevel.First && replicas.SealQuorum < replicas.AckQuorum && replicas.Count < wanted;
     }
 
-    /// <summary>A node outside <paramref name="replicas"/> that answers and has room: the same for each attempt, so that a long copy goes on.</summary>
+    /// <summary>
+    /// Picks a live non-replica with disk space as a spare. The choice is deterministic, so that a retry resumes a long copy.
+    /// </summary>
     public NodeId? Spare(ReplicaSet replicas) => PlacementFacts.Uncounted(view.State, view.CanLead, view.IsFull).Candidates
         .Where(candidate => !candidate.IsFull && !replicas.Contains(candidate.Life.Node))
         .Min(candidate => (NodeId?)candidate.Life.Node);
 
-    /// <summary>Counts anew before the next placement: some node is another one, answers or does not any more.</summary>
+    /// <summary>Invalidates the cached load after a change of membership or liveness.</summary>
     public void Forget()
     {
         lock (_gate)

@@ -3,26 +3,23 @@ namespace Walrus.Cluster;
 /// <summary>Why a segment is sealed by the controller.</summary>
 public enum SealReason
 {
-    /// <summary>The node that led it has started again: another life, which goes on with nothing.</summary>
+    /// <summary>The leader restarted. A new incarnation does not inherit leadership.</summary>
     LeaderRestarted = 0,
 
-    /// <summary>The node that led it was removed.</summary>
+    /// <summary>The leader was removed from the cluster.</summary>
     LeaderRemoved = 1,
 
-    /// <summary>The node that led it does not answer.</summary>
+    /// <summary>The leader is unreachable.</summary>
     LeaderSilent = 2,
 
     /// <summary>A seal was begun and not completed.</summary>
     Unfinished = 3,
 
-    /// <summary>So many of its replicas were removed that the others cannot acknowledge anything.</summary>
+    /// <summary>Fewer replicas than the ack quorum remain after node removals.</summary>
     ReplicasRemoved = 4,
 }
 
-/// <summary>A segment that is to be sealed now.</summary>
-/// <param name="Partition">Its partition.</param>
-/// <param name="Segment">The partition's last segment, as the decision saw it.</param>
-/// <param name="Reason">Why.</param>
+/// <summary>A partition's last segment that needs sealing, and the reason.</summary>
 public readonly record struct SegmentToSeal(PartitionId Partition, SegmentMetadata Segment, SealReason Reason)
 {
     /// <summary>The segment's id.</summary>

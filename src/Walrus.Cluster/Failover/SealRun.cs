@@ -4,15 +4,14 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Seals one segment after another's failure: begins the seal, does what its <see cref="SealCoordinator"/> wants, proposes the end. For one controller, any
-/// number at once.
+/// Executes a failover seal: proposes BeginSeal, performs the I/O of a <see cref="SealCoordinator"/> and proposes the end offset. Supports
+/// concurrent seals.
 /// </summary>
 internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, SealPlacement placement, FailoverLog log, TimeProvider time)
 {
     private readonly SegmentContents _contents = new(view, peers, time);
 
-    /// <summary>True when the segment is sealed and followed by the next; false when the caller should look at the metadata again.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Returns true if the partition has an open segment again, or false if the caller should re-read the metadata.</summary>
     public async Task<bool> RunAsync(SegmentToSeal wanted, CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
@@ -38,13 +37,13 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         return isDone;
     }
 
-    /// <summary>The segment in the epoch in which this node seals it; null when it is not to be.</summary>
+    /// <summary>Starts the seal and returns the segment with its new epoch, or null if the proposal fails.</summary>
     private async ValueTask<SegmentMetadata?> BeginAsync(SegmentToSeal wanted, CancellationToken cancellationToken)
     {
         NodeLife own = view.Own;
         if (wanted.Segment.Status == SegmentStatus.Sealing && wanted.Segment.Coordinator == own)
         {
-            return wanted.Segment; // Begun in this life: an attempt that took too long, or leadership that was lost and has come back.
+            return wanted.Segment; // Resume a seal that this incarnation started before a timeout or a Raft leader change.
         }
 
         ProposalOutcome outcome = await proposer.ProposeAsync(
@@ -58,12 +57,12 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         return null;
     }
 
-    /// <summary>Finds the segment's end with its replicas; null when another node seals.</summary>
+    /// <summary>Determines the end offset from the replicas. Returns null if another node takes over the seal.</summary>
     private async ValueTask<FoundEnd?> FindEndAsync(SegmentToSeal wanted, SegmentMetadata segment, CancellationToken cancellationToken)
     {
         if (segment.Replicas.Nodes.All(IsRemoved))
         {
-            log.Doubtful(wanted.Id, segment.Base); // No replica to ask, now or later.
+            log.Doubtful(wanted.Id, segment.Base); // All replicas were removed.
             return new FoundEnd(segment.Base, IsCertain: false);
         }
 
@@ -125,7 +124,7 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
 
     private bool IsRemoved(NodeId node) => view.State.FindNode(node) is not { Status: not NodeStatus.Removed };
 
-    /// <summary>Does it and brings the answer back.</summary>
+    /// <summary>Performs one request and queues its response for the seal coordinator.</summary>
     private async Task PerformAsync(
         SealEffect effect, SegmentId segment, SegmentEpoch epoch, ChannelWriter<Action<SealCoordinator, TimeSpan>> answers, CancellationToken cancellationToken)
     {
@@ -177,8 +176,8 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
     }
 
     /// <summary>
-    /// True when a segment that never held anything goes on with the next life of its leader, instead of being sealed. Those of internal topics are always
-    /// sealed: their numbers tell one owner from the next.
+    /// Reassigns a never-written segment to its restarted leader instead of sealing it, and returns true on success. Internal topics are
+    /// excluded, because their segment numbers fence coordinators.
     /// </summary>
     private async ValueTask<bool> ContinueAsync(SegmentToSeal wanted, SegmentMetadata segment, FoundEnd end, long start, CancellationToken cancellationToken)
     {
@@ -198,7 +197,7 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         return outcome.IsSuccess;
     }
 
-    /// <summary>Step 4: true when it is sealed at that end, by this proposal or an earlier one of this coordinator.</summary>
+    /// <summary>Proposes the end offset and the next segment. Returns true once the seal is committed.</summary>
     private async ValueTask<bool> CompleteAsync(SegmentToSeal wanted, SegmentMetadata segment, FoundEnd end, long start, CancellationToken cancellationToken)
     {
         CompleteSeal? described = null;
@@ -228,7 +227,7 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
         }
     }
 
-    /// <summary>Whether the same end may be proposed again: its outcome is unknown, or only the next segment's place was refused.</summary>
+    /// <summary>True if the proposal can be retried: its outcome is unknown, or only the next segment's placement was rejected.</summary>
     private static bool MayRepeat(ProposalOutcome outcome) => outcome.Fate == ProposalFate.Unknown
         || outcome.Result is
         {
@@ -236,9 +235,9 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
                 or MetadataRefusal.LeaderNotReplica or MetadataRefusal.TooManySegments,
         };
 
-    /// <summary>Where a segment ends.</summary>
-    /// <param name="Offset">After its last entry.</param>
-    /// <param name="IsCertain">Whether no replica has ever had more.</param>
-    /// <param name="Spare">A node outside the replicas that has all of it.</param>
+    /// <summary>
+    /// A segment's end offset (exclusive). <paramref name="IsCertain"/> means that no replica ever had more. <paramref name="Spare"/> is an
+    /// additional node with a full replica.
+    /// </summary>
     private readonly record struct FoundEnd(Offset Offset, bool IsCertain, NodeId? Spare = null);
 }

@@ -3,19 +3,12 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Brings what this node does in line with the metadata: as it changes, and every <see cref="Limits.LeaseInterval"/>. Calls come one at a time, in the order in
-/// which the parts were given.
+/// Passes the latest metadata to each of <paramref name="parts"/> in order, on every change and every <see cref="Limits.LeaseInterval"/>.
+/// Intermediate versions may be skipped.
 /// </summary>
-/// <param name="view">The metadata.</param>
-/// <param name="parts">Each takes a state; states come in order, but not every one comes.</param>
-/// <param name="time">The clock.</param>
-/// <param name="log">Says why it ended.</param>
 public sealed partial class Reconciler(IClusterView view, IReadOnlyList<Action<ClusterMetadata>> parts, TimeProvider time, ILogger<Reconciler> log)
 {
-    /// <summary>
-    /// Reconciles until <paramref name="cancellationToken"/> is cancelled, which is how it ends. A part that throws is a defect and ends it, too: the node must
-    /// not go on by old metadata.
-    /// </summary>
+    /// <summary>Runs until cancelled. An exception is fatal, because the node must not keep running on stale metadata.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using PeriodicTimer timer = new(Limits.LeaseInterval, time);
@@ -31,7 +24,7 @@ public sealed partial class Reconciler(IClusterView view, IReadOnlyList<Action<C
                     part(state);
                 }
 
-                // Each wait is kept until it ends: new ones would pile up while the metadata stays as it is.
+                // Reuse pending waits, which would otherwise accumulate.
                 change = change.IsCompleted ? view.ChangedAsync(state, cancellationToken) : change;
                 interval = interval.IsCompleted ? timer.WaitForNextTickAsync(cancellationToken).AsTask() : interval;
                 await await Task.WhenAny(change, interval);

@@ -2,22 +2,20 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>The nodes that may get segments and their load, counted from one state of the metadata and the set of live nodes.</summary>
-/// <param name="Candidates">The eligible nodes by id.</param>
-/// <param name="Away">Nodes that take part but do not answer: they may come back with what they hold.</param>
-/// <param name="AreDraining">True when only draining nodes answer, and they are the candidates: nothing is gained by moving what they have.</param>
+/// <summary>The input for segment placement.</summary>
+/// <param name="Candidates">The eligible nodes and their load, sorted by ID.</param>
+/// <param name="Away">Active members that are unreachable and may return with their data.</param>
+/// <param name="AreDraining">True if only draining nodes are reachable, and they are the candidates.</param>
 public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidates, ImmutableArray<NodeId> Away, bool AreDraining)
 {
     /// <summary>
-    /// The candidates that may lead: the ones whose disks have room. All of them when none has, because some leader has to tell clients that the disks are
-    /// full.
+    /// The candidates with free disk space. If all disks are full, all candidates, because a leader must report that to clients.
     /// </summary>
     public IEnumerable<PlacementCandidate> Leaders => Candidates.All(static candidate => candidate.IsFull) ? Candidates : Candidates.Where(static candidate => !candidate.IsFull);
 
     /// <summary>
-    /// Whether enough nodes answer for a new segment: as many as an ack quorum of the copies that it would have if all did that take part. On fewer, what is
-    /// acknowledged could go with one disk, although its topic wants several copies. The others are mostly away for a moment; a rollover can wait, and where
-    /// they are not, the metadata has no quorum either.
+    /// True if the reachable nodes form a majority of the intended replica count. With fewer, one disk failure could lose acknowledged
+    /// data, so placement waits.
     /// </summary>
     internal bool AreEnough(int replicationFactor)
     {
@@ -25,9 +23,7 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
         return Candidates.Length >= (copies / 2) + 1;
     }
 
-    /// <summary>
-    /// Whether as many disks have room as it takes to acknowledge an entry of a new segment: without them it cannot be written, whichever node leads.
-    /// </summary>
+    /// <summary>True if enough candidates have disk space to acknowledge writes to a new segment.</summary>
     internal bool HaveRoom(TopicSettings settings)
     {
         int copies = Math.Min(Math.Min(settings.ReplicationFactor, Limits.ReplicationFactorMax), Candidates.Length);
@@ -36,12 +32,9 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     }
 
     /// <summary>
-    /// Counts. Eligible are nodes that take part (<see cref="NodeStatus.Alive"/>) and answer; when no such node is there, draining ones that answer are,
-    /// because a topic that can be written matters more. Walks the last segments of all partitions.
+    /// Computes node load from every partition's last segment. Reachable active nodes are eligible; if there are none, draining nodes are
+    /// used to keep topics writable. A null <paramref name="isFull"/> means that no disk is full.
     /// </summary>
-    /// <param name="state">The metadata.</param>
-    /// <param name="isLive">Whether a node answers, as far as the caller knows.</param>
-    /// <param name="isFull">Whether a node's disk is full, as far as the caller knows. Null: no disk is.</param>
     public static PlacementFacts From(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool>? isFull = null)
     {
         Dictionary<NodeId, (int Leaderships, int Replicas)> loads = [];
@@ -70,10 +63,10 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
             areDraining);
     }
 
-    /// <summary>These facts once a segment was placed: for several placements from one count.</summary>
+    /// <summary>Returns a copy that includes the load of a newly placed segment.</summary>
     public PlacementFacts With(SegmentAssignment placed) => Changed(placed.Leader.Node, placed.Replicas, 1);
 
-    /// <summary>These facts without what the partition's present segment costs, which is over when the next one opens.</summary>
+    /// <summary>Returns a copy without the load of a segment that is being replaced.</summary>
     public PlacementFacts Without(SegmentMetadata replaced) => Changed(replaced.Leader.Node, replaced.Replicas, -1);
 
     private PlacementFacts Changed(NodeId leader, ReplicaSet replicas, int change) => Loaded(node => replicas.Contains(node) ? (node == leader ? change : 0, change) : (0, 0));
@@ -89,12 +82,12 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     };
 }
 
-/// <summary>A node that may get segments, with what it has of those that are not sealed: sealed ones cost it nothing but disk.</summary>
-/// <param name="Life">The node in its registered incarnation.</param>
-/// <param name="Leaderships">Segments that it leads.</param>
-/// <param name="Replicas">Segments that it holds, led ones included.</param>
+/// <summary>
+/// A node eligible for placement, with the numbers of unsealed segments that it leads and replicates. The replica count includes led
+/// segments.
+/// </summary>
 public readonly record struct PlacementCandidate(NodeLife Life, int Leaderships, int Replicas)
 {
-    /// <summary>Whether it refuses entries because its disk is full: it can follow, and catches up when there is room, but not lead.</summary>
+    /// <summary>True if the node's disk is full. It can be a follower and catch up later, but should not lead.</summary>
     public bool IsFull { get; init; }
 }

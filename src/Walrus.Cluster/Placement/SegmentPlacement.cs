@@ -3,18 +3,15 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Where new segments go. Pure: the same facts give the same places. Proposals built on facts that have grown old are not wrong: the machine refuses
-/// what cannot be, and load evens out at the next rollovers.
+/// Deterministically chooses leaders and replicas for new segments. Stale input is harmless: the metadata state machine rejects invalid
+/// placements, and later rollovers rebalance.
 /// </summary>
 public static class SegmentPlacement
 {
     /// <summary>
-    /// Places for the first segments of a new topic, by partition; each leader is the node that leads least, each further replica the one that holds
-    /// least. Null while too few nodes are eligible (<see cref="PlacementFacts.AreEnough"/>).
+    /// Places a new topic's partitions on the least loaded nodes. The replication factor is capped at the node count. Returns null if too
+    /// few nodes are eligible.
     /// </summary>
-    /// <param name="facts">The nodes that may get segments.</param>
-    /// <param name="partitions">How many.</param>
-    /// <param name="replicationFactor">Copies of each; fewer where there are fewer nodes.</param>
     public static ImmutableArray<SegmentAssignment>? ForTopic(PlacementFacts facts, int partitions, int replicationFactor)
     {
         if (!facts.AreEnough(replicationFactor))
@@ -35,18 +32,10 @@ public static class SegmentPlacement
     }
 
     /// <summary>
-    /// The place of the segment that follows <paramref name="current"/>: the next node after its leader in the order of ids, round and round, passing over
-    /// nodes that lead more than one beyond <see cref="Limits.LeadershipSlackSegments"/> more than the least loaded, which is what <see cref="RolloverPolicy"/>
-    /// leaves as it is. So leadership of a topic goes round all nodes though idle topics lie unevenly, and a new node soon leads as much as the others. Null
-    /// while too few nodes are eligible (<see cref="PlacementFacts.AreEnough"/>).
+    /// Places the next segment after a rollover, or returns null if too few nodes are eligible. Leadership rotates in node ID order,
+    /// skipping nodes whose load exceeds the minimum by more than <see cref="Limits.LeadershipSlackSegments"/> + 1.
+    /// <paramref name="keepsLeader"/> keeps an eligible leader, for internal topics and <see cref="OpenSegmentFacts.NeedsStableLeader"/>.
     /// </summary>
-    /// <param name="facts">The nodes that may get segments.</param>
-    /// <param name="current">The segment that ends.</param>
-    /// <param name="replicationFactor">Copies of the next one.</param>
-    /// <param name="keepsLeader">
-    /// Keeps the leader while it is eligible: for internal topics, whose leader holds state in memory, and for
-    /// <see cref="OpenSegmentFacts.NeedsStableLeader"/>.
-    /// </param>
     public static SegmentAssignment? AfterRollover(PlacementFacts facts, SegmentMetadata current, int replicationFactor, bool keepsLeader = false)
     {
         if (!facts.AreEnough(replicationFactor))
@@ -60,17 +49,16 @@ public static class SegmentPlacement
             return new SegmentAssignment(current.Leader, Around(others, current.Leader.Node, replicationFactor));
         }
 
-        // With what the present leader leads by this segment, as the policy counts: else a node that leads less than the others by just what the policy bears
-        // would keep the topic for ever.
+        // Include the current segment, as RolloverPolicy does. Otherwise a slightly underloaded leader would keep the partition
+        // indefinitely.
         int bound = facts.Leaders.Min(candidate => candidate.Leaderships) + Limits.LeadershipSlackSegments + 1;
         PlacementCandidate leader = Rotation(others.Leaders, current.Leader.Node).First(candidate => candidate.Leaderships <= bound);
         return new SegmentAssignment(leader.Life, Around(others, leader.Life.Node, replicationFactor));
     }
 
     /// <summary>
-    /// The place of the segment that follows <paramref name="current"/>, whose leader was lost: the node that leads least, the next one in the order of ids
-    /// among equals. A lost node leaves many segments at once, which are to lie evenly; going round is for rollovers. Null while too few nodes are eligible
-    /// (<see cref="PlacementFacts.AreEnough"/>).
+    /// Places the next segment after a failover on the node with the fewest leaderships, which spreads a failed node's partitions evenly.
+    /// Returns null if too few nodes are eligible.
     /// </summary>
     public static SegmentAssignment? AfterFailover(PlacementFacts facts, SegmentMetadata current, int replicationFactor)
     {
@@ -85,9 +73,8 @@ public static class SegmentPlacement
     }
 
     /// <summary>
-    /// The replicas for a sealed segment: the eligible nodes that hold it, and as many more as are missing, least loaded first. Where even that is too few,
-    /// those that are away stay named, because they may come back; draining and removed ones do not. When no eligible node holds it, nothing changes, because
-    /// there is no source to copy from.
+    /// Returns a sealed segment's target replicas: its eligible replicas, then the least loaded nodes, then its unreachable replicas.
+    /// Draining and removed nodes are dropped. Returns the current set if no eligible node can be the copy source.
     /// </summary>
     public static ReplicaSet ForRepair(PlacementFacts facts, ReplicaSet present, int replicationFactor)
     {
@@ -106,7 +93,7 @@ public static class SegmentPlacement
         return ReplicaSet.TryCreate(kept) ?? present;
     }
 
-    /// <summary>The leader and those after it in the rotation that hold least; full ones only where there are too few others.</summary>
+    /// <summary>Selects the least loaded followers for a leader. Nodes with full disks come last.</summary>
     private static ReplicaSet Around(PlacementFacts facts, NodeId leader, int replicationFactor)
     {
         IEnumerable<NodeId> followers = Rotation(facts.Candidates, leader)
@@ -118,7 +105,7 @@ public static class SegmentPlacement
         return ReplicaSet.Of([leader, .. followers]);
     }
 
-    /// <summary>All of them, beginning after <paramref name="node"/>, which comes last.</summary>
+    /// <summary>Orders the candidates cyclically by ID, starting after <paramref name="node"/>.</summary>
     private static IEnumerable<PlacementCandidate> Rotation(IEnumerable<PlacementCandidate> candidates, NodeId node) =>
         candidates.Where(candidate => candidate.Life.Node > node).Concat(candidates.Where(candidate => candidate.Life.Node <= node));
 }

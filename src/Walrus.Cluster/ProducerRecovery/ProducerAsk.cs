@@ -2,19 +2,19 @@ using Walrus.Cluster.Producers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Asks what a node knows of the producers of a partition at the end of a sealed segment (docs/formats/producers.md).</summary>
-/// <param name="Segment">The last segment in which producers wrote.</param>
-/// <param name="End">Where it ends.</param>
+/// <summary>
+/// Requests the producer state at the end of <paramref name="Segment"/>, the last segment with idempotent writes
+/// (docs/formats/producers.md).
+/// </summary>
 internal readonly record struct ProducerAsk(SegmentId Segment, Offset End)
 {
     private const byte First = 1;
     private const byte Second = 2;
     private const int Bytes = sizeof(byte) + ClusterFields.SegmentBytes + sizeof(long); // Version, segment, end.
 
-    /// <summary>In which format the answer is to be.</summary>
+    /// <summary>The format level for the response.</summary>
     public FormatLevel Level { get; init; }
 
-    /// <summary>The bytes of the question.</summary>
     public byte[] Encode()
     {
         byte[] bytes = new byte[Bytes];
@@ -25,7 +25,7 @@ internal readonly record struct ProducerAsk(SegmentId Segment, Offset End)
         return bytes;
     }
 
-    /// <summary>False when these are not the bytes of a question.</summary>
+    /// <summary>Returns false if the request is malformed.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out ProducerAsk ask)
     {
         SpanReader reader = new(bytes);

@@ -7,13 +7,12 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Recovers the producer state that a leader needs before it accepts idempotent writes (docs/decisions/0010-producer-state.md). At a segment's first such
-/// batch, its leader finds the state at the segment's base, has an ack quorum of the replicas store it durably, and marks that in the metadata. So the leader
-/// of a later segment knows which segment to ask for, and that a replica has the state.
+/// Recovers producer state before a leader accepts idempotent writes (docs/decisions/0010-producer-state.md). On a segment's first such
+/// batch, the leader fetches the state at the base offset, stores it on an ack quorum and marks the segment in the metadata. Later leaders
+/// recover from the last marked segment.
 /// </summary>
 /// <remarks>
-/// To be put together in this order: <see cref="RegisterWith"/> the services, the start of the <see cref="SegmentHost"/>, <see cref="Load"/>. Dispose it before
-/// the segment host.
+/// Call <see cref="RegisterWith"/> and <see cref="Load"/> before the network starts. Dispose this before the <see cref="SegmentHost"/>.
 /// </remarks>
 internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 {
@@ -31,7 +30,6 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     private ClusterMetadata _known = ClusterMetadata.Empty;
     private int _isDisposed;
 
-    /// <summary>Serves the leaders of <paramref name="segments"/>, whose copies are in <paramref name="engine"/>.</summary>
     public ProducerHost(LogEngine engine, SegmentHost segments, IClusterView view, IMetadataProposer proposer, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
         _view = view;
@@ -45,16 +43,15 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         segments.Preparer = this;
     }
 
-    /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
+    /// <summary>Registers the peer request handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services
         .OnRequest(ClusterChannels.Appends, ProducerService.Ask, _service)
         .OnRequest(ClusterChannels.Appends, ProducerService.Keep, _service);
 
-    /// <summary>Reads what was kept. Before the network starts.</summary>
-    /// <exception cref="StorageException">The store cannot be read.</exception>
+    /// <summary>Loads the stored producer snapshots. Call before the network starts.</summary>
     public void Load() => _store.Load();
 
-    /// <summary>Deletes what was kept for topics that are gone. One caller at a time.</summary>
+    /// <summary>Deletes the producer snapshots of deleted topics. Not thread-safe.</summary>
     public void Reconcile(ClusterMetadata state)
     {
         ClusterMetadata before = _known;
@@ -66,7 +63,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
     }
 
-    /// <summary>Ends what is under way. May be called again.</summary>
+    /// <summary>Cancels and awaits recoveries in progress. Idempotent.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
@@ -99,7 +96,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     {
         try
         {
-            // It is marked already: the answer is what the metadata says of the segment when the command is applied.
+            // The segment is already marked, so this proposal only checks linearizably that it is still open.
             return await MarkAsync(leader, _stop.Token) is { Result: { } result } ? result.IsSuccess : null;
         }
         catch (OperationCanceledException)
@@ -116,7 +113,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
         catch (Exception fault) when (fault is StorageException or OperationCanceledException)
         {
-            // The store says so itself, or the node stops: the next start looks again.
+            // The engine logs its own failures, and the next startup retries the deletion.
         }
     }
 
@@ -146,7 +143,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
     }
 
-    /// <summary>True when there is nothing more to do.</summary>
+    /// <summary>Makes one recovery attempt. Returns false if a retry is needed.</summary>
     private async Task<bool> TryPrepareAsync(SegmentLeader leader, int round, CancellationToken stop)
     {
         ClusterMetadata state = _view.State;
@@ -179,7 +176,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         return true;
     }
 
-    /// <summary>Null when no answer comes in time.</summary>
+    /// <summary>Marks the segment as having idempotent writes. Returns null on timeout.</summary>
     private async Task<ProposalOutcome?> MarkAsync(SegmentLeader leader, CancellationToken stop)
     {
         ProposalOutcome? outcome = null;
@@ -189,14 +186,15 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     }
 
     /// <summary>
-    /// What was known of producers at the end of <paramref name="last"/>, from this node if it can, else from all; null when that is not known yet.
+    /// Assembles the producer state at the end of <paramref name="last"/>, locally or else from all peers. Returns null if it is still
+    /// incomplete.
     /// </summary>
     private async Task<ProducerTable?> FindOutAsync(ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan patience, CancellationToken stop)
     {
         ProducerAsk ask = new(new SegmentId(segment.Partition, last.Number), last.SealedEnd!.Value) { Level = state.Level };
         ProducerTable table = new();
 
-        // A segment that ended empty has no batches, and no copy if it was never written to.
+        // An empty segment has no batches, and possibly no replica.
         ProducerKnowledge known = last.SealedLength == 0 ? ProducerKnowledge.Batches : ProducerKnowledge.None;
         known |= Take(table, await HereAsync(_service.AnswerAsync(ask, stop)));
         if (known == ProducerKnowledge.All)
@@ -218,7 +216,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 
         if (known == ProducerKnowledge.Batches && answered == others.Length)
         {
-            // More than a minority of the replicas is lost: no node is left to wait for.
+            // Every node responded and none has the base snapshot, so waiting cannot help.
             _log.BaseLost(segment, last.Number);
             return table;
         }
@@ -237,7 +235,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         return given.Knowledge;
     }
 
-    /// <summary>This node's own answer; null when its store failed.</summary>
+    /// <summary>Awaits a local operation. Returns null on a storage failure.</summary>
     private async Task<T?> HereAsync<T>(Task<T> answer)
         where T : struct
     {
@@ -259,7 +257,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         return answer.Fate == NodeAnswerFate.Answered && ProducerAnswer.TryDecode(answer.Payload.Span, ProducerClock.ElapsedOf(_time), out ProducerAnswer read) ? read : null;
     }
 
-    /// <summary>Has it kept by an ack quorum of the replicas.</summary>
+    /// <summary>Stores the producer snapshot on an ack quorum of the replicas.</summary>
     private async Task<bool> KeepAsync(Lease lease, byte[] table, TimeSpan patience, CancellationToken stop)
     {
         SegmentId segment = new(lease.Partition, lease.Segment);

@@ -3,10 +3,9 @@ using Walrus.Cluster.Producers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Asks a replica to keep what is known of producers at the base of a segment: this header, then the table (docs/formats/producers.md). The answer is one byte:
-/// 1 when it is kept.
+/// The header of a request to store the producer snapshot at a segment's base offset (docs/formats/producers.md). The table follows. The
+/// response is one byte, 1 on success.
 /// </summary>
-/// <param name="Segment">The open segment.</param>
 internal readonly record struct ProducerKeep(SegmentId Segment)
 {
     /// <summary>Bytes before the table.</summary>
@@ -14,7 +13,6 @@ internal readonly record struct ProducerKeep(SegmentId Segment)
 
     private const byte Version = 1;
 
-    /// <summary>The header's bytes.</summary>
     public byte[] Encode()
     {
         byte[] bytes = new byte[Bytes];
@@ -24,7 +22,7 @@ internal readonly record struct ProducerKeep(SegmentId Segment)
         return bytes;
     }
 
-    /// <summary>False when the bytes do not begin with a header and a table does not follow it.</summary>
+    /// <summary>Returns false unless the input is a valid header followed by a valid table.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out ProducerKeep keep)
     {
         SpanReader reader = new(bytes);

@@ -3,7 +3,6 @@ using Walrus.Cluster.Producers;
 
 namespace Walrus.Cluster;
 
-/// <summary>What is logged about producers.</summary>
 internal sealed partial class ProducerLog(ILogger logger, NodeId node)
 {
     public void Opened(SegmentId segment, int producers, SegmentNumber from) => LogOpened(logger, node, segment, producers, from);

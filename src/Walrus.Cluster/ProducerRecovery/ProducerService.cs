@@ -4,16 +4,16 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Answers other nodes about producers, from what is kept here and from the copies here.</summary>
+/// <summary>Serves producer state to other nodes from local snapshots and replicas, and stores their snapshots.</summary>
 internal sealed class ProducerService(ProducerStore store, SegmentHost segments, TimeProvider time, ProducerLog log) : IPeerRequestHandler
 {
-    /// <summary>A <see cref="ProducerAsk"/>, on <see cref="ClusterChannels.Appends"/>.</summary>
+    /// <summary>The message kind of a <see cref="ProducerAsk"/> on <see cref="ClusterChannels.Appends"/>.</summary>
     public static MessageKind Ask { get; } = new(3);
 
-    /// <summary>A <see cref="ProducerKeep"/>, there too.</summary>
+    /// <summary>The message kind of a <see cref="ProducerKeep"/> on <see cref="ClusterChannels.Appends"/>.</summary>
     public static MessageKind Keep { get; } = new(4);
 
-    /// <summary>The request could not be read.</summary>
+    /// <summary>The request could not be decoded.</summary>
     public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
 
     /// <summary>The store cannot be read or written.</summary>
@@ -32,7 +32,7 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
 
             if (request.Kind == Keep && ProducerKeep.TryDecode(payload.Span, out ProducerKeep keep))
             {
-                // Copied: the store keeps it.
+                // Copy the payload, because the store retains it.
                 bool isKept = await KeepAsync(keep.Segment, payload[ProducerKeep.Bytes..].ToArray(), cancellationToken);
                 return PeerReply.Answer(new[] { (byte)(isKept ? 1 : 0) });
             }
@@ -46,8 +46,8 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
         }
     }
 
-    /// <summary>What is known here.</summary>
-    /// <exception cref="StorageException">The copy cannot be read.</exception>
+    /// <summary>Returns the producer state available on this node.</summary>
+    /// <exception cref="StorageException">The replica cannot be read.</exception>
     public async Task<ProducerAnswer> AnswerAsync(ProducerAsk ask, CancellationToken cancellationToken)
     {
         while (true)
@@ -59,7 +59,7 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
                 return answer;
             }
 
-            // What was known at the base of a later segment is kept since, and what the copies noted forgotten for that, perhaps before it was added here.
+            // A newer snapshot was stored concurrently and may have evicted the replica's producer index. Retry.
         }
     }
 
@@ -67,7 +67,8 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
     {
         if (kept is { } later && later.Segment.Value > ask.Segment.Number.Value)
         {
-            return new ProducerAnswer(ProducerKnowledge.All, later.Table); // No producer wrote in between, or a later segment would have been asked for.
+            // No idempotent write lies in between, or the request would name a later segment.
+            return new ProducerAnswer(ProducerKnowledge.All, later.Table);
         }
 
         (ProducerKnowledge known, ProducerTable table) = kept is { } same && same.Segment == ask.Segment.Number
@@ -77,8 +78,8 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
         return new ProducerAnswer(hasBatches ? known | ProducerKnowledge.Batches : known, table);
     }
 
-    /// <summary>Keeps it; false when this node knows of a later segment.</summary>
-    /// <exception cref="StorageException">It is not known whether it is kept.</exception>
+    /// <summary>Stores a snapshot. Returns false if a later segment's snapshot exists.</summary>
+    /// <exception cref="StorageException">The write has an unknown outcome.</exception>
     public async Task<bool> KeepAsync(SegmentId segment, ReadOnlyMemory<byte> table, CancellationToken cancellationToken)
     {
         bool isKept = await store.KeepAsync(segment.Partition, segment.Number, table, cancellationToken);

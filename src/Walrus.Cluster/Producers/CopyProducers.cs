@@ -2,22 +2,22 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Producers;
 
-/// <summary>The producers of one copy of a segment: a function of the batches in it, kept as they come. Thread-safe.</summary>
+/// <summary>An index of the producer batches in one local replica, updated on append. Thread-safe.</summary>
 internal sealed class CopyProducers(TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly ProducerTable _table = new();
     private bool _isScanned;
 
-    /// <summary>Whether what was in the copy when the node started has been looked through.</summary>
+    /// <summary>True once the batches stored before startup have been indexed.</summary>
     public bool IsScanned => Volatile.Read(ref _isScanned);
 
-    /// <summary>A batch is in the log, or about to be.</summary>
+    /// <summary>Indexes a batch that is stored or being stored.</summary>
     public void Add(in BatchSummary batch)
     {
         if (batch.Producer is { } stamp)
         {
-            Add(stamp, (int)(batch.Next - batch.First), batch.First); // It numbered those that are left out now, too.
+            Add(stamp, (int)(batch.Next - batch.First), batch.First); // Sequence numbers also cover offset gaps within the batch.
         }
     }
 
@@ -26,14 +26,15 @@ internal sealed class CopyProducers(TimeProvider time)
     {
         lock (_gate)
         {
-            _table.Stored(stamp, count, offset, ProducerClock.ElapsedOf(time)); // One that is read after a restart counts from then: it is remembered too long rather than too short.
+            // After a restart, the expiry time restarts. Expiring late is safe.
+            _table.Stored(stamp, count, offset, ProducerClock.ElapsedOf(time));
         }
     }
 
-    /// <summary>Everything that the copy held at the start was told.</summary>
+    /// <summary>Marks the startup scan as finished.</summary>
     public void SetScanned() => Volatile.Write(ref _isScanned, true);
 
-    /// <summary>Adds what is known of the copy below <paramref name="end"/> to <paramref name="table"/>.</summary>
+    /// <summary>Merges the producer state below <paramref name="end"/> into <paramref name="table"/>.</summary>
     public void AddTo(ProducerTable table, Offset end)
     {
         ProducerTable here = new();
@@ -42,7 +43,7 @@ internal sealed class CopyProducers(TimeProvider time)
             here.Merge(_table);
         }
 
-        here.Cut(end); // Beyond it lies what was cut off, or never got into the log.
+        here.Cut(end); // Later batches were truncated or never stored.
         table.Merge(here);
     }
 }

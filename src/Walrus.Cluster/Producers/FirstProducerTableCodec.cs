@@ -1,8 +1,7 @@
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// The format of level 0, which has room for <see cref="Limits.ProducersKeptSilentMax"/> producers: those that wrote last. <see cref="ProducerTableCodec"/>
-/// chooses.
+/// The producer snapshot encoding of format level 0. It holds only the <see cref="Limits.ProducersKeptSilentMax"/> most recent producers.
 /// </summary>
 internal static class FirstProducerTableCodec
 {
@@ -53,7 +52,8 @@ internal static class FirstProducerTableCodec
     }
 
     /// <summary>
-    /// The table; null when these are not the bytes of one. Its times of day may be those of a wrong clock, so all count as heard at <paramref name="at"/>.
+    /// Decodes a table, or returns null if it is malformed. Stored wall-clock times are not trusted, so every producer counts as last seen
+    /// at <paramref name="at"/>.
     /// </summary>
     public static ProducerTable? Decode(ReadOnlySpan<byte> bytes, TimeSpan at)
     {

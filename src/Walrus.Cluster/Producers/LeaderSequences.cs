@@ -3,26 +3,27 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// A leader's side of its producers: decides and appends as one step, so that the order in the log is the order of the decisions, and remembers the ends of
-/// what is under way, for those that ask a second time. Thread-safe.
+/// Sequence validation on a segment leader. Validation and append are atomic, so log order matches validation order. A retry of an
+/// in-flight batch shares the original's result. Thread-safe.
 /// </summary>
 internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, ProducerMeter meter, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(ProducerStamp Stamp, int Count), Task<AppendOutcome>> _underWay = [];
 
-    /// <summary>Producers of which a batch failed while others are under way: which number comes next shows when all have ended.</summary>
+    /// <summary>
+    /// Producers with a failed batch and others still in flight. Their next sequence number is unknown until all have finished.
+    /// </summary>
     private readonly HashSet<ProducerId> _unsettled = [];
 
-    /// <summary>Those of <see cref="ProducerTable.Displaced"/> that are counted.</summary>
+    /// <summary>The evictions already reported to metrics.</summary>
     private int _displaced;
 
     /// <summary>
-    /// Decides. For a batch that is to be appended <paramref name="append"/> is called, which must not wait; when it throws, the batch was not appended. For
-    /// one that is under way <paramref name="end"/> is its end (null when it has to wait for others that are), and for one that was appended now what
-    /// <see cref="Finish"/> completes.
+    /// Validates a batch and, if it is next in sequence, calls <paramref name="append"/>, which must not block. If that throws, nothing was
+    /// appended. For a new batch, pass <paramref name="own"/> to <see cref="Finish"/>. For an in-flight duplicate, <paramref name="end"/>
+    /// is the original's result; it is null if other batches must finish first.
     /// </summary>
-    /// <exception cref="StorageException">From <paramref name="append"/>.</exception>
     public SequenceDecision Decide<TState>(in ProducerStamp stamp, int count, bool takesUnknown, TState state, Action<TState> append, out TaskCompletionSource<AppendOutcome>? own, out Task<AppendOutcome>? end)
     {
         own = null;
@@ -30,14 +31,14 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
         {
             if (_underWay.TryGetValue((stamp, count), out end))
             {
-                // Also of one that is in the log and not committed yet, and of one that is on its way there although the batch before it failed: the table
-                // would take that for new.
+                // Checked before the table, which does not know commit status and forgets in-flight batches after a failure.
                 return new SequenceDecision(SequenceVerdict.UnderWay);
             }
 
             if (_unsettled.Contains(stamp.Id))
             {
-                return new SequenceDecision(SequenceVerdict.UnderWay); // One that was sent behind it may still get in, and it must not follow that.
+                // A later batch may still be stored, and this batch must not be appended after it.
+                return new SequenceDecision(SequenceVerdict.UnderWay);
             }
 
             SequenceDecision decision = table.Decide(stamp, count, ProducerClock.ElapsedOf(time), takesUnknown);
@@ -67,7 +68,7 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
         }
     }
 
-    /// <summary>The local log has the batch.</summary>
+    /// <summary>Records that the batch is in the local log.</summary>
     public void Stored(in ProducerStamp stamp, int count, Offset offset)
     {
         copy.Add(stamp, count, offset);
@@ -77,7 +78,7 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
         }
     }
 
-    /// <summary>The local log has refused it.</summary>
+    /// <summary>Records that the local log rejected the batch.</summary>
     public void Failed(in ProducerStamp stamp, int count)
     {
         lock (_gate)
@@ -87,7 +88,7 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
         }
     }
 
-    /// <summary>What was appended has come to its end.</summary>
+    /// <summary>Completes an in-flight batch and its waiting duplicates.</summary>
     public void Finish(in ProducerStamp stamp, int count, TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome)
     {
         lock (_gate)

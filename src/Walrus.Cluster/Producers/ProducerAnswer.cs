@@ -1,33 +1,29 @@
 namespace Walrus.Cluster.Producers;
 
-/// <summary>What a node knows. Two nodes that know a part each are as good as one that knows all.</summary>
+/// <summary>The parts of the producer state that a node has. Parts from different nodes can be merged.</summary>
 [Flags]
 internal enum ProducerKnowledge
 {
-    /// <summary>Nothing.</summary>
     None = 0,
 
-    /// <summary>How it was at the segment's base.</summary>
+    /// <summary>The snapshot at the segment's base offset.</summary>
     Base = 1,
 
-    /// <summary>Every batch of the segment: it has a whole copy.</summary>
+    /// <summary>All batches of the segment, from a complete replica.</summary>
     Batches = 2,
 
-    /// <summary>Both, or how it was at a later segment's base.</summary>
+    /// <summary>Both parts, or the snapshot of a later segment.</summary>
     All = Base | Batches,
 }
 
-/// <summary>The answer to a <see cref="ProducerAsk"/>: u8 version, u8 knowledge, and the table.</summary>
-/// <param name="Knowledge">What is in the table.</param>
-/// <param name="Table">The producers.</param>
+/// <summary>The response to a <see cref="ProducerAsk"/>: version (1 byte), coverage (1 byte) and the producer table.</summary>
 internal readonly record struct ProducerAnswer(ProducerKnowledge Knowledge, ProducerTable Table)
 {
     private const byte Version = 1;
 
-    /// <summary>The bytes of the answer, in the format of <paramref name="level"/>.</summary>
     public byte[] Encode(FormatLevel level, ProducerClock now) => [Version, (byte)Knowledge, .. ProducerTableCodec.Encode(Table, level, now)];
 
-    /// <summary>False when these are not the bytes of an answer.</summary>
+    /// <summary>Returns false if the response is malformed.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, TimeSpan now, out ProducerAnswer answer)
     {
         answer = default;

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Cluster.Producers;
 
-/// <summary>What is counted about producers, in the meter <see cref="FailoverLog.MeterName"/>.</summary>
 internal sealed class ProducerMeter(NodeId node) : IDisposable
 {
     private readonly Counter<long> _forgotten = Meters.Of(FailoverLog.MeterName, node).CreateCounter<long>(

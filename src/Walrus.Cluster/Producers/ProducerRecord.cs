@@ -1,33 +1,32 @@
 namespace Walrus.Cluster.Producers;
 
-/// <summary>What a partition remembers of one producer. Changed by its <see cref="ProducerTable"/> alone.</summary>
-/// <param name="epoch">The newest epoch.</param>
-/// <param name="seen">When it last appended.</param>
-/// <param name="runs">Runs to make room for. There are many producers, and most have one, and one batch on its way.</param>
+/// <summary>
+/// One producer's state in a partition. Modified only by its <see cref="ProducerTable"/>. <paramref name="runs"/> is the initial capacity,
+/// kept small because there can be many producers.
+/// </summary>
 internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int runs = 1)
 {
     private readonly List<SequenceRun> _runs = new(runs);
     private List<(SequenceNumber First, int Count)>? _underWay;
 
-    /// <summary>The newest epoch.</summary>
     public ProducerEpoch Epoch { get; private set; } = epoch;
 
-    /// <summary>When it last appended.</summary>
+    /// <summary>The monotonic time of the producer's last append.</summary>
     public TimeSpan Seen { get; set; } = seen;
 
-    /// <summary>Its place among all of the table, by silence.</summary>
+    /// <summary>The producer's node in the table's LRU list.</summary>
     public LinkedListNode<ProducerId>? Place { get; set; }
 
-    /// <summary>The number that comes next, behind what is on its way.</summary>
+    /// <summary>The next expected sequence number, after all in-flight batches.</summary>
     public SequenceNumber Next { get; set; }
 
-    /// <summary>What is in the log, by offset; at most <see cref="Limits.ProducerRunsKept"/>.</summary>
+    /// <summary>The latest stored sequence ranges in offset order, at most <see cref="Limits.ProducerRunsKept"/>.</summary>
     public IReadOnlyList<SequenceRun> Runs => _runs;
 
-    /// <summary>Whether batches are on their way into the log.</summary>
+    /// <summary>True if the producer has in-flight batches.</summary>
     public bool IsUnderWay => _underWay is { Count: > 0 };
 
-    /// <summary>Begins a newer epoch: what was before is of no use any more.</summary>
+    /// <summary>Starts a new epoch and clears the sequence history.</summary>
     public void Begin(ProducerEpoch epoch)
     {
         Epoch = epoch;
@@ -36,17 +35,17 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         _underWay?.Clear();
     }
 
-    /// <summary>The batch that comes next is on its way.</summary>
+    /// <summary>Marks the next batch as in flight.</summary>
     public void Start(SequenceNumber first, int count)
     {
         (_underWay ??= new List<(SequenceNumber First, int Count)>(1)).Add((first, count));
         Next = first + count;
     }
 
-    /// <summary>Whether exactly that batch is on its way.</summary>
+    /// <summary>True if exactly this batch is in flight.</summary>
     public bool IsOnItsWay(SequenceNumber first, int count) => _underWay?.Contains((first, count)) == true;
 
-    /// <summary>Where that batch is; null when it is not known.</summary>
+    /// <summary>Returns the offset of a stored batch, or null if it is unknown.</summary>
     public Offset? Find(SequenceNumber first, int count)
     {
         for (int index = _runs.Count - 1; index >= 0; index--)
@@ -60,7 +59,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         return null;
     }
 
-    /// <summary>Takes over what another record of this producer knows of the same log.</summary>
+    /// <summary>Merges another view of the same producer and log.</summary>
     public void Merge(ProducerRecord other)
     {
         foreach (SequenceRun run in other._runs)
@@ -77,7 +76,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         Seen = other.Seen > Seen ? other.Seen : Seen;
     }
 
-    /// <summary>A batch is in the log; perhaps one that is known already. One of an older epoch is of no use any more.</summary>
+    /// <summary>Records a stored batch. Idempotent. Ignores batches of older epochs.</summary>
     public void Add(ProducerEpoch epoch, SequenceRun run)
     {
         if (epoch < Epoch)
@@ -100,7 +99,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
             }
             else if (_runs[index].Overlaps(run))
             {
-                _runs.RemoveAt(index); // It was cut off, and this is what came in its place.
+                _runs.RemoveAt(index); // The old range was truncated and its offsets reused.
             }
         }
 
@@ -122,7 +121,9 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         }
     }
 
-    /// <summary>A batch did not get into the log, and those behind it are not expected to; <see cref="Add"/> tells of one that does.</summary>
+    /// <summary>
+    /// Rolls back a failed batch and all later in-flight batches. <see cref="Add"/> restores any that are stored nevertheless.
+    /// </summary>
     public void Fail(SequenceNumber first, int count)
     {
         int place = _underWay?.IndexOf((first, count)) ?? -1;
@@ -133,7 +134,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         }
     }
 
-    /// <summary>Forgets what lies at or beyond <paramref name="end"/>. Nothing may be on its way.</summary>
+    /// <summary>Truncates the history at offset <paramref name="end"/>. No batch may be in flight.</summary>
     public void Cut(Offset end)
     {
         while (_runs.Count > 0 && _runs[^1].End > end)

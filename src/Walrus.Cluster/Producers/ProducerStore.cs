@@ -5,8 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// What this node keeps of the producers of partitions, durably: for each the newest state that it was told, as of the base of a segment. One topic of the
-/// engine for each such partition, whose last whole state counts (docs/formats/producers.md). Thread-safe.
+/// Persists each partition's latest producer snapshot, taken at a segment's base offset. Each partition has an internal engine topic, whose
+/// last complete snapshot is used (docs/formats/producers.md). Thread-safe.
 /// </summary>
 internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 {
@@ -14,8 +14,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
     private readonly ConcurrentDictionary<PartitionId, Kept> _kept = new();
     private readonly AsyncTurn[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new AsyncTurn())];
 
-    /// <summary>Finds what is there. What cannot be read counts as not there: then others are asked.</summary>
-    /// <exception cref="StorageException">The store cannot be read.</exception>
+    /// <summary>Loads all snapshots. An undecodable snapshot counts as missing, and recovery then queries peers.</summary>
     public void Load()
     {
         foreach (Topic topic in engine.EnumerateTopics())
@@ -27,18 +26,17 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         }
     }
 
-    /// <summary>The segment at whose base the newest state was so; null when there is none.</summary>
+    /// <summary>Returns the segment of the latest snapshot, or null.</summary>
     public SegmentNumber? FindSegment(PartitionId partition) => _kept.TryGetValue(partition, out Kept kept) ? kept.Segment : null;
 
-    /// <summary>The newest state; null when there is none.</summary>
+    /// <summary>Returns the latest snapshot, or null.</summary>
     public (SegmentNumber Segment, ProducerTable Table)? Find(PartitionId partition) =>
         _kept.TryGetValue(partition, out Kept kept) && ProducerTableCodec.Decode(kept.State.Span, kept.At) is { } table ? (kept.Segment, table) : null;
 
     /// <summary>
-    /// Keeps the state as of the base of <paramref name="segment"/>; durable before it completes, whatever the schedule. False when that of a later segment is
-    /// kept.
+    /// Stores and flushes a snapshot, regardless of the fsync policy. Returns false if a later segment's snapshot exists.
     /// </summary>
-    /// <exception cref="StorageException">It is not known whether it is kept.</exception>
+    /// <exception cref="StorageException">The write has an unknown outcome.</exception>
     public Task<bool> KeepAsync(PartitionId partition, SegmentNumber segment, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) => TurnOf(partition).RunAsync(async () =>
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -62,8 +60,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         return true;
     });
 
-    /// <summary>Deletes what belongs to topics that are gone.</summary>
-    /// <exception cref="StorageException">The engine has failed or is closed.</exception>
+    /// <summary>Deletes the snapshots of deleted topics.</summary>
     public async Task DeleteAsync(Func<TopicId, bool> isGone, CancellationToken cancellationToken)
     {
         foreach (PartitionId partition in _kept.Keys.Where(partition => isGone(partition.Topic)))
@@ -106,9 +103,6 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         return pieces.Last is var (segment, state) && ProducerTableCodec.Decode(state, now) is not null ? new Kept(segment, state, now) : null;
     }
 
-    /// <summary>What is kept of a partition.</summary>
-    /// <param name="Segment">At whose base it was so.</param>
-    /// <param name="State">The table's bytes.</param>
-    /// <param name="At">When it was kept, or read after a restart.</param>
+    /// <summary>An encoded producer snapshot, and the monotonic time at which it was stored or loaded.</summary>
     private readonly record struct Kept(SegmentNumber Segment, ReadOnlyMemory<byte> State, TimeSpan At);
 }

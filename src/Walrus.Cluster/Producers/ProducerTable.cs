@@ -1,27 +1,22 @@
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// What a partition remembers of its producers, and what it decides by that, pure (KIP-98; KIP-360 for producers that are not known): a producer's batch is
-/// appended when it comes next, and recognised when it is one of the last that it appended. A function of the batches in the log, in whatever order and however
-/// often they are told. Bounded in producers and in what is remembered of each. Times are those of a clock that never steps
-/// (<see cref="ProducerClock.Elapsed"/>). Not thread-safe.
+/// A partition's idempotent producer state (KIP-98, KIP-360). Accepts the next batch in sequence and detects recent duplicates. Stored
+/// batches may be replayed repeatedly and in any order. Size-limited, uses monotonic time, and is not thread-safe.
 /// </summary>
 internal sealed class ProducerTable
 {
-    // Silent producers that go for each new one: two let a crowd that has left melt away, without a pause for any batch.
+    // Evicting two idle producers per new producer shrinks the table gradually, without latency spikes.
     private const int MeltingMax = 2;
 
     private readonly Dictionary<ProducerId, ProducerRecord> _producers = [];
     private readonly LinkedList<ProducerId> _bySilence = [];
 
-    /// <summary>Remembers nothing.</summary>
     public ProducerTable()
     {
     }
 
-    /// <summary>
-    /// Has <paramref name="producers"/>, which belong to it from now on: at most <see cref="Limits.ProducersPerPartitionMax"/>, none of them twice.
-    /// </summary>
+    /// <summary>Takes ownership of at most <see cref="Limits.ProducersPerPartitionMax"/> distinct producers.</summary>
     public ProducerTable(IReadOnlyCollection<KeyValuePair<ProducerId, ProducerRecord>> producers)
     {
         _producers.EnsureCapacity(producers.Count);
@@ -33,19 +28,16 @@ internal sealed class ProducerTable
         SortBySilence();
     }
 
-    /// <summary>Producers that are remembered.</summary>
     public int Count => _producers.Count;
 
-    /// <summary>Producers that were forgotten although they had not been silent for <see cref="Limits.ProducerIdleMin"/>: there were too many.</summary>
+    /// <summary>The number of producers evicted before <see cref="Limits.ProducerIdleMin"/> because the table was full.</summary>
     public int Displaced { get; private set; }
 
-    /// <summary>All of them. No order.</summary>
     public IEnumerable<KeyValuePair<ProducerId, ProducerRecord>> All => _producers;
 
     /// <summary>
-    /// Decides on a batch of <paramref name="count"/> entries. One that is to be appended is on its way from now on: <see cref="Stored"/> or
-    /// <see cref="Failed"/> follows. A producer that is not known, or not in that epoch, has to begin with number 0: it cannot be told any more what became of
-    /// what it sent before. With <paramref name="takesUnknown"/> one that is not known goes on with any number.
+    /// Validates a batch's epoch and sequence. An accepted batch is in flight until <see cref="Stored"/> or <see cref="Failed"/>. A new
+    /// producer or epoch must start at sequence 0, but <paramref name="takesUnknown"/> lets an unknown producer start anywhere.
     /// </summary>
     public SequenceDecision Decide(in ProducerStamp stamp, int count, TimeSpan now, bool takesUnknown = false)
     {
@@ -76,7 +68,7 @@ internal sealed class ProducerTable
             return new SequenceDecision(SequenceVerdict.Fenced) { Epoch = record.Epoch };
         }
 
-        // Before what comes next: what is in the log is never stored again, whatever number is expected.
+        // Check for a duplicate first, so that a stored batch is never appended again.
         if (record.Find(stamp.First, count) is { } at)
         {
             return new SequenceDecision(SequenceVerdict.Duplicate) { Offset = at };
@@ -94,7 +86,7 @@ internal sealed class ProducerTable
             : new SequenceDecision(SequenceVerdict.OutOfOrder) { Expected = record.Next };
     }
 
-    /// <summary>A batch is in the log. In any order, and more than once; also one that was not decided on here.</summary>
+    /// <summary>Records a stored batch, including replicated batches. Idempotent and independent of order.</summary>
     public void Stored(in ProducerStamp stamp, int count, Offset offset, TimeSpan now)
     {
         if (!_producers.TryGetValue(stamp.Id, out ProducerRecord? record))
@@ -107,7 +99,7 @@ internal sealed class ProducerTable
         record.Add(stamp.Epoch, new SequenceRun(stamp.First, count, offset));
     }
 
-    /// <summary>A batch did not get into the log.</summary>
+    /// <summary>Rolls back a batch whose append failed.</summary>
     public void Failed(in ProducerStamp stamp, int count)
     {
         if (_producers.TryGetValue(stamp.Id, out ProducerRecord? record) && record.Epoch == stamp.Epoch)
@@ -116,7 +108,7 @@ internal sealed class ProducerTable
         }
     }
 
-    /// <summary>The log ends at <paramref name="end"/>: what lies beyond never was. Nothing may be on its way.</summary>
+    /// <summary>Discards the batches at or after <paramref name="end"/>. No batch may be in flight.</summary>
     public void Cut(Offset end)
     {
         foreach (ProducerRecord record in _producers.Values)
@@ -125,7 +117,7 @@ internal sealed class ProducerTable
         }
     }
 
-    /// <summary>Takes over what <paramref name="other"/> knows of the same log. Nothing may be on its way.</summary>
+    /// <summary>Merges another table of the same log. No batch may be in flight.</summary>
     public void Merge(ProducerTable other)
     {
         foreach ((ProducerId id, ProducerRecord theirs) in other._producers)
@@ -153,7 +145,7 @@ internal sealed class ProducerTable
         return record;
     }
 
-    /// <summary>A producer has sent something: it is the last to be forgotten.</summary>
+    /// <summary>Marks a producer as most recently used.</summary>
     private void Heard(ProducerRecord record, TimeSpan now)
     {
         record.Seen = now > record.Seen ? now : record.Seen;
@@ -175,10 +167,7 @@ internal sealed class ProducerTable
         }
     }
 
-    /// <summary>
-    /// After a producer has come: forgets those that have been silent long enough, a few at a time, and the one that has been silent longest when there are too
-    /// many.
-    /// </summary>
+    /// <summary>Evicts a few expired producers, or the least recently used producer if the table is full.</summary>
     private void MakeRoom(TimeSpan now, ProducerRecord newest)
     {
         for (int gone = 0; gone < MeltingMax && _producers.Count > Limits.ProducersKeptSilentMax; gone++)
@@ -186,7 +175,7 @@ internal sealed class ProducerTable
             LinkedListNode<ProducerId>? oldest = _bySilence.First;
             while (oldest is not null && _producers[oldest.Value].IsUnderWay)
             {
-                oldest = oldest.Next; // What becomes of its batch is not known yet.
+                oldest = oldest.Next; // Never evict a producer with an in-flight batch.
             }
 
             if (oldest is null || oldest == newest.Place)
@@ -212,14 +201,14 @@ internal sealed class ProducerTable
     }
 }
 
-/// <summary>A moment as a node's clocks have it.</summary>
-/// <param name="Elapsed">By the clock that never steps: what decides. It means nothing to other nodes, nor after a restart.</param>
-/// <param name="Wall">By the wall clock: only for the format of level 0, which has times of day in it.</param>
+/// <summary>
+/// The current time on two clocks. <paramref name="Elapsed"/> is monotonic, local to this process, and drives expiry.
+/// <paramref name="Wall"/> is needed only by the encoding of format level 0.
+/// </summary>
 internal readonly record struct ProducerClock(TimeSpan Elapsed, EntryTimestamp Wall)
 {
-    /// <summary>Both clocks, now.</summary>
     public static ProducerClock Now(TimeProvider time) => new(ElapsedOf(time), EntryTimestamp.From(time.GetUtcNow()));
 
-    /// <summary>The clock that never steps, now.</summary>
+    /// <summary>Reads the monotonic clock.</summary>
     public static TimeSpan ElapsedOf(TimeProvider time) => time.GetElapsedTime(0);
 }

@@ -3,14 +3,15 @@ using System.Buffers;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// A <see cref="ProducerTable"/> as bytes, for other nodes and for the disk (docs/formats/producers.md). What is on its way is not in it. Reading is total.
+/// Serializes a <see cref="ProducerTable"/> for peers and disk, without in-flight batches (docs/formats/producers.md). Decoding never
+/// throws.
 /// </summary>
 internal static class ProducerTableCodec
 {
     private const byte Version = 2;
 
     /// <summary>
-    /// The bytes, in the format of <paramref name="level"/>: at most <see cref="Limits.ProducerStateBytesMax"/>. Equal tables give equal bytes.
+    /// Encodes a table deterministically for a format level, in at most <see cref="Limits.ProducerStateBytesMax"/> bytes.
     /// </summary>
     public static byte[] Encode(ProducerTable table, FormatLevel level, ProducerClock now)
     {
@@ -45,9 +46,10 @@ internal static class ProducerTableCodec
         return into.WrittenSpan.ToArray();
     }
 
-    /// <summary>The table, of any level; null when these are not the bytes of one.</summary>
-    /// <param name="bytes">What <see cref="Encode"/> gave.</param>
-    /// <param name="at">When it was written or came here, by <see cref="ProducerClock.Elapsed"/>: how long producers had been silent counts from there.</param>
+    /// <summary>
+    /// Decodes a table of any format level, or returns null if it is malformed. Idle times are relative to the monotonic time
+    /// <paramref name="at"/>.
+    /// </summary>
     public static ProducerTable? Decode(ReadOnlySpan<byte> bytes, TimeSpan at)
     {
         if (bytes.Length is 0 or > Limits.ProducerStateBytesMax || bytes[0] != Version)

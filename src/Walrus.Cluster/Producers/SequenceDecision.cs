@@ -1,36 +1,36 @@
 namespace Walrus.Cluster.Producers;
 
-/// <summary>What is to be done with a batch of a producer.</summary>
+/// <summary>The result of validating a producer batch's sequence.</summary>
 internal enum SequenceVerdict
 {
-    /// <summary>It comes next: append it.</summary>
+    /// <summary>The batch is next in sequence.</summary>
     Append = 0,
 
-    /// <summary>All of it is in the log, from <see cref="SequenceDecision.Offset"/> on.</summary>
+    /// <summary>The batch is already stored at <see cref="SequenceDecision.Offset"/>.</summary>
     Duplicate = 1,
 
-    /// <summary>The same batch is on its way into the log.</summary>
+    /// <summary>The same batch is in flight.</summary>
     UnderWay = 2,
 
-    /// <summary>It does not come next, and is not known: <see cref="SequenceDecision.Expected"/> does.</summary>
+    /// <summary>The batch is not a known duplicate and does not start at <see cref="SequenceDecision.Expected"/>.</summary>
     OutOfOrder = 3,
 
-    /// <summary>The producer's id is used in a newer epoch: <see cref="SequenceDecision.Epoch"/>.</summary>
+    /// <summary>A newer producer epoch exists: <see cref="SequenceDecision.Epoch"/>.</summary>
     Fenced = 4,
 
-    /// <summary>The producer is not known, and this is not its first batch: it may have been forgotten, and this batch with it. Nothing is done.</summary>
+    /// <summary>The producer is unknown, possibly expired, and the batch does not start at sequence 0.</summary>
     UnknownProducer = 5,
 }
 
-/// <summary>The answer of a <see cref="ProducerTable"/>; what does not apply is empty.</summary>
+/// <summary>A sequence validation result. Properties that do not apply have default values.</summary>
 internal readonly record struct SequenceDecision(SequenceVerdict Verdict)
 {
-    /// <summary>Where the first entry is.</summary>
+    /// <summary>The base offset of the original batch, for a duplicate.</summary>
     public Offset Offset { get; init; }
 
-    /// <summary>What comes next.</summary>
+    /// <summary>The expected sequence number.</summary>
     public SequenceNumber Expected { get; init; }
 
-    /// <summary>The newest epoch.</summary>
+    /// <summary>The producer's current epoch.</summary>
     public ProducerEpoch Epoch { get; init; }
 }

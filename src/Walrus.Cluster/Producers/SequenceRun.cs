@@ -1,20 +1,15 @@
 namespace Walrus.Cluster.Producers;
 
-/// <summary>
-/// Entries of one producer that follow one another, in its numbers as in the partition's offsets: one batch, or several that lie side by side.
-/// </summary>
-/// <param name="First">The producer's number of the first entry.</param>
-/// <param name="Count">Entries, 1 to <see cref="Limits.ProducerRunEntriesMax"/>.</param>
-/// <param name="Offset">Where the first entry is.</param>
+/// <summary>A range of one producer's records with consecutive sequence numbers and offsets. It can span several batches.</summary>
 internal readonly record struct SequenceRun(SequenceNumber First, int Count, Offset Offset)
 {
-    /// <summary>The number after the last one.</summary>
+    /// <summary>The end sequence number (exclusive).</summary>
     public SequenceNumber Next => First + Count;
 
-    /// <summary>The offset after the last one.</summary>
+    /// <summary>The end offset (exclusive).</summary>
     public Offset End => Offset + Count;
 
-    /// <summary>Where the entries are that were numbered so; false unless all of them are here.</summary>
+    /// <summary>Finds a batch's base offset. Returns false unless the whole batch is in this range.</summary>
     public bool TryFind(SequenceNumber first, int count, out Offset at)
     {
         int skipped = first - First;
@@ -23,7 +18,9 @@ internal readonly record struct SequenceRun(SequenceNumber First, int Count, Off
         return isHere;
     }
 
-    /// <summary>Both as one, when they touch or overlap and say the same of what they share. The oldest entries go when it would be too many.</summary>
+    /// <summary>
+    /// Merges adjacent or overlapping ranges whose sequence numbers and offsets agree. Drops the oldest records beyond the size limit.
+    /// </summary>
     public bool TryJoin(SequenceRun other, out SequenceRun joined)
     {
         joined = default;
@@ -40,6 +37,5 @@ internal readonly record struct SequenceRun(SequenceNumber First, int Count, Off
         return true;
     }
 
-    /// <summary>Whether an offset is in both.</summary>
     public bool Overlaps(SequenceRun other) => Offset < other.End && other.Offset < End;
 }

@@ -3,26 +3,26 @@ using System.Buffers.Binary;
 namespace Walrus.Cluster.Producers;
 
 /// <summary>
-/// The state of a partition's producers as records of a log: one when it fits, as level 0 has it, else several that follow one another
-/// (docs/formats/producers.md). Reads what <see cref="Cut"/> gives, record by record; a state whose end is missing does not count.
+/// Splits a producer snapshot into log records and reassembles it (docs/formats/producers.md). A small snapshot is one record, as in format
+/// level 0. Incomplete snapshots are ignored.
 /// </summary>
 internal sealed class StatePieces
 {
     private const int WholeHeadBytes = sizeof(int); // segment
 
     private const int PieceHeadBytes =
-        sizeof(int) // the segment, negative
-        + sizeof(int) // bytes of the state
-        + sizeof(int); // where the piece begins in it
+        sizeof(int) // negated segment number
+        + sizeof(int) // snapshot length
+        + sizeof(int); // chunk position
 
     private SegmentNumber _segment;
     private byte[] _state = [];
     private int _filled;
 
-    /// <summary>The last whole state; null when there is none.</summary>
+    /// <summary>The last complete snapshot, or null.</summary>
     public (SegmentNumber Segment, byte[] State)? Last { get; private set; }
 
-    /// <summary>The records, of at most <paramref name="bytesMax"/> bytes each.</summary>
+    /// <summary>Splits a snapshot into records of at most <paramref name="bytesMax"/> bytes.</summary>
     public static IEnumerable<byte[]> Cut(SegmentNumber segment, ReadOnlyMemory<byte> state, int bytesMax)
     {
         if (state.Length <= bytesMax - WholeHeadBytes)
@@ -46,7 +46,6 @@ internal sealed class StatePieces
         }
     }
 
-    /// <summary>The next record.</summary>
     public void Add(ReadOnlySpan<byte> record)
     {
         int segment = record.Length < WholeHeadBytes ? 0 : BinaryPrimitives.ReadInt32LittleEndian(record);
@@ -74,7 +73,7 @@ internal sealed class StatePieces
 
         if (at != _filled || segment != _segment || bytes != _state.Length || piece.Length > bytes - at)
         {
-            _filled = 0; // The node stopped before it had written all of them.
+            _filled = 0; // The snapshot's write was interrupted.
             _state = [];
             return;
         }

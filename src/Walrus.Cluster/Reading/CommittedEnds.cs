@@ -2,29 +2,26 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Cluster;
 
-/// <summary>Finds out how much of a partition readers see, wherever its open segment is led.</summary>
+/// <summary>Queries a partition's high watermark from its local or remote leader.</summary>
 internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
     private readonly LeaderTail _word = new(view, peers, time);
 
-    /// <summary>Segments whose end a caller has waited for in vain, keyed by their metadata record: a segment that is removed or changed drops out.</summary>
+    /// <summary>Segments whose last query timed out. Keyed by metadata instance, so a changed segment drops out.</summary>
     private readonly ConditionalWeakTable<SegmentMetadata, SegmentMetadata> _silent = [];
 
     /// <summary>
-    /// Whether a partition's open segment was led by one leader alone when this was asked: then everything that was acknowledged in it until then is known to
-    /// that leader. False also when that cannot be established.
+    /// Confirms that the open segment's leader has not been replaced, so that it knows every acknowledged write. Returns false if that
+    /// cannot be confirmed.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<bool> IsLedAsync(PartitionId partition, CancellationToken cancellationToken) =>
         view.State.FindPartition(partition)?.Last is { } last && _word.IsLed(last) ? _word.HoldsAsync(partition, last, cancellationToken) : new ValueTask<bool>(false);
 
     /// <summary>
-    /// The offset after the last committed entry, as the open segment's leader reports and confirms it; zero for a partition that does not exist. Null when it
-    /// is not known within <see cref="Limits.EndWaitMax"/>: followers may know less than was acknowledged, and a caller that took that for the end would lose
-    /// or repeat entries. After that, null without waiting until the leader answers again or the segment has changed, because other partitions queue behind
-    /// this call.
+    /// Returns the confirmed leader's high watermark, or zero for a nonexistent partition. Returns null after
+    /// <see cref="Limits.EndWaitMax"/>, because a follower's value could be too low. After a timeout, calls skip the retries until the
+    /// leader responds or the segment changes.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken) =>
         (await FindEndsAsync(partition, cancellationToken))?.Committed;
 
@@ -62,7 +59,7 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            _silent.AddOrUpdate(first!, first!); // It is there: only questions and pauses can be cancelled.
+            _silent.AddOrUpdate(first!, first!); // first is assigned before any cancellable await.
             return null;
         }
     }
@@ -80,7 +77,7 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
             return null;
         }
 
-        // Asked for entries beyond all, it answers with how far it is.
+        // A read beyond the end returns only the replica's offsets.
         ReadRequest beyond = new(new SegmentId(partition, segment.Number), new Offset(Limits.MetadataNumberMax), null, 1);
         using SegmentPiece? piece = await peers.ReadAsync(segment.Leader.Node, beyond, cancellationToken);
         return piece?.Header.Fate == CopyFate.AtEnd && await _word.HoldsAsync(partition, segment, cancellationToken)

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Waits until something may be committed at a place: on the copy here, on the leader's by a long question, and on the metadata.</summary>
+/// <summary>Waits for new committed records by watching the local replica, long-polling the leader and watching the metadata.</summary>
 internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, TimeProvider time)
 {
     private readonly TailLongPolls _questions = new(peers);
@@ -41,12 +41,12 @@ internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISeg
         await Task.WhenAny(waits);
         await others.CancelAsync();
 
-        // Whatever ended the others, a cancelled wait or a store that closes: the reader finds out.
+        // Ignore failures here. The next read reports them.
         await Task.WhenAll(waits).Quietly();
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Completes when the partition's chain is another one.</summary>
+    /// <summary>Completes when the partition's metadata changes.</summary>
     private async Task ChangedAsync(PartitionId partition, PartitionMetadata seen, ClusterMetadata state, CancellationToken cancellationToken)
     {
         while (ReferenceEquals(state.FindPartition(partition), seen))
@@ -56,7 +56,7 @@ internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISeg
         }
     }
 
-    /// <summary>Completes when more is committed here; a while later when the wait ended without, because the segment is being sealed.</summary>
+    /// <summary>Waits for the local high watermark to advance. Delays if sealing ends the wait, to avoid spinning.</summary>
     private async Task MoreHereAsync(SegmentId segment, Offset from, CancellationToken cancellationToken)
     {
         await replicas.CommittedBeyondAsync(segment, from, cancellationToken);
@@ -66,7 +66,7 @@ internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISeg
         }
     }
 
-    /// <summary>Completes when the leader has more, or a while after it answered otherwise.</summary>
+    /// <summary>Long-polls the leader. Delays if it reports no new records, to avoid spinning.</summary>
     private async Task AskLeaderAsync(NodeId leader, WaitRequest request, CancellationToken cancellationToken)
     {
         bool hasMore = view.IsLive(leader) && leader != view.Own.Node && await _questions.AskAsync(leader, request).WaitAsync(cancellationToken);

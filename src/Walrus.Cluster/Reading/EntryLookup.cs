@@ -3,8 +3,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds single committed entries by their place. Reading one takes its whole batch apart, so what came with it is kept for lookups of the next ones: a batch
-/// that is read entry by entry is taken apart once, not once for each. Thread-safe.
+/// Looks up single committed records by offset. Caches decoded batches, so that sequential lookups decode each batch once. Thread-safe.
 /// </summary>
 public sealed class EntryLookup(IPartitionReader reader)
 {
@@ -13,10 +12,8 @@ public sealed class EntryLookup(IPartitionReader reader)
     private readonly RecentEntries _recent = new();
 
     /// <summary>
-    /// The entry at <paramref name="at"/> of <paramref name="segment"/>, or the next one if that offset has none. The segment is as the metadata has it now;
-    /// never one beyond its sealed end.
+    /// Returns the first record at or after <paramref name="at"/> within the segment. Pass the segment's current metadata.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<EntryRead> FindAsync(PartitionId partition, SegmentMetadata segment, Offset at, CancellationToken cancellationToken)
     {
         SegmentId id = new(partition, segment.Number);
@@ -26,7 +23,7 @@ public sealed class EntryLookup(IPartitionReader reader)
             : ReadAsync(id, at, cancellationToken);
     }
 
-    /// <summary>Waits for a read that is under way just before this place, as it may bring this entry too; pipelined lookups arrive many at a time.</summary>
+    /// <summary>Reads a record, first waiting for a nearby in-flight read that may include it. This coalesces pipelined lookups.</summary>
     private async ValueTask<EntryRead> ReadAsync(SegmentId segment, Offset at, CancellationToken cancellationToken)
     {
         Coming own = new(segment, at);
@@ -40,12 +37,12 @@ public sealed class EntryLookup(IPartitionReader reader)
 
             if (before.Fate == ReadFate.Unavailable)
             {
-                return before; // It has waited long enough for both.
+                return before; // Share the failure instead of waiting for a second timeout.
             }
 
             if (before.Fate != ReadFate.Entries)
             {
-                // It met the end. That was true when it began, and may not be any more.
+                // The earlier read reached the log end, which may have advanced since.
                 return await ReadAloneAsync(own, cancellationToken);
             }
         }
@@ -67,7 +64,7 @@ public sealed class EntryLookup(IPartitionReader reader)
         }
     }
 
-    /// <summary>The read to wait for; when there is none, <paramref name="own"/> is one that others wait for.</summary>
+    /// <summary>Returns a nearby in-flight read, or registers <paramref name="own"/> and returns null.</summary>
     private Coming? Join(Coming own)
     {
         lock (_gate)
@@ -94,16 +91,13 @@ public sealed class EntryLookup(IPartitionReader reader)
         return new EntryRead(ReadFate.Entries, read.Entries[0]);
     }
 
-    /// <summary>A read that is under way.</summary>
+    /// <summary>An in-flight read.</summary>
     private sealed record Coming(SegmentId Segment, Offset At)
     {
-        /// <summary>How it ended; for one that was cancelled, as if it had met the end.</summary>
+        /// <summary>The read's result. AtEnd if it was cancelled.</summary>
         public TaskCompletionSource<EntryRead> End { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }
 
-/// <summary>The end of a read of one entry.</summary>
-/// <param name="Fate">How it ended.</param>
-/// <param name="Entry">The entry; null unless the fate is <see cref="ReadFate.Entries"/>.</param>
-/// <param name="Reason">Why it is unavailable, for people.</param>
+/// <summary>The result of reading one record: the record on success, or an error message if unavailable.</summary>
 public readonly record struct EntryRead(ReadFate Fate, Entry? Entry, string? Reason = null);

@@ -2,72 +2,67 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Reads committed entries of any partition, from this node's copies where there are any, else from a node that has one.</summary>
+/// <summary>Reads committed records of any partition, preferring a local replica.</summary>
 public interface IPartitionReader
 {
     /// <summary>
-    /// Committed entries from <paramref name="from"/> on, in order and all that there are, at least one if there is any, of one segment; about
-    /// <paramref name="bytesMax"/> bytes. Offsets that have no entry are left out, the first one too. Reads across the end of a sealed segment by going on in
-    /// the next one.
+    /// Reads about <paramref name="bytesMax"/> bytes of committed records from the segment that contains <paramref name="from"/>. Returns
+    /// at least one record if any exists, and skips offset gaps.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken);
 
-    /// <summary>As <see cref="ReadAsync"/>, but the values are lent: see <see cref="PartitionRead.Lent"/>.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Like <see cref="ReadAsync"/>, but the values stay in a pooled buffer (<see cref="PartitionRead.Lent"/>).</summary>
     ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken);
 
-    /// <summary>As <see cref="ReadAsync"/>, but never beyond <paramref name="segment"/>: at its sealed end the fate is <see cref="ReadFate.AtEnd"/>.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Like <see cref="ReadAsync"/>, but returns <see cref="ReadFate.AtEnd"/> at the end of <paramref name="segment"/>.</summary>
     ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Completes when there may be something to read at <paramref name="from"/>, an end of the partition included; after <see cref="Limits.SegmentWaitMax"/> in
-    /// any case, so that the caller reads and waits again. Does not poll while nodes answer.
+    /// Waits until a read at <paramref name="from"/> may have a new result, for at most <see cref="Limits.SegmentWaitMax"/>. Wake-ups can
+    /// be spurious.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     ValueTask WaitAsync(PartitionId partition, Offset from, CancellationToken cancellationToken);
 }
 
-/// <summary>How a read ended.</summary>
+/// <summary>The status of a partition read.</summary>
 public enum ReadFate
 {
-    /// <summary>There are entries.</summary>
+    /// <summary>Records were returned.</summary>
     Entries = 0,
 
-    /// <summary>Nothing is committed at that place yet.</summary>
+    /// <summary>No record is committed at this offset yet.</summary>
     AtEnd = 1,
 
-    /// <summary>The place is before the partition's first offset; <see cref="PartitionRead.Start"/> is that.</summary>
+    /// <summary>The offset is below the log start offset, <see cref="PartitionRead.Start"/>.</summary>
     OutOfRange = 2,
 
-    /// <summary>The partition or segment is not there (any more).</summary>
+    /// <summary>The partition or segment does not exist.</summary>
     Gone = 3,
 
-    /// <summary>No replica answers, or the copy that was asked cannot be read; <see cref="PartitionRead.Reason"/> says more. May be transient.</summary>
+    /// <summary>No replica is reachable and readable; see <see cref="PartitionRead.Reason"/>. May be transient.</summary>
     Unavailable = 4,
 }
 
-/// <summary>The end of a read.</summary>
-/// <param name="Fate">How it ended.</param>
-/// <param name="Entries">The entries; their memory is the caller's, unless it is <see cref="Lent"/>.</param>
-/// <param name="Start">The partition's first offset.</param>
-/// <param name="Reason">Why it is unavailable, for people.</param>
+/// <summary>The result of a partition read.</summary>
+/// <param name="Fate">The status.</param>
+/// <param name="Entries">The records. Their values are pooled if <see cref="Lent"/> is set.</param>
+/// <param name="Start">The log start offset.</param>
+/// <param name="Reason">The error message, if unavailable.</param>
 public readonly record struct PartitionRead(ReadFate Fate, IReadOnlyList<Entry> Entries, Offset Start, string? Reason = null)
 {
-    /// <summary>Whole record batches in place of entries, when these were asked for. They lie in <see cref="Lent"/>.</summary>
+    /// <summary>The raw record batches, for a batch read. They are stored in <see cref="Lent"/>.</summary>
     public ReadOnlyMemory<byte> Batches { get; init; }
 
-    /// <summary>What the entries' values lie in, held by the caller; null when they are the caller's own.</summary>
+    /// <summary>The pooled buffer of the data, which the caller must release. Null if the data is not pooled.</summary>
     public PooledValues? Lent { get; init; }
 
     /// <summary>
-    /// The last segment that the partition had when it was read: entries that <see cref="PartitionMetadata.CutBelow"/> leaves out since were lost, and others
-    /// take their offsets.
+    /// The partition's last segment at the time of the read. Pass it to <see cref="PartitionMetadata.CutBelow"/> to detect a later
+    /// truncation.
     /// </summary>
     public SegmentNumber Newest { get; init; }
 
-    /// <summary>False when an entry lies before <paramref name="from"/>, or before the one that precedes it: the reader has not kept its contract.</summary>
+    /// <summary>True if the offsets start at or after <paramref name="from"/> and strictly increase.</summary>
     internal bool IsInOrderFrom(Offset from)
     {
         foreach (Entry entry in Entries)

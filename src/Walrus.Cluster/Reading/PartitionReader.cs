@@ -3,9 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads committed entries of any partition from any node. A copy here comes first; of a sealed segment then the other replicas, each in its turn; of the
-/// others its leader, which alone knows that there is no more, and then the other replicas. A copy that cannot be read, or is shorter than its segment, is
-/// passed over.
+/// Reads committed records from any node. Tries the local replica, then the leader of an unsealed segment, then the other replicas
+/// round-robin. Skips unreadable or incomplete replicas. Only the leader can report the log end.
 /// </summary>
 internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time) : IPartitionReader
 {
@@ -26,17 +25,15 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         PersistAsync(segment.Partition, new Place(from, bytesMax, Within: segment.Number), cancellationToken);
 
     /// <summary>
-    /// Committed batches, whole ones with their offsets, from the one that holds <paramref name="from"/> on; about <paramref name="bytesMax"/> bytes, one batch
-    /// at least. With <paramref name="areStored"/> compressed ones stay so. The caller lets go of <see cref="PartitionRead.Lent"/> when it has used them.
+    /// Reads about <paramref name="bytesMax"/> bytes of committed batches, at least one, starting with the batch that contains
+    /// <paramref name="from"/>. <paramref name="areStored"/> keeps them compressed. The caller releases <see cref="PartitionRead.Lent"/>.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<PartitionRead> ReadBatchesAsync(PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) =>
         PersistAsync(partition, new Place(from, bytesMax, AreBatches: true, AreStored: areStored), cancellationToken);
 
     /// <summary>
-    /// As <see cref="ReadBatchesAsync"/>, but never beyond <paramref name="segment"/>: at its sealed end the fate is <see cref="ReadFate.AtEnd"/>.
+    /// Like <see cref="ReadBatchesAsync"/>, but returns <see cref="ReadFate.AtEnd"/> at the end of <paramref name="segment"/>.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<PartitionRead> ReadSegmentBatchesAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
         PersistAsync(segment.Partition, new Place(from, bytesMax, Within: segment.Number, AreBatches: true), cancellationToken);
 
@@ -130,10 +127,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
     private static PartitionRead Ended(ReadFate fate, Offset start, string? reason = null) => new(fate, [], start, reason);
 
-    /// <summary>
-    /// Reads, and waits while the end of an unsealed segment is unknown (its leader died and the seal is in progress): answering "nothing" would deny entries
-    /// that were acknowledged.
-    /// </summary>
+    /// <summary>Reads, retrying while a failover leaves the log end unknown. An empty result could hide acknowledged records.</summary>
     private async ValueTask<PartitionRead> PersistAsync(PartitionId partition, Place place, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
@@ -189,7 +183,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
                 return read with { Start = chain.Start };
             }
 
-            // Its leader alone knows what is acknowledged, and only by its copy: one that cannot read it does not know that there is no more.
+            // Only a confirmed leader with a readable replica can report the log end.
             if (isLed && node == segment.Leader.Node && piece?.Header.Fate == CopyFate.AtEnd)
             {
                 if (await _word.HoldsAsync(partition, segment, cancellationToken))
@@ -208,10 +202,10 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         return Ended(ReadFate.Unavailable, chain.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");
     }
 
-    /// <summary>The nodes to ask, in order.</summary>
+    /// <summary>Returns the replicas to try, in order.</summary>
     private IEnumerable<NodeId> Sources(SegmentMetadata segment, NodeId own)
     {
-        // Here first even when the metadata names others: a copy may still be there, and its extent says what it is good for.
+        // Try this node even if it is not a listed replica, because it may still have the data.
         yield return own;
         if (!segment.IsSealed && segment.Leader.Node != own && view.IsLive(segment.Leader.Node))
         {
@@ -229,10 +223,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         }
     }
 
-    /// <summary>
-    /// What is committed of a piece, in the form that is wanted: of batches the whole ones, or the committed part of the first. Null when there is nothing, or
-    /// the piece is damaged.
-    /// </summary>
+    /// <summary>Extracts the committed batches or records from a read. Returns null if there are none or the data is corrupt.</summary>
     private PartitionRead? Unpack(NodeId node, in ReadRequest request, SegmentPiece piece, in Place place)
     {
         if (node != view.Own.Node && !RecordBatches.TryMeasure(piece.Batches.Span, out _, out string fault))
@@ -259,13 +250,13 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         return new PartitionRead(ReadFate.Entries, entries, default) { Lent = place.IsLent ? piece.Lend() : null };
     }
 
-    /// <summary>What is wanted of a segment.</summary>
+    /// <summary>The parameters of a read.</summary>
     /// <param name="From">The first offset.</param>
-    /// <param name="BytesMax">About how much.</param>
-    /// <param name="Within">The segment with which the read ends; null when it goes on in the next.</param>
-    /// <param name="AreBatches">True when whole batches are wanted in place of entries.</param>
-    /// <param name="AreStored">True when batches may stay compressed.</param>
-    /// <param name="IsLent">True when the entries' values stay in the piece that was read.</param>
+    /// <param name="BytesMax">The approximate size limit.</param>
+    /// <param name="Within">Restricts the read to this segment.</param>
+    /// <param name="AreBatches">Returns raw batches instead of records.</param>
+    /// <param name="AreStored">Keeps batches compressed.</param>
+    /// <param name="IsLent">Leaves values in the pooled buffer.</param>
     private readonly record struct Place(
         Offset From, int BytesMax, SegmentNumber? Within = null, bool AreBatches = false, bool AreStored = false, bool IsLent = false);
 }

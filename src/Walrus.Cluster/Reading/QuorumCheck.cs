@@ -1,10 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Confirms a leader's claim that a segment has no more entries. A leader that was cut off or paused may have been replaced without knowing it, and lacks what
-/// its successor acknowledged. So an ack quorum of replicas, the leader among them, must confirm that they have not promised the segment to a coordinator: then
-/// no seal quorum had promised when they were asked, no other leader had acknowledged anything by then, and the claim was true. This is Raft's read index
-/// (Ongaro, "Consensus: Bridging Theory and Practice", 6.4) for segments. Thread-safe.
+/// Confirms segment leadership, like Raft's ReadIndex (thesis 6.4). A partitioned or paused leader may have been replaced without knowing
+/// it. If an ack quorum that includes the leader is not fenced, no seal has completed and no successor has acknowledged anything.
+/// Thread-safe.
 /// </summary>
 internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive)
 {
@@ -24,10 +23,8 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
     }
 
     /// <summary>
-    /// True when what the leader reported before this call was true; false when it was not, or that cannot be established. Concurrent callers share a round of
-    /// requests, but never one that began before their call.
+    /// Returns true if leadership is confirmed. Concurrent callers share a round of requests, but never one that started before their call.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<bool> HoldsAsync(PartitionId partition, SegmentMetadata segment, CancellationToken cancellationToken)
     {
         StandRequest request = new(new SegmentId(partition, segment.Number), segment.Epoch);
@@ -72,7 +69,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
         List<Task<bool?>> asked = [];
         foreach (NodeId node in segment.Replicas.Nodes)
         {
-            // The own node does not see itself among those that answer; asking it costs nothing.
+            // Query the live followers in parallel with the leader.
             if (node != leader && isLive(node))
             {
                 asked.Add(peers.StandAsync(node, request, CancellationToken.None).AsTask());

@@ -2,44 +2,41 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>One entry of the cursor topic (docs/formats/cursors.md).</summary>
-/// <param name="Segment">The segment that the writer meant to write. A record that lies in another one was written by a deposed owner, and is ignored.</param>
+/// <summary>
+/// A record of the cursor topic (docs/formats/cursors.md). <paramref name="Segment"/> fences the writer: a record stored in another segment
+/// came from a deposed coordinator and is ignored.
+/// </summary>
 internal abstract record CursorRecord(SegmentNumber Segment);
 
-/// <summary>Everything below the position was handed out. Never moves back.</summary>
+/// <summary>Advances a cursor after a delivery. Never moves it backwards.</summary>
 internal sealed record CursorMoved(SegmentNumber Segment, CursorPosition To) : CursorRecord(Segment);
 
 /// <summary>A seek of the cursor, forwards or back.</summary>
 internal sealed record CursorPlaced(SegmentNumber Segment, CursorPosition To) : CursorRecord(Segment);
 
-/// <summary>The cursor is gone.</summary>
+/// <summary>Deletes a cursor.</summary>
 internal sealed record CursorDropped(SegmentNumber Segment, CursorKey Key) : CursorRecord(Segment);
 
-/// <summary>A snapshot of <paramref name="Cursors"/> cursors begins.</summary>
+/// <summary>Starts a snapshot of <paramref name="Cursors"/> items.</summary>
 internal sealed record CursorsBegin(SegmentNumber Segment, long Snapshot, int Cursors) : CursorRecord(Segment);
 
-/// <summary>Some of its cursors.</summary>
+/// <summary>A snapshot chunk that contains cursors.</summary>
 internal sealed record CursorsPiece(SegmentNumber Segment, long Snapshot, ImmutableArray<CursorPosition> Cursors) : CursorRecord(Segment);
 
-/// <summary>The snapshot is whole, if all its cursors came: from here on it stands for all that was before.</summary>
+/// <summary>Ends a snapshot. If the item count matches, the snapshot replaces all earlier state.</summary>
 internal sealed record CursorsEnd(SegmentNumber Segment, long Snapshot, int Cursors) : CursorRecord(Segment);
 
-/// <summary>A cursor of the cluster.</summary>
-/// <param name="Partition">Whose entries it hands out.</param>
-/// <param name="Name">Its name among that partition's cursors.</param>
+/// <summary>Identifies a shared cursor by partition and name.</summary>
 internal readonly record struct CursorKey(PartitionId Partition, CursorName Name) : IPeopleNamed
 {
     /// <inheritdoc/>
     public string NameIn(ClusterMetadata state) => $"{Name} of {state.NameOf(Partition)}";
 
-    /// <summary>Partition and name with a slash between them.</summary>
     public override string ToString() => $"{Partition}/{Name}";
 }
 
-/// <summary>Where a cursor is.</summary>
-/// <param name="Key">Which.</param>
-/// <param name="Position">The next offset that it hands out.</param>
-/// <param name="Newest">
-/// The last segment that its partition had when it came there, see <see cref="PartitionMetadata.CutBelow"/>; 0 when it was not recorded.
-/// </param>
+/// <summary>
+/// A cursor's next offset. <paramref name="Newest"/> is the partition's last segment at that time, or 0, for truncation detection
+/// (<see cref="PartitionMetadata.CutBelow"/>).
+/// </summary>
 internal readonly record struct CursorPosition(CursorKey Key, Offset Position, SegmentNumber Newest = default);

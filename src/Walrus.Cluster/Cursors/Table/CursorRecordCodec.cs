@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Cluster;
 
-/// <summary>The bytes of <see cref="CursorRecord"/>s, docs/formats/cursors.md. Each record has one form only.</summary>
+/// <summary>The canonical encoding of cursor topic records (docs/formats/cursors.md).</summary>
 internal static class CursorRecordCodec
 {
     private const byte Version = 2;
@@ -23,7 +23,6 @@ internal static class CursorRecordCodec
         GroupsPiece = 19,
     }
 
-    /// <summary>Writes a record.</summary>
     public static void Write(IBufferWriter<byte> into, CursorRecord record)
     {
         MetadataWriter writer = new(into);
@@ -45,7 +44,6 @@ internal static class CursorRecordCodec
         };
     }
 
-    /// <summary>The bytes of a record.</summary>
     public static byte[] Encode(CursorRecord record)
     {
         ArrayBufferWriter<byte> into = new();
@@ -53,7 +51,7 @@ internal static class CursorRecordCodec
         return into.WrittenSpan.ToArray();
     }
 
-    /// <summary>The record, or null when these are not the bytes of one that this version knows.</summary>
+    /// <summary>Returns null if the record is malformed or has an unknown version.</summary>
     public static CursorRecord? Decode(ReadOnlySpan<byte> bytes)
     {
         MetadataReader reader = new(bytes);

@@ -3,15 +3,15 @@ using System.Text;
 
 namespace Walrus.Cluster;
 
-/// <summary>Makes the records of a snapshot.</summary>
+/// <summary>Splits a snapshot into cursor topic records.</summary>
 internal static class CursorSnapshot
 {
-    private const int PositionBytes = 32; // Numbers and lengths beside the name, at most.
-    private const int RangeBytes = 8; // Two short numbers, about.
+    private const int PositionBytes = 32; // The maximum encoded size, excluding the name.
+    private const int RangeBytes = 8; // The estimated encoded size of a range.
 
     /// <summary>
-    /// Begin, pieces of about <paramref name="pieceBytes"/> bytes, end, in the order in which they are to be written. Each item of a group counts as a cursor
-    /// does.
+    /// Returns a begin record, chunks of about <paramref name="pieceBytes"/> and an end record. The item count includes cursors and group
+    /// items.
     /// </summary>
     public static IEnumerable<CursorRecord> Records(
         SegmentNumber segment, long snapshot, IReadOnlyCollection<CursorPosition> cursors, IReadOnlyCollection<GroupItem> groups, int pieceBytes)

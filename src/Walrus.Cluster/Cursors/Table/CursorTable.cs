@@ -1,30 +1,25 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Where cursors are, as the records of one partition of the cursor topic say it, in their order. Pure, not for concurrent use.
-/// Believed only when <see cref="IsWhole"/>.
+/// The committed cursor and group state of one cursor topic partition. Valid only if <see cref="IsWhole"/>. Not thread-safe.
 /// </summary>
 internal sealed class CursorTable(bool isWhole) : IPartitionState
 {
     private Dictionary<CursorKey, CursorPosition> _positions = [];
     private PendingSnapshot? _pending;
 
-    /// <summary>True when it began with the partition's first entry, or has taken a whole snapshot since. Before, cursors may be missing.</summary>
+    /// <inheritdoc/>
     public bool IsWhole { get; private set; } = isWhole;
 
     /// <inheritdoc/>
     public bool DetectsSnapshotGaps => true;
 
-    /// <summary>The groups.</summary>
     public GroupTable Groups { get; private set; } = new();
 
-    /// <summary>How many cursors there are.</summary>
     public int Count => _positions.Count;
 
-    /// <summary>All cursors, in no order.</summary>
     public IEnumerable<CursorPosition> Cursors => _positions.Values;
 
-    /// <summary>Where the cursor is; null when there is none.</summary>
     public CursorPosition? Find(in CursorKey key) => _positions.TryGetValue(key, out CursorPosition position) ? position : null;
 
     /// <inheritdoc/>
@@ -57,7 +52,7 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
     public IEnumerable<byte[]> Snapshot(SegmentNumber segment, long number) =>
         CursorSnapshot.Records(segment, number, [.. Cursors], [.. Groups.Items], Limits.CursorSnapshotPieceBytes).Select(CursorRecordCodec.Encode);
 
-    /// <summary>Takes the next record, which lies in <paramref name="segment"/>.</summary>
+    /// <summary>Applies a record that is stored in <paramref name="segment"/>.</summary>
     public void Apply(SegmentNumber segment, CursorRecord record)
     {
         if (record.Segment != segment)

@@ -3,7 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Answers of a cursor's owner, docs/formats/cursors.md: fields of fixed size, then an entry's value or a reason. Keys and headers of entries are not sent.
+/// Encodes cursor coordinator responses (docs/formats/cursors.md): a fixed header, then a record value or an error message. Keys and
+/// headers are omitted.
 /// </summary>
 internal static class CursorAnswerCodec
 {
@@ -12,7 +13,7 @@ internal static class CursorAnswerCodec
     private const byte EntryFlag = 2;
     private const int HeadBytes = (3 * sizeof(byte)) + (3 * sizeof(long)); // Before the value or the reason.
 
-    /// <summary>The bytes of an answer before the entry's value, which follows when there is an entry.</summary>
+    /// <summary>Encodes everything but the record value, which the caller appends.</summary>
     public static byte[] EncodeHead(in CursorAnswer answer)
     {
         byte[] reason = answer.Entry is null ? ClusterFields.ReasonBytes(answer.Reason) : [];
@@ -28,7 +29,7 @@ internal static class CursorAnswerCodec
         return head;
     }
 
-    /// <summary>False when these are not the bytes of an answer. What it returns is its own.</summary>
+    /// <summary>Decodes a response and copies its data. Returns false if it is malformed.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out CursorAnswer answer)
     {
         SpanReader reader = new(bytes);
@@ -43,7 +44,7 @@ internal static class CursorAnswerCodec
         string? reason = entry is null ? ClusterFields.ReasonOf(rest) : null;
         answer = new CursorAnswer(fate, (flags & PositionFlag) == 0 ? null : position, entry, reason is "" ? null : reason);
 
-        // What a flag does not announce is 0.
+        // Fields whose flag is clear must be zero.
         return !reader.IsFailed && (answer.Position is not null || position == default) && (entry is not null || (reason is not null && offset == default && timestamp == default));
     }
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>A call to a cursor on its way to the owner. One that may have been carried out is never sent again.</summary>
+/// <summary>A cursor request being routed to its coordinator. Never retried after an unknown outcome.</summary>
 internal sealed class CursorCall(OwnerRoute route, CursorQuestion question, CancellationToken cancellation) : OwnerCall<CursorQuestion, CursorAnswer>(route, question, cancellation)
 {
     protected override string Doubt => "the cursor may have moved";

@@ -2,12 +2,11 @@ using System.Buffers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Questions to the owner of a cursor, docs/formats/cursors.md.</summary>
+/// <summary>Encodes cursor coordinator requests (docs/formats/cursors.md).</summary>
 internal static class CursorQuestionCodec
 {
     private const byte Version = 1;
 
-    /// <summary>The bytes of a question.</summary>
     public static byte[] Encode(in CursorQuestion question)
     {
         ArrayBufferWriter<byte> into = new();
@@ -23,7 +22,7 @@ internal static class CursorQuestionCodec
         return into.WrittenSpan.ToArray();
     }
 
-    /// <summary>False when these are not the bytes of a question.</summary>
+    /// <summary>Returns false if the request is malformed.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out CursorQuestion question)
     {
         MetadataReader reader = new(bytes);

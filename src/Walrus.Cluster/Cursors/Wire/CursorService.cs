@@ -2,16 +2,15 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Takes calls that other nodes send to a cursor's owner, and never sends one on.</summary>
+/// <summary>Serves cursor requests forwarded by other nodes. Never forwards them again.</summary>
 internal sealed class CursorService(CursorHost host, CursorLog log) : IPeerRequestHandler
 {
-    /// <summary>The one kind of the channel.</summary>
     public static MessageKind Kind { get; } = new(1);
 
-    /// <summary>The request could not be read.</summary>
+    /// <summary>The request could not be decoded.</summary>
     public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
 
-    /// <summary>The call takes its turn before the first wait, so calls of one sender keep their order.</summary>
+    /// <summary>Queues the request before the first await, which preserves each sender's order.</summary>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
         if (!CursorQuestionCodec.TryDecode(request.Payload.Span, out CursorQuestion question))

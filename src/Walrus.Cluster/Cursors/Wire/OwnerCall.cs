@@ -1,17 +1,15 @@
 namespace Walrus.Cluster;
 
-/// <summary>What calls to owners work with.</summary>
+/// <summary>The dependencies for routing cursor and group requests.</summary>
 internal sealed record OwnerRoute(IClusterView View, CursorHost Host, INodeCalls Calls, TimeProvider Time, CursorLog Log, CancellationToken Stopping);
 
-/// <summary>
-/// A call to a cursor or a group on its way to the owner: the leader of the open segment of its partition of the cursor topic, this node or another.
-/// </summary>
+/// <summary>A cursor or native group request, with its retry policy. Each attempt goes through <see cref="CoordinatorRouter"/>.</summary>
 internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestion question, CancellationToken cancellation)
     : RoutedCall, ICoordinatorRequest<TAnswer>
     where TQuestion : IOwnerQuestion
     where TAnswer : IOwnerAnswer<TAnswer>
 {
-    private const int CallBytes = 512; // Its objects, and the name.
+    private const int CallBytes = 512; // Estimated memory per queued request.
 
     private readonly TaskCompletionSource<TAnswer> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -21,16 +19,15 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
 
     public override bool IsAbandoned => cancellation.IsCancellationRequested;
 
-    /// <summary>What the next attempt asks.</summary>
+    /// <summary>The request for the next attempt.</summary>
     protected TQuestion Question { get; set; } = question;
 
     protected OwnerRoute Route => route;
 
-    /// <summary>What the caller is told when another node's answer is missing.</summary>
+    /// <summary>The error message suffix for an unknown outcome.</summary>
     protected abstract string Doubt { get; }
 
-    /// <summary>Tries the call, behind those that wait at <paramref name="gate"/>, until it has ended.</summary>
-    /// <exception cref="OperationCanceledException">The caller's token was cancelled.</exception>
+    /// <summary>Submits the request to the retry queue <paramref name="gate"/> and waits for its final response.</summary>
     public async ValueTask<TAnswer> RunAsync<TKey>(RouteGates<TKey> gates, TKey gate)
         where TKey : notnull
     {
@@ -107,10 +104,10 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
 
     protected void Complete(TAnswer answer) => _end.TrySetResult(answer);
 
-    /// <summary>True when the call is tried again after that answer.</summary>
+    /// <summary>True if this response calls for a retry.</summary>
     protected virtual bool Repeats(TAnswer answer) => answer.Fate == CursorFate.Unavailable;
 
-    /// <summary>Gives the call to this node's owner, and then <see cref="WaitAsync"/>.</summary>
+    /// <summary>Queues the request at the local coordinator and waits with <see cref="WaitAsync"/>.</summary>
     protected abstract Task<TAnswer> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken);
 
     protected abstract ValueTask<NodeAnswer> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken);
@@ -121,7 +118,9 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
         return TAnswer.Unknown($"the answer of node {owner} cannot be read; {Doubt}");
     }
 
-    /// <summary>Bounds the wait: a late call that has begun ends as unknown; one whose turn has not come is never served.</summary>
+    /// <summary>
+    /// Waits for the local response. On timeout, a queued request is cancelled and a started request has an unknown outcome.
+    /// </summary>
     protected async Task<TAnswer> WaitAsync(OwnerTurn<TQuestion, TAnswer> turn, TimeSpan timeout, string doubt)
     {
         try

@@ -2,22 +2,20 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>Where groups are, as the records of one partition of the cursor topic say it, in their order. Pure, not for concurrent use.</summary>
+/// <summary>The committed state of the groups in one cursor topic partition, built by replaying its records. Not thread-safe.</summary>
 internal sealed class GroupTable
 {
     private readonly Dictionary<GroupKey, GroupState> _groups = [];
     private readonly Dictionary<TopicId, int> _perTopic = [];
 
-    /// <summary>What consumers had when the segment rolled over, until this node's next owner takes it. No record says it.</summary>
+    /// <summary>In-flight deliveries carried across a rollover to this node's next coordinator. Not persisted.</summary>
     public Dictionary<GroupKey, GroupDeliveries> Inherited { get; } = [];
 
-    /// <summary>How many groups there are.</summary>
     public int Count => _groups.Count;
 
-    /// <summary>All groups, in no order.</summary>
     public IEnumerable<GroupKey> Keys => _groups.Keys;
 
-    /// <summary>All of it, as a snapshot says it: each group before its partitions.</summary>
+    /// <summary>The snapshot items. Each group precedes its partitions.</summary>
     public IEnumerable<GroupItem> Items => _groups.SelectMany(static group => (IEnumerable<GroupItem>)
     [
         new GroupItem(group.Key, group.Value.Created, null),
@@ -25,13 +23,12 @@ internal sealed class GroupTable
             group.Key, part.Value.Era, new AckedPart(part.Key, part.Value.Acked.Position, [.. part.Value.Acked.Above], part.Value.Newest))),
     ]);
 
-    /// <summary>How many groups a topic has here.</summary>
     public int CountOf(TopicId topic) => _perTopic.GetValueOrDefault(topic);
 
-    /// <summary>The group; null when there is none. Changes as records come.</summary>
+    /// <summary>Returns the group's live, mutable state, or null.</summary>
     public GroupState? Find(in GroupKey key) => _groups.GetValueOrDefault(key);
 
-    /// <summary>Takes the next record; those that are not about groups say nothing.</summary>
+    /// <summary>Applies a group record and ignores other records.</summary>
     public void Apply(CursorRecord record)
     {
         switch (record)
@@ -55,7 +52,6 @@ internal sealed class GroupTable
         }
     }
 
-    /// <summary>The group is gone.</summary>
     public void Drop(in GroupKey key)
     {
         if (_groups.Remove(key) && --_perTopic[key.Topic] == 0)
@@ -64,7 +60,7 @@ internal sealed class GroupTable
         }
     }
 
-    /// <summary>Takes an item of a snapshot; false when it cannot belong there.</summary>
+    /// <summary>Adds a snapshot item. Returns false if it is a duplicate or its group is missing.</summary>
     public bool TryAdd(in GroupItem item)
     {
         if (item.Part is not { } part)
@@ -95,24 +91,23 @@ internal sealed class GroupTable
     }
 }
 
-/// <summary>A group in a snapshot, or how far it is in one partition.</summary>
-/// <param name="Key">Which.</param>
-/// <param name="Stamp">When it was made, or when it was put where it began in the partition.</param>
-/// <param name="Part">How far it is; null for the group itself, which comes before its partitions.</param>
+/// <summary>
+/// A snapshot item: a group with its creation stamp if <paramref name="Part"/> is null, or else the group's progress in one partition.
+/// </summary>
 internal readonly record struct GroupItem(GroupKey Key, HandOutStamp Stamp, AckedPart? Part);
 
-/// <summary>There is a group. One that is there already stays as it is.</summary>
+/// <summary>Creates a group unless it exists.</summary>
 internal sealed record GroupCreated(SegmentNumber Segment, GroupKey Key, HandOutStamp Stamp) : CursorRecord(Segment);
 
-/// <summary>Entries are done with: acknowledged, or handed out for good.</summary>
+/// <summary>Marks records as acknowledged, by ACK or TAKE.</summary>
 internal sealed record GroupAcknowledged(SegmentNumber Segment, GroupKey Key, ImmutableArray<AckedPart> Parts) : CursorRecord(Segment);
 
 /// <summary>A seek of the group in one partition. Creates the group if it does not exist.</summary>
 internal sealed record GroupPlaced(SegmentNumber Segment, GroupKey Key, PartitionNumber Partition, HandOutStamp Stamp, Offset Position, SegmentNumber Newest)
     : CursorRecord(Segment);
 
-/// <summary>The group is gone.</summary>
+/// <summary>Deletes a group.</summary>
 internal sealed record GroupDropped(SegmentNumber Segment, GroupKey Key) : CursorRecord(Segment);
 
-/// <summary>Some of a snapshot's groups.</summary>
+/// <summary>A snapshot chunk that contains groups.</summary>
 internal sealed record GroupsPiece(SegmentNumber Segment, long Snapshot, ImmutableArray<GroupItem> Items) : CursorRecord(Segment);

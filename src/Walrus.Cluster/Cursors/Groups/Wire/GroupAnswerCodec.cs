@@ -3,12 +3,11 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Answers of a group's owner, docs/formats/cursors.md. Keys and headers of entries are not sent.</summary>
+/// <summary>Encodes group coordinator responses (docs/formats/cursors.md). Record keys and headers are omitted.</summary>
 internal static class GroupAnswerCodec
 {
     private const byte Version = 1;
 
-    /// <summary>The bytes of an answer.</summary>
     public static ReadOnlyMemory<byte> Encode(GroupAnswer answer)
     {
         ArrayBufferWriter<byte> into = new();
@@ -23,7 +22,7 @@ internal static class GroupAnswerCodec
         return into.WrittenMemory;
     }
 
-    /// <summary>The answer, which owns what it holds; null when these are not the bytes of one.</summary>
+    /// <summary>Decodes a response and copies its data. Returns null if it is malformed.</summary>
     public static GroupAnswer? Decode(ReadOnlySpan<byte> bytes)
     {
         MetadataReader reader = new(bytes);

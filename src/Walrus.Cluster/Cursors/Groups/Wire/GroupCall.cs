@@ -1,13 +1,13 @@
 namespace Walrus.Cluster;
 
-/// <summary>A call to a group on its way to the owner. Each attempt waits for entries for as long as is left of the call's wait.</summary>
+/// <summary>A group request being routed to its coordinator. Each attempt long-polls for the remaining wait time.</summary>
 internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestion question, CancellationToken cancellation)
     : OwnerCall<GroupQuestion, GroupAnswer>(route, question, cancellation)
 {
     private const int ReceiptBytes = 32;
 
     private long _askedAt;
-    private string? _lost; // Why an attempt may have been carried out.
+    private string? _lost; // Set if an earlier attempt may have taken effect.
 
     public override int Bytes => base.Bytes + (Question.Receipts.Length * ReceiptBytes);
 
@@ -17,7 +17,7 @@ internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestio
     {
         if (waits.AreOver)
         {
-            Question = Question with { Wait = TimeSpan.Zero }; // That does not lengthen the time in which an owner must be found.
+            Question = Question with { Wait = TimeSpan.Zero }; // The skipped wait does not extend the routing deadline.
         }
 
         _askedAt = Route.Time.GetTimestamp();
@@ -34,7 +34,7 @@ internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestio
             return false;
         }
 
-        // The owner had taken the call for a part of its wait: the next one is asked to wait for the rest.
+        // Deduct the time already spent long-polling.
         TimeSpan taken = Route.Time.GetElapsedTime(_askedAt);
         TimeSpan waited = taken < Question.Wait ? taken : Question.Wait;
         Waited += waited;

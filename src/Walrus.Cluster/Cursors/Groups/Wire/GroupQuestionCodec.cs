@@ -2,12 +2,11 @@ using System.Buffers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Questions to the owner of a group, docs/formats/cursors.md.</summary>
+/// <summary>Encodes group coordinator requests (docs/formats/cursors.md).</summary>
 internal static class GroupQuestionCodec
 {
     private const byte Version = 1;
 
-    /// <summary>The bytes of a question.</summary>
     public static byte[] Encode(GroupQuestion question)
     {
         ArrayBufferWriter<byte> into = new();
@@ -46,7 +45,7 @@ internal static class GroupQuestionCodec
         return into.WrittenSpan.ToArray();
     }
 
-    /// <summary>The question, or null when these are not the bytes of one.</summary>
+    /// <summary>Returns null if the request is malformed.</summary>
     public static GroupQuestion? Decode(ReadOnlySpan<byte> bytes)
     {
         MetadataReader reader = new(bytes);

@@ -2,19 +2,18 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Takes calls that other nodes send to a group's owner, and never sends one on.</summary>
+/// <summary>Serves group requests forwarded by other nodes. Never forwards them again.</summary>
 internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerRequestHandler
 {
-    /// <summary>A <see cref="GroupQuestion"/>.</summary>
     public static MessageKind Kind { get; } = new(1);
 
-    /// <summary>The sender stops: what its clients wait for is to end now.</summary>
+    /// <summary>Sent by a stopping node to end its clients' long polls.</summary>
     public static MessageKind EndWaits { get; } = new(2);
 
-    /// <summary>The request could not be read.</summary>
+    /// <summary>The request could not be decoded.</summary>
     public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
 
-    /// <summary>The call is taken in before the first wait, so calls of one sender keep their order.</summary>
+    /// <summary>Queues the request before the first await, which preserves each sender's order.</summary>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
         if (request.Kind == EndWaits)
