@@ -3,18 +3,18 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Committed entries that were read lately, in stretches of which nothing is missing, for readers that take them one by one. What a segment holds at an offset
-/// never changes, so nothing here gets old; whether the segment still has that offset, the asker finds out first. Thread-safe.
+/// An LRU cache of contiguous ranges of committed records, for single-record lookups. A segment's records are immutable, so there is no
+/// invalidation; the caller checks that the offset still exists. Thread-safe.
 /// </summary>
 internal sealed class RecentEntries
 {
-    private const int EntryBytes = 96; // An entry's objects beside its value.
+    private const int EntryBytes = 96; // Estimated heap overhead per record.
 
     private readonly Lock _gate = new();
-    private readonly List<Stretch> _stretches = []; // The one that was used last comes first.
+    private readonly List<Stretch> _stretches = []; // Most recently used first.
     private long _bytes;
 
-    /// <summary>The entry, or the next one if that offset has none, if it is kept.</summary>
+    /// <summary>Returns the first cached record at or after <paramref name="at"/>, or null on a cache miss.</summary>
     public Entry? Find(SegmentId segment, Offset at)
     {
         lock (_gate)
@@ -34,7 +34,7 @@ internal sealed class RecentEntries
         }
     }
 
-    /// <summary>Keeps what was read, or as much of its beginning as one stretch may have, and forgets what was not used for longest.</summary>
+    /// <summary>Caches a read, up to the size limit of a range, and evicts the least recently used ranges.</summary>
     public void Keep(SegmentId segment, IReadOnlyList<Entry> entries)
     {
         int count = 0;
@@ -46,7 +46,7 @@ internal sealed class RecentEntries
 
         if (count < 2)
         {
-            return; // Its reader has it, and the next one is not here.
+            return; // A single record is not worth caching.
         }
 
         Stretch stretch = new(segment, count == entries.Count ? entries : [.. entries.Take(count)], bytes);

@@ -1,18 +1,15 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Long polls that ask leaders whether more is committed. Callers that wait for the same share one, and their number is bounded, because they use request slots
-/// of the link that reads need, too. Thread-safe.
+/// Long-polls leaders for high watermark changes. Identical polls are shared, and their number is limited because they compete with reads
+/// for request slots. Thread-safe.
 /// </summary>
 internal sealed class TailLongPolls(ISegmentPeers peers)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(SegmentId Segment, Offset Seen), Task<bool>> _open = [];
 
-    /// <summary>
-    /// True when the leader has more; false when it has not answered so in time, or too many questions are open. Never fails; ends in bounded time, with or
-    /// without a waiter.
-    /// </summary>
+    /// <summary>Returns true if the leader has new committed records, or false on timeout or at the poll limit. Never throws.</summary>
     public Task<bool> AskAsync(NodeId leader, WaitRequest request)
     {
         (SegmentId, Offset) key = (request.Segment, request.Seen);
@@ -38,7 +35,7 @@ internal sealed class TailLongPolls(ISegmentPeers peers)
     {
         try
         {
-            // Not with the first caller's token: the others keep waiting.
+            // The poll is shared, so one caller must not cancel it.
             CopyHeader? answer = await peers.WaitAsync(leader, request, CancellationToken.None);
             return answer is { } header && header.Committed > request.Seen;
         }

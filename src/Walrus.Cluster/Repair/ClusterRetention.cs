@@ -4,31 +4,23 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Gives up entries by age and bytes, as the topics' settings say, also those of open segments. Every node has one; it acts while its node leads Raft. Internal
-/// topics are left alone: their owners know what is still needed.
+/// Enforces time and size retention, including in open segments. Active only on the Raft leader. Skips internal topics, which their
+/// coordinators trim.
 /// </summary>
-/// <param name="view">What the node knows of the cluster.</param>
-/// <param name="proposer">Where it proposes.</param>
-/// <param name="peers">Asks replicas for the size and age of their copies.</param>
-/// <param name="leads">Whether this node leads Raft now: quick, any thread.</param>
-/// <param name="time">The clock.</param>
-/// <param name="loggers">Where logs go.</param>
 internal sealed class ClusterRetention(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {
     private readonly RetentionLook _look = new(view, peers, time);
     private readonly RepairLog _log = new(loggers.CreateLogger<ClusterRetention>(), view.Own.Node, "walrus.retention.segments", "Partitions that retention tried to trim.");
 
-    /// <summary>How often it looks.</summary>
+    /// <summary>The time between retention scans.</summary>
     internal TimeSpan Interval { get; init; } = Limits.ClusterRetentionInterval;
 
-    /// <summary>Runs until the token is cancelled; once.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    /// <exception cref="Exception">A defect; logged.</exception>
+    /// <summary>Runs until cancelled. Unexpected exceptions are logged and rethrown.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => new TriggeredLoop(Interval, time)
         .RunAsync(LookAsync, Limits.FailoverLookPause, cancellationToken)
         .ReportingDefectsAsync(defect => _log.Died("Retention", defect), cancellationToken);
 
-    /// <summary>Releases its instruments. After <see cref="RunAsync"/> has ended.</summary>
+    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _log.Dispose();
 
     private async ValueTask LookAsync(CancellationToken cancellationToken)
@@ -62,7 +54,9 @@ internal sealed class ClusterRetention(IClusterView view, IMetadataProposer prop
         }
     }
 
-    /// <summary>One command for many partitions. At the first level only whole segments go, partition by partition.</summary>
+    /// <summary>
+    /// Advances many log start offsets with one command. Format level 0 can only delete whole segments, one partition at a time.
+    /// </summary>
     private async ValueTask GiveUpAsync(ClusterMetadata state, PartitionStart[] starts, CancellationToken cancellationToken)
     {
         AdvanceStarts all = new([.. starts]);

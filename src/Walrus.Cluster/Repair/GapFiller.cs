@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Completes this node's copies of sealed segments from other replicas: what it missed while it was away, copies that it lost, and in place of damaged ones. At
-/// a bounded rate (<see cref="Limits.RepairBytesPerSecond"/>), a few at once.
+/// Repairs this node's incomplete, missing or corrupt replicas of sealed segments from other replicas. Throttled to
+/// <see cref="Limits.RepairBytesPerSecond"/>.
 /// </summary>
 internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, ISealedCopies copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {
@@ -13,19 +13,17 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
     private uint _turn;
 
-    /// <summary>There may be gaps now: after a reconciliation that found some. Any thread, never waits.</summary>
+    /// <summary>Requests a scan for gaps. Thread-safe and non-blocking.</summary>
     public void Trigger() => _loop.Trigger();
 
-    /// <summary>Runs until the token is cancelled; once. Ends only when all that it began has ended.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    /// <exception cref="Exception">A defect; logged.</exception>
+    /// <summary>Runs until cancelled, then waits for all repairs to stop. Unexpected exceptions are logged and rethrown.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using SegmentRuns runs = new(Limits.RepairsPerNodeMax, Limits.RepairRest, time) { Ended = Trigger, Failed = _log.Failed };
         await runs.RunAsync(_loop, _ => LookAsync(runs), defect => _log.Died("Filling gaps", defect), cancellationToken);
     }
 
-    /// <summary>Releases its instruments. After <see cref="RunAsync"/> has ended.</summary>
+    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _log.Dispose();
 
     private async ValueTask LookAsync(SegmentRuns runs)
@@ -45,7 +43,7 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
 
         if (view.IsFull(view.Own.Node))
         {
-            return; // It would be fetched to be dropped, again and again.
+            return; // A full disk could not store the fetched data.
         }
 
         foreach (ReplicaGap gap in gaps.Where(static gap => gap.From < gap.SealedEnd).TakeWhile(_ => runs.HasRoom))
@@ -54,13 +52,13 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
         }
     }
 
-    /// <summary>True when there is no gap any more.</summary>
+    /// <summary>Fetches a replica's missing records. Returns true if the replica is then complete.</summary>
     private async Task<bool> FillAsync(ReplicaGap gap, CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
         string? obstacle = await TrySourcesAsync(gap.Segment, async source =>
         {
-            // The list of gaps is as old as the last reconciliation: what has been filled since is not filled again.
+            // The gap list may be stale, so start at the replica's current end.
             Offset from = Offset.Max(gap.From, replicas.Find(gap.Segment)?.End ?? gap.From);
             (CopyProgress fate, _) = await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
             if (fate != CopyProgress.Whole)
@@ -84,8 +82,8 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
     }
 
     /// <summary>
-    /// Makes a new copy beside the damaged one, and puts it into its place when it is whole. While no other node serves it, the damaged one stays as it is, and
-    /// what can be read of it is served: it may be all there is. True when there is nothing to replace any more.
+    /// Builds a new replica and swaps it for the corrupt one. Without a source, the corrupt replica keeps serving its readable records and
+    /// this returns false.
     /// </summary>
     private async Task<bool> HealAsync(SegmentId segment, CancellationToken cancellationToken)
     {
@@ -115,7 +113,7 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
         return obstacle is null;
     }
 
-    /// <summary>Tries the other replicas that answer, each call beginning with another one, until an attempt meets no obstacle. Null then; else the last one.</summary>
+    /// <summary>Tries the other live replicas round-robin. Returns null on success, or the last error message.</summary>
     private async Task<string?> TrySourcesAsync(SegmentId segment, Func<NodeId, Task<string?>> attempt)
     {
         NodeId[] others = view.State.FindPartition(segment.Partition)?.Find(segment.Number) is { } found

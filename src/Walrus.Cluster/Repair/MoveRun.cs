@@ -1,20 +1,18 @@
 namespace Walrus.Cluster;
 
-/// <summary>Moves a sealed segment: has the new nodes copy it, turn by turn, then proposes them.</summary>
+/// <summary>Reassigns a sealed segment: copies it to the new replicas, then proposes the new replica set.</summary>
 internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, RepairLog log, TimeProvider time)
 {
-    /// <summary>True when the metadata names the wanted nodes.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Returns true if the reassignment is committed or obsolete.</summary>
     public async Task<bool> RunAsync(ReplicaMove move, CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
         if (Present(move) is null)
         {
-            return true; // Gone or changed since the decision: the next look says what is to be done.
+            return true; // The segment changed since planning. The next scan replans it.
         }
 
-        // Also those that stay: one that still lacks entries must not be what is left when the others go. A node that is away and expected back cannot be
-        // asked.
+        // Also complete the reachable replicas that stay, so that dropping the others cannot lose records.
         foreach (NodeId node in move.Wanted.Nodes.Where(node => !move.Expected.Contains(node) || view.IsLive(node)))
         {
             if (await CopyAsync(move, node, cancellationToken) is { } reason)
@@ -43,8 +41,8 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
     }
 
     /// <summary>
-    /// Null when copies may be given up; else why not. An ack quorum of those that are left has to say at this moment that it is whole: one that is away may
-    /// come back with a gap, and one that was whole when the copying began may have lost its disk since.
+    /// Returns null if old replicas may be dropped, or else the reason. An ack quorum of the remaining replicas must confirm now that they
+    /// are complete, because a disk may have failed during the copy.
     /// </summary>
     private async ValueTask<string?> LacksAsync(ReplicaMove move, CancellationToken cancellationToken)
     {
@@ -66,7 +64,7 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
             : $"of the {move.Wanted.Count} copies that would remain, {whole} {(whole == 1 ? "is" : "are")} known to be complete; {move.Wanted.AckQuorum} are needed before others are dropped";
     }
 
-    /// <summary>Null when the node has a whole copy; else why not.</summary>
+    /// <summary>Makes <paramref name="node"/> complete its replica. Returns null on success, or an error message.</summary>
     private async ValueTask<string?> CopyAsync(ReplicaMove move, NodeId node, CancellationToken cancellationToken)
     {
         NodeId[] sources = [.. Sources(move, node)];
@@ -79,7 +77,7 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
                 return "the segment has changed meanwhile";
             }
 
-            // The only one there is names itself: it has everything, or says that it has not.
+            // With no other source, the node only verifies its own replica.
             NodeId source = sources.Length > 0 ? sources[turn % sources.Length] : node;
             CopyAnswer? answer = await peers.CopyAsync(node, new CopyRequest(move.Segment, source, move.SealedEnd), cancellationToken);
             switch (answer?.Progress)
@@ -102,10 +100,10 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
         return $"no node serves it to node {node}";
     }
 
-    /// <summary>The nodes that could serve it to a node.</summary>
+    /// <summary>Returns the live replicas that <paramref name="node"/> can copy from.</summary>
     private IEnumerable<NodeId> Sources(ReplicaMove move, NodeId node) => move.Expected.Nodes.Where(source => source != node && view.IsLive(source));
 
-    /// <summary>The segment, if it is still as the decision saw it.</summary>
+    /// <summary>Returns the segment if its replica set is unchanged since planning.</summary>
     private SegmentMetadata? Present(ReplicaMove move) =>
         view.State.FindPartition(move.Segment.Partition)?.Find(move.Segment.Number) is { } segment && segment.Replicas.Equals(move.Expected) ? segment : null;
 }

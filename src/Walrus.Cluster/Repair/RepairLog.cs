@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster;
 
-/// <summary>What repair and retention log, and count by its outcome in <paramref name="instrument"/> of the meter <see cref="FailoverLog.MeterName"/>.</summary>
+/// <summary>Logs repair and retention events, and counts them by outcome in the counter <paramref name="instrument"/>.</summary>
 internal sealed partial class RepairLog(ILogger log, NodeId node, string instrument, string description) : IDisposable
 {
     private readonly Counter<long> _segments = Meters.Of(FailoverLog.MeterName, node).CreateCounter<long>(instrument, "{segment}", description);

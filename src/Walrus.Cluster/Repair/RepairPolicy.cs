@@ -2,18 +2,15 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>
-/// Which sealed segments need other replicas: those on draining or removed nodes, and those with fewer copies than their topic wants where there are nodes for
-/// more. Pure.
-/// </summary>
+/// <summary>Plans reassignments of sealed segments that are under-replicated or stored on draining or removed nodes.</summary>
 public static class RepairPolicy
 {
-    /// <summary>Decides up to <paramref name="movesMax"/>, oldest topics first, each choice knowing of those before.</summary>
+    /// <summary>Plans reassignments, oldest topics first, accounting for the load that each adds.</summary>
     /// <param name="state">The metadata.</param>
-    /// <param name="silence">For how long a node has not answered, zero for one that does.</param>
-    /// <param name="awayMax">A node that is away for less keeps what it has.</param>
-    /// <param name="movesMax">How many.</param>
-    /// <param name="isFull">Whether a node's disk is full, so that it takes no copy while another can. Null: no disk is.</param>
+    /// <param name="silence">How long a node has been unreachable, or zero.</param>
+    /// <param name="awayMax">The grace period before an unreachable node's replicas are replaced.</param>
+    /// <param name="movesMax">The maximum number of reassignments.</param>
+    /// <param name="isFull">Identifies nodes with full disks, which are chosen last.</param>
     public static ImmutableArray<ReplicaMove> Decide(
         ClusterMetadata state, Func<NodeId, TimeSpan> silence, TimeSpan awayMax, int movesMax, Func<NodeId, bool>? isFull = null)
     {
@@ -27,7 +24,7 @@ public static class RepairPolicy
             {
                 if (segment.SealedEnd is not { } end || sound.Contains((segment.Replicas, factor)))
                 {
-                    continue; // Most segments share a few sets, and a set that is sound for one is for all.
+                    continue; // Most segments share a few replica sets, so check each set once.
                 }
 
                 ReplicaSet wanted = Wanted(nodes, segment.Replicas, factor);
@@ -50,8 +47,7 @@ public static class RepairPolicy
     }
 
     /// <summary>
-    /// The replicas that should replace <paramref name="present"/>: those that stay, and as many more as are missing. When no staying replica answers but a
-    /// leaving one does, new replicas join it first, because one node must have the data; it leaves at the next pass.
+    /// Returns the target replica set. If only a leaving replica is reachable, it stays as the copy source and is dropped in the next pass.
     /// </summary>
     private static ReplicaSet Wanted(Nodes nodes, ReplicaSet present, int factor)
     {
@@ -73,25 +69,22 @@ public static class RepairPolicy
             return present;
         }
 
-        // Those that are away come back with their copies: they take places that others need not fill.
+        // Replicas within the grace period still count towards the replication factor.
         ReplicaSet others = SegmentPlacement.ForRepair(
             nodes.Facts, ReplicaSet.Of([.. present.Nodes.Where(node => !away.Contains(node))]), Math.Max(factor - away.Length, answering.Length));
         return ReplicaSet.TryCreate([.. others.Nodes, .. away]) ?? present;
     }
 
-    /// <summary>The nodes, as repair sees them.</summary>
     private sealed class Nodes(PlacementFacts facts, ClusterMetadata state, Func<NodeId, TimeSpan> silence, TimeSpan awayMax)
     {
         private readonly HashSet<NodeId> _candidates = [.. facts.Candidates.Select(candidate => candidate.Life.Node)];
 
         public PlacementFacts Facts { get; set; } = facts;
 
-        /// <summary>True for a node that takes part and answers.</summary>
+        /// <summary>True for an active, reachable node.</summary>
         public bool IsCandidate(NodeId node) => _candidates.Contains(node);
 
-        /// <summary>
-        /// True for a node that takes part, does not answer, and is expected back; and for one that has come back without its store, and fetches what it held.
-        /// </summary>
+        /// <summary>True for a node that is unreachable but within the grace period, or that is rejoining after a disk loss.</summary>
         public bool IsAway(NodeId node) => !IsCandidate(node) && silence(node) is var silent && silent < awayMax && state.FindNode(node)?.Status switch
         {
             NodeStatus.Alive => silent > TimeSpan.Zero,
@@ -99,18 +92,16 @@ public static class RepairPolicy
             _ => false,
         };
 
-        /// <summary>True for a node that answers, whatever was decided about it.</summary>
+        /// <summary>True for any reachable node that was not removed.</summary>
         public bool Answers(NodeId node) => state.FindNode(node) is { Status: not NodeStatus.Removed } && silence(node) == TimeSpan.Zero;
 
-        /// <summary>Nodes that could hold it, too, least loaded first, and full ones last.</summary>
+        /// <summary>Returns the candidates outside <paramref name="present"/>, least loaded first and full disks last.</summary>
         public IEnumerable<NodeId> Further(ReplicaSet present) =>
             Facts.Candidates.OrderBy(candidate => candidate.IsFull).ThenBy(candidate => candidate.Replicas).Select(candidate => candidate.Life.Node).Where(node => !present.Contains(node));
     }
 }
 
-/// <summary>A sealed segment that other nodes are to hold.</summary>
-/// <param name="Segment">Which.</param>
-/// <param name="SealedEnd">After its last entry.</param>
-/// <param name="Expected">The present replicas.</param>
-/// <param name="Wanted">The wanted replicas. Those that are not expected get a copy first.</param>
+/// <summary>
+/// A planned reassignment of a sealed segment from the replicas <paramref name="Expected"/> to <paramref name="Wanted"/>.
+/// </summary>
 public sealed record ReplicaMove(SegmentId Segment, Offset SealedEnd, ReplicaSet Expected, ReplicaSet Wanted);

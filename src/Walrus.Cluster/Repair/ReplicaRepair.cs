@@ -3,15 +3,9 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Gives sealed segments the replicas that they lack, and takes them from draining and removed nodes. Every node has one; it acts while its node leads Raft. A
-/// node copies first, and only then the metadata names it, so that no set ever names a node without data.
+/// Re-replicates under-replicated sealed segments, and moves them off draining and removed nodes. Active only on the Raft leader. Data is
+/// copied before the metadata changes, so a new replica is always complete.
 /// </summary>
-/// <param name="view">What the node knows of the cluster.</param>
-/// <param name="proposer">Where it proposes.</param>
-/// <param name="peers">Asks nodes to copy.</param>
-/// <param name="leads">Whether this node leads Raft now: quick, any thread.</param>
-/// <param name="time">The clock.</param>
-/// <param name="loggers">Where logs go.</param>
 internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {
     private readonly RepairLog _log = new(loggers.CreateLogger<ReplicaRepair>(), view.Own.Node, "walrus.repair.moves", "Attempts to change the replicas of sealed segments, by outcome.");
@@ -21,24 +15,22 @@ internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer propose
     private long? _looked;
     private bool _hasBegun;
 
-    /// <summary>Where moves are counted.</summary>
+    /// <summary>The progress counters for reassignments.</summary>
     public RepairProgress Progress { get; init; } = new();
 
-    /// <summary>Runs until the token is cancelled; once. Ends only when all that it began has ended.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    /// <exception cref="Exception">A defect; logged.</exception>
+    /// <summary>Runs until cancelled, then waits for all reassignments to stop. Unexpected exceptions are logged and rethrown.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using SegmentRuns runs = new(Limits.RepairsAtOnceMax, Limits.RepairRest, time) { Ended = _loop.Trigger, Failed = _log.Failed };
         await runs.RunAsync(_loop, _ => LookAsync(runs), defect => _log.Died("Repairing replicas", defect), cancellationToken);
     }
 
-    /// <summary>Releases its instruments. After <see cref="RunAsync"/> has ended.</summary>
+    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _log.Dispose();
 
     private async ValueTask LookAsync(SegmentRuns runs)
     {
-        // What has ended first, then the state: what ended shows in it, and is not planned again.
+        // Collect finished jobs before reading the metadata, so that they are not planned again.
         await runs.SweepAsync();
         ClusterMetadata state = view.State;
         _silence.Look(state);
@@ -59,7 +51,7 @@ internal sealed class ReplicaRepair(IClusterView view, IMetadataProposer propose
     }
 
     /// <summary>
-    /// The next move; null when there is none at present. All segments are walked for many moves at a time, and at the interval only while nothing comes of it.
+    /// Returns the next planned reassignment, or null. Replans right after a productive batch, and otherwise once per interval.
     /// </summary>
     private ReplicaMove? Next(ClusterMetadata state, SegmentRuns runs)
     {

@@ -3,15 +3,15 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Asks replicas where a partition is to begin. By age, an entry goes when most of its replicas have had it for that long, each by its own store's clock: one
-/// that is wrong decides nothing. By bytes, at least the bound is kept. What is not known speaks for keeping.
+/// Computes a partition's new log start offset. A record expires by age only when a majority of replicas agree, so one wrong clock cannot
+/// delete data. Size retention keeps at least the configured bytes. Missing information always keeps data.
 /// </summary>
 internal sealed class RetentionLook(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    /// <summary>A part of the age by which entries may go late, so that not each look moves a start.</summary>
+    /// <summary>Records may outlive the retention time by 1/32, to reduce metadata updates.</summary>
     private const int AgeShare = 32;
 
-    /// <summary>A part of the bytes that may be there beyond the bound, for the same reason.</summary>
+    /// <summary>A partition may exceed the retention size by 1/16, to reduce metadata updates.</summary>
     private const int BytesShare = 16;
 
     private readonly ConcurrentDictionary<PartitionId, (TimeSpan Age, TimeSpan At)> _due = new();
@@ -19,14 +19,14 @@ internal sealed class RetentionLook(IClusterView view, ISegmentPeers peers, Time
 
     private TimeSpan Now => time.GetElapsedTime(0);
 
-    /// <summary>Asks everything anew.</summary>
+    /// <summary>Clears the cached sizes and due times.</summary>
     public void Forget()
     {
         _due.Clear();
         _sizes.Clear();
     }
 
-    /// <summary>Where the partition is to begin; its present start when nothing goes.</summary>
+    /// <summary>Returns the new log start offset, or the current one if nothing has expired.</summary>
     public async ValueTask<Offset> StartOfAsync(PartitionId id, PartitionMetadata partition, RetentionBounds bounds, CancellationToken cancellationToken)
     {
         if (_sizes.Count >= Limits.SegmentSizesKeptMax)
@@ -43,10 +43,10 @@ internal sealed class RetentionLook(IClusterView view, ISegmentPeers peers, Time
         return bounds.BytesMax is { } bytes ? Offset.Max(start, await FirstWithinAsync(id, partition, bytes, cancellationToken)) : start;
     }
 
-    /// <summary>The place before which entries are old for so many of the replicas that they are most of them.</summary>
-    /// <param name="replicas">How many there are.</param>
-    /// <param name="young">The offset from which entries are young, by the replicas that have answered.</param>
-    /// <param name="start">Where the partition begins.</param>
+    /// <summary>
+    /// Returns the offset below which a majority of replicas consider records expired. <paramref name="young"/> holds each responding
+    /// replica's first unexpired offset.
+    /// </summary>
     internal static Offset Agreed(int replicas, IEnumerable<Offset> young, Offset start)
     {
         Offset[] said = [.. young.OrderDescending()];

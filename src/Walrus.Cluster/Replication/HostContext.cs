@@ -2,14 +2,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>What the parts of a host share, from its start on.</summary>
-/// <param name="Engine">Holds the copies.</param>
-/// <param name="Options">What the host was told of its node.</param>
-/// <param name="Meter">What is counted.</param>
-/// <param name="Log">What is logged.</param>
-/// <param name="Senders">The senders to other nodes.</param>
-/// <param name="Ticks">Looks for followers for which something is due; to be poked when one begins to pause.</param>
-/// <param name="Preparer">Recovers producer state; while it is null, idempotent writes are rejected.</param>
+/// <summary>
+/// The dependencies shared by the components of a <see cref="SegmentHost"/>. Trigger <paramref name="Ticks"/> when a follower starts a
+/// backoff. Without a <paramref name="Preparer"/>, idempotent writes are rejected.
+/// </summary>
 internal sealed record HostContext(
     LogEngine Engine, SegmentHostOptions Options, ReplicationMeter Meter, ReplicationLog Log, PeerSenders Senders, TriggeredLoop Ticks, ISequencePreparer? Preparer)
 {
@@ -17,9 +13,9 @@ internal sealed record HostContext(
 
     public TimeProvider Time => Options.Time;
 
-    /// <summary>The time that the step machines get.</summary>
+    /// <summary>The monotonic time for the replication state machines.</summary>
     public TimeSpan Now => Time.GetElapsedTime(0);
 
-    /// <summary>Past the last entry that is durable as the schedule says.</summary>
+    /// <summary>Returns the end offset that counts as durable under the fsync policy.</summary>
     public Offset DurableEnd(PartitionLog of) => Options.Fsync.IsEach ? of.DurableEnd : of.End;
 }

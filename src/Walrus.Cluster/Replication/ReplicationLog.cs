@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>What replication logs, ids 2000 to 2099. Never the bytes of an entry.</summary>
+/// <summary>Replication log messages, event IDs 2000 to 2099. Record contents are never logged.</summary>
 internal sealed partial class ReplicationLog(ILogger logger)
 {
     private long _unreadable;
@@ -11,7 +11,7 @@ internal sealed partial class ReplicationLog(ILogger logger)
     private long _notStored;
     private long _notReadable;
 
-    /// <summary>Less and less often, so that a broken peer does not fill the disk.</summary>
+    /// <summary>Throttled exponentially, so that a faulty peer cannot fill the disk.</summary>
     public void Unreadable(NodeId from)
     {
         long count = Interlocked.Increment(ref _unreadable);
@@ -21,7 +21,7 @@ internal sealed partial class ReplicationLog(ILogger logger)
         }
     }
 
-    /// <summary>Once.</summary>
+    /// <summary>Logs only the first failure.</summary>
     public void EngineFailed(Exception cause)
     {
         if (Interlocked.Exchange(ref _engineFailures, 1) == 0)
@@ -30,7 +30,7 @@ internal sealed partial class ReplicationLog(ILogger logger)
         }
     }
 
-    /// <summary>Less and less often: a full disk refuses every message.</summary>
+    /// <summary>Throttled exponentially, because a full disk rejects every message.</summary>
     public void NotStored(SegmentId segment, string reason)
     {
         long count = Interlocked.Increment(ref _notStored);
@@ -40,7 +40,7 @@ internal sealed partial class ReplicationLog(ILogger logger)
         }
     }
 
-    /// <summary>Less and less often: what cannot be read is asked for again and again.</summary>
+    /// <summary>Throttled exponentially, because the read is retried indefinitely.</summary>
     public void NotReadable(SegmentId segment, NodeId follower, Offset at, string reason)
     {
         long count = Interlocked.Increment(ref _notReadable);

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>What replication counts, in a meter named <see cref="Name"/>; its tag tells the nodes of one process apart. Counting allocates nothing.</summary>
+/// <summary>Replication metrics, tagged with the node ID. Recording does not allocate.</summary>
 internal sealed class ReplicationMeter : IDisposable
 {
     public const string Name = "Walrus.Cluster";

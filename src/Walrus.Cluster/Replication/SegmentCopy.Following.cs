@@ -3,10 +3,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <content>What a leader sends is taken here, and answered.</content>
+/// <content>The follower's side of replication.</content>
 internal sealed partial class SegmentCopy
 {
-    /// <summary>A message of its leader: stores it if it fits. False when this node is not following the segment.</summary>
+    /// <summary>Processes a leader's message. Returns false if this node does not follow the segment.</summary>
     public bool Take(in LeaderMessage message, ReadOnlySpan<byte> batches)
     {
         ValueTask<ReplicaAppendResult> stored = default;
@@ -42,7 +42,7 @@ internal sealed partial class SegmentCopy
 
         if (owes)
         {
-            parts.Senders.Call(Follower.Leader.Node, this); // Once set, the follower stays.
+            parts.Senders.Call(Follower.Leader.Node, this); // Follower is never reset, so no lock is needed.
         }
 
         return true;
@@ -69,16 +69,16 @@ internal sealed partial class SegmentCopy
 
         ReplicationCodec.Write(message, _answer);
         _ = await link.SendAsync(ClusterChannels.Replication, ReplicationCodec.AnswerKind, new PeerPayload(_answer), cancellationToken);
-        return false; // What becomes due meanwhile calls again. What is lost the leader asks for.
+        return false; // A new response schedules itself. The leader probes if this one is lost.
     }
 
     /// <inheritdoc/>
     public override void OnNoLink()
     {
-        // No link to answer on: the leader asks again once there is one.
+        // The leader probes after reconnecting.
     }
 
-    /// <summary>How many entries go into the log; none when it does not take them.</summary>
+    /// <summary>Starts the local write. Returns the record count, or 0 if the write is rejected.</summary>
     private int Append(PartitionLog log, Offset expected, ReadOnlySpan<byte> batches, out ValueTask<ReplicaAppendResult> stored)
     {
         try

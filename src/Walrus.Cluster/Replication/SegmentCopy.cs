@@ -4,8 +4,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// This node's copy of one segment: its log, what is known of its seal, and whether this node leads or follows it. Sends what it owes to its leader.
-/// Thread-safe where it does not say otherwise.
+/// This node's replica of one segment: its log, its seal state, and its leader or follower role. Thread-safe unless noted.
 /// </summary>
 internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLoaded, HostContext parts) : Sendable
 {
@@ -26,72 +25,69 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
     /// <summary>Guards <see cref="Follower"/>, <see cref="Promised"/> and the order in which messages go into the log.</summary>
     public Lock Gate { get; } = new();
 
-    /// <summary>Which segment.</summary>
     public SegmentId Id => id;
 
-    /// <summary>Why its log cannot be made; null when it can, or could.</summary>
+    /// <summary>The error that prevented creating the log, or null.</summary>
     public StorageException? Unopened => Volatile.Read(ref _unopened);
 
-    /// <summary>The offset of its first entry.</summary>
+    /// <summary>The segment's base offset.</summary>
     public Offset Base => start;
 
-    /// <summary>Whether the copy was here when the node started: what an earlier life wrote is not led on.</summary>
+    /// <summary>True if the replica existed at startup. This node never resumes leading such a replica.</summary>
     public bool WasLoaded => wasLoaded;
 
-    /// <summary>The log, once it is there.</summary>
+    /// <summary>The local log, or null until it is created.</summary>
     public PartitionLog? Log => Volatile.Read(ref _log);
 
-    /// <summary>Set while this node leads it, and after that until it is sealed.</summary>
+    /// <summary>Set from the start of local leadership until the segment is sealed.</summary>
     public SegmentLeader? Leader => Volatile.Read(ref _leader);
 
-    /// <summary>Set while another node leads it. Under <see cref="Gate"/>.</summary>
+    /// <summary>The follower state, if another node leads. Guarded by <see cref="Gate"/>.</summary>
     public FollowerReplica? Follower { get; private set; }
 
-    /// <summary>The highest epoch that was promised to a coordinator; 0 for none. Under <see cref="Gate"/>.</summary>
+    /// <summary>The highest epoch at which a seal fenced this replica, or 0. Guarded by <see cref="Gate"/>.</summary>
     public SegmentEpoch Promised { get; set; }
 
-    /// <summary>Whether the promise is on the disk.</summary>
+    /// <summary>True once the fence is flushed.</summary>
     public bool IsPromiseDurable { get; set; }
 
-    /// <summary>Whether it may have lost entries that it had acknowledged.</summary>
+    /// <summary>True if the replica may have lost acknowledged records.</summary>
     public bool IsDoubted { get; set; }
 
-    /// <summary>How often a damaged log of it was replaced; names the engine's topic.</summary>
+    /// <summary>The number of times that a corrupt log was replaced. Part of the engine topic name.</summary>
     public int Replaced { get; set; }
 
-    /// <summary>
-    /// What was found wrong with it; null for a copy that is sound, as far as is known. It is not read then, unless <see cref="IsLastResort"/>.
-    /// </summary>
+    /// <summary>The detected corruption, or null.</summary>
     public StorageException? Damage => Volatile.Read(ref _damage);
 
-    /// <summary>True for a damaged copy when no other node has a whole one: its readable part is served.</summary>
+    /// <summary>True if this corrupt replica still serves its readable records, because no intact replica is available.</summary>
     public bool IsLastResort { get; set; }
 
-    /// <summary>True when it must not be read, or passed for whole.</summary>
+    /// <summary>True if the replica must not be read or reported as complete.</summary>
     public bool IsOutOfService => Damage is not null && !IsLastResort;
 
-    /// <summary>Raised when more is committed, or it is sealed or gone.</summary>
+    /// <summary>Raised when the high watermark advances, or the replica is sealed or deleted.</summary>
     public ChangeSignal Moved { get; } = new();
 
-    /// <summary>The epoch in which it is or was written, as the metadata says; 0 while that is not known.</summary>
+    /// <summary>The leader epoch from the metadata, or 0 if unknown.</summary>
     public SegmentEpoch OpenEpoch { get; set; }
 
-    /// <summary>True once it is deleted here.</summary>
+    /// <summary>True once the replica is deleted.</summary>
     public bool IsGone => Volatile.Read(ref _isGone);
 
-    /// <summary>The sealed end, once the metadata says it.</summary>
+    /// <summary>The final end offset from the metadata, or null if not sealed.</summary>
     public Offset? SealedEnd => Volatile.Read(ref _sealedEnd) is var end and not Unsealed ? new Offset(end) : null;
 
-    /// <summary>Where coordinators and repair take turns.</summary>
+    /// <summary>Serializes seal and repair operations on this replica.</summary>
     public AsyncTurn Sealing => Volatile.Read(ref _sealing) ?? Interlocked.CompareExchange(ref _sealing, new AsyncTurn(), null) ?? _sealing;
 
-    /// <summary>Completes when nothing of a leader that was here is on its way into the log any more.</summary>
+    /// <summary>Completes when the former local leader has no writes in flight.</summary>
     public Task LeaderEnded { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Its producers; null while none has written since the node started, or since they were given up.</summary>
+    /// <summary>The producer index. Null before the first idempotent batch since startup, and after eviction.</summary>
     public CopyProducers? Producers => Volatile.Read(ref _producers);
 
-    /// <summary>After the last entry that may be read, committed or not.</summary>
+    /// <summary>The log end offset (exclusive), capped at the sealed end.</summary>
     public Offset End
     {
         get
@@ -101,7 +97,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>After the last entry that readers may see.</summary>
+    /// <summary>The high watermark: the end offset (exclusive) visible to consumers.</summary>
     public Offset Committed
     {
         get
@@ -125,14 +121,14 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
     }
 
     /// <summary>
-    /// When its first and its last entry arrived from the producer or leader, by this node's clock; null when some came before the node started, or none yet,
-    /// or the clock was set back.
+    /// The local arrival times of the first and last record. Null if the replica is empty or predates startup, or if the clock went
+    /// backwards.
     /// </summary>
     public SegmentTimes? Times => Volatile.Read(ref _firstAt) is var first and > 0 && Volatile.Read(ref _lastAt) is var last && last >= first
         ? new SegmentTimes(new EntryTimestamp(first), new EntryTimestamp(last))
         : null;
 
-    /// <summary>Entries have arrived from the producer or leader.</summary>
+    /// <summary>Records the arrival time of an append.</summary>
     public void Arrived()
     {
         long now = parts.Time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -143,13 +139,13 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>Its producers, made if there are none.</summary>
+    /// <summary>Gets or creates the producer index.</summary>
     public CopyProducers MakeProducers() => Producers ?? Interlocked.CompareExchange(ref _producers, new CopyProducers(parts.Time), null) ?? _producers;
 
-    /// <summary>Its producer state will not be asked for any more.</summary>
+    /// <summary>Evicts the producer index once a later snapshot supersedes it.</summary>
     public void ForgetProducers() => Volatile.Write(ref _producers, null);
 
-    /// <summary>Batches that go into the log, or have gone; how many entries they are.</summary>
+    /// <summary>Adds batches to the producer index and returns their record count.</summary>
     public int Note(ReadOnlySpan<byte> batches)
     {
         int entries = 0;
@@ -166,7 +162,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         return entries;
     }
 
-    /// <summary>Whether what was promised is over, because the segment went on in <paramref name="epoch"/> afterwards.</summary>
+    /// <summary>True if the segment was reopened in <paramref name="epoch"/> after this replica was fenced.</summary>
     public bool HasContinued(SegmentEpoch epoch)
     {
         lock (Gate)
@@ -175,14 +171,13 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>The log cannot be created: a leader of the segment on this node, now or later, fails its appends.</summary>
+    /// <summary>Records that the log cannot be created, which fails the appends of any local leader.</summary>
     public void FailToOpen(StorageException failure)
     {
         Volatile.Write(ref _unopened, failure);
         Leader?.FailToOpen(failure);
     }
 
-    /// <summary>The log was made.</summary>
     public void SetLog(PartitionLog log)
     {
         lock (Gate)
@@ -191,7 +186,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>This node leads it from here on. False when a coordinator has a promise already: appends are fenced then.</summary>
+    /// <summary>Installs a local leader. Returns false if a seal has already fenced the replica.</summary>
     public bool TryLead(SegmentLeader leader)
     {
         lock (Gate)
@@ -206,10 +201,10 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>It was found damaged. True for the first time.</summary>
+    /// <summary>Marks the replica as corrupt. Returns true only the first time.</summary>
     public bool TryMarkDamaged(StorageException damage) => Interlocked.CompareExchange(ref _damage, damage, null) is null;
 
-    /// <summary>A whole log takes the place of the damaged one.</summary>
+    /// <summary>Replaces the corrupt log with a complete one.</summary>
     public void ReplaceLog(PartitionLog log)
     {
         lock (Gate)
@@ -221,7 +216,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>Takes what <paramref name="leader"/> sends from here on, in that epoch. The log is there.</summary>
+    /// <summary>Starts following <paramref name="leader"/>. Does nothing until the log exists.</summary>
     public void Follow(NodeLife leader, SegmentEpoch epoch)
     {
         lock (Gate)
@@ -237,7 +232,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         }
     }
 
-    /// <summary>Refuses the leader from here on. Under <see cref="Gate"/>.</summary>
+    /// <summary>Fences the replica in memory, so that it rejects its leader. Requires <see cref="Gate"/>.</summary>
     public void Promise(SegmentEpoch epoch)
     {
         if (epoch > Promised)
@@ -249,7 +244,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         Follower?.Seal(epoch);
     }
 
-    /// <summary>The metadata has the sealed length: reads are clamped to it from here on, and it has no leader.</summary>
+    /// <summary>Applies a committed seal: caps reads at <paramref name="end"/> and ends leadership.</summary>
     public void SealAt(Offset end)
     {
         lock (Gate)
@@ -263,7 +258,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
         Moved.Raise();
     }
 
-    /// <summary>It is deleted.</summary>
+    /// <summary>Marks the replica as deleted and wakes its waiters.</summary>
     public void SetGone()
     {
         Volatile.Write(ref _isGone, true);

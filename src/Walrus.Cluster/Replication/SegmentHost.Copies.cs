@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <content>The copies, as readers, sealing and repair use them.</content>
+/// <content>Replica access for reads, sealing and repair.</content>
 public sealed partial class SegmentHost
 {
     /// <inheritdoc/>
@@ -16,7 +16,7 @@ public sealed partial class SegmentHost
             {
                 if ((FindCopy(id)?.End ?? FindSegment(id)?.Base) is not { } from)
                 {
-                    continue; // The metadata that names it is just being taken over: the gap is one as soon as that is done.
+                    continue; // Reconcile has not published this segment's metadata yet.
                 }
 
                 if (from < end)
@@ -34,8 +34,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// A segment that has a copy here and that <paramref name="state"/> has never had; null when there is none. Where the state is all that there is, it has
-    /// forgotten that.
+    /// Returns a local replica that is newer than anything in <paramref name="state"/>, or null. If the state is current, such a replica
+    /// indicates lost metadata.
     /// </summary>
     public SegmentId? FindUnknown(ClusterMetadata state) => AllCopies.FirstOrDefault(copy => state.FindPartition(copy.Id.Partition) is { } partition
         ? copy.Id.Number.Value > partition.Last.Number.Value
@@ -46,7 +46,7 @@ public sealed partial class SegmentHost
         FindCopy(segment) is { IsOutOfService: false } copy ? new ReplicaExtent(copy.Base, copy.End, copy.Committed) : null;
 
     /// <inheritdoc/>
-    /// <remarks>Of a copy whose front was given up, what is asked for there begins behind it.</remarks>
+    /// <remarks>A read below the replica's trimmed start begins at that start.</remarks>
     public BatchReadResult? Read(SegmentId segment, Offset from, Offset end, int bytesMax, bool areStored = false)
     {
         if (FindCopy(segment) is not { Log: { } log, IsOutOfService: false } copy || from < copy.Base || from >= Offset.Min(end, copy.End))
@@ -112,8 +112,8 @@ public sealed partial class SegmentHost
             return FindLed(segment) is { IsLettingIn: true } leader && leader.Lease.Epoch == epoch;
         }
 
-        // A node that starts sees older metadata first than it had known: what it promised may be forgotten already, and the segment looks open. And what an
-        // earlier life of it acknowledged as the leader, this one does not know.
+        // A restarted node replays old metadata, in which a sealed segment can look open after its fence was discarded. It also does not
+        // know what its previous incarnation acknowledged as leader.
         ClusterMetadata known = Volatile.Read(ref _known);
         if (!IsOfThisLife(known) || known.FindPartition(segment.Partition)?.Find(segment.Number) is not { } metadata || metadata.Leader.Node == _own.Node)
         {
@@ -130,7 +130,8 @@ public sealed partial class SegmentHost
     public async ValueTask<SealAnswer> CompleteAsync(
         SegmentId segment, SegmentEpoch epoch, Offset expected, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken) =>
         FindCopy(segment) is { } copy
-            ? await copy.Sealing.RunAsync(() => CompleteAsync(copy, epoch, expected, batches, cancellationToken)) // As FillAsync, never left before it has ended.
+            // Not cancellable: the batches are borrowed.
+            ? await copy.Sealing.RunAsync(() => CompleteAsync(copy, epoch, expected, batches, cancellationToken))
             : new SealAnswer(SealFate.NotSealing, Offset.Zero, new SegmentEpoch(0));
 
     /// <inheritdoc/>
@@ -138,18 +139,18 @@ public sealed partial class SegmentHost
     {
         if (Volatile.Read(ref _running) is not { } running || FindSegment(segment) is not { SealedEnd: { } end } metadata)
         {
-            return Offset.Zero; // Not sealed here yet, or gone: the caller finds another end than it expects, and looks at the metadata.
+            return Offset.Zero; // Not sealed locally, or deleted. The unexpected end offset makes the caller stop.
         }
 
         if (running.Copies.Find(segment) is null && !_lacking.ContainsKey(segment) && !_kept.ContainsKey(segment))
         {
-            return Offset.Zero; // It was dropped while it was being filled.
+            return Offset.Zero; // The replica was dropped during the repair.
         }
 
         SegmentCopy copy = running.Copies.Make(segment, metadata.Base, _ => { });
         if (copy.Damage is not null)
         {
-            return Offset.Zero; // It is being replaced, and whole only then.
+            return Offset.Zero; // A corrupt replica is replaced, not filled.
         }
 
         if (copy.SealedEnd is null)
@@ -157,11 +158,11 @@ public sealed partial class SegmentHost
             copy.SealAt(end);
         }
 
-        // Never left before it has ended: the batches are lent, and hold something else as soon as this returns.
+        // The wait is not cancellable, because the caller reuses the batches' buffer after this returns.
         return await copy.Sealing.RunAsync(() => FillAsync(running, copy, expected, batches, cancellationToken));
     }
 
-    /// <summary>Another replica has read them from where this copy ends: what it leaves out has no entry.</summary>
+    /// <summary>Batches come from another replica, so any offset gaps in them are real.</summary>
     private static ReplicaOrigin Origin(in CopiedBatches batches) => new() { MayLeaveOut = true, HasInflated = true, Ages = batches.Ages };
 
     private IEnumerable<SegmentCopy> AllCopies => Volatile.Read(ref _running)?.Copies.All ?? [];
@@ -182,10 +183,10 @@ public sealed partial class SegmentHost
             }
 
             copy.Promise(epoch);
-            leader = copy.Leader; // None begins to lead after the promise.
+            leader = copy.Leader; // No leader can be installed after the fence.
         }
 
-        // From here on no message of the leader is taken. What was taken before is in the engine's queue, and so in front of the flush.
+        // The leader's messages are now rejected. Earlier ones are queued in the engine, so the flush covers them.
         if (leader is not null)
         {
             await leader.EndAsync();
@@ -200,8 +201,8 @@ public sealed partial class SegmentHost
             _log.Promised(copy.Id, epoch, log.End);
         }
 
-        // The only copy vouches for itself: the fsync schedule allowed the loss, and no other replica could know more. No schedule allows a lost disk: then the
-        // coordinator logs that it relies on doubtful copies.
+        // A sole replica is authoritative even after a crash, because the fsync policy permits that loss. A replaced disk is always
+        // reported as possibly truncated.
         SealFate fate = !copy.IsDoubted ? SealFate.Sealed
             : _options.ReplacesStore || FindSegment(copy.Id)?.Replicas.Count != 1 ? SealFate.MaybeTruncated
             : Volatile.Read(ref _known).Level == FormatLevel.First ? SealFate.Sealed : SealFate.SealedAsLeft;
@@ -239,23 +240,22 @@ public sealed partial class SegmentHost
 
         if (log.End > sealedEnd)
         {
-            _ = await log.CutAsync(sealedEnd, CancellationToken.None); // The last batch went beyond it.
+            _ = await log.CutAsync(sealedEnd, CancellationToken.None); // The last batch crossed the sealed end.
         }
 
         if (log.DurableEnd < log.End)
         {
-            await _engine.FlushAsync(CancellationToken.None); // There was nothing to store, but what was there is not durable yet.
+            await _engine.FlushAsync(CancellationToken.None); // Existing records must be durable too.
         }
 
         copy.Moved.Raise();
         return log.End;
     }
 
-    /// <summary>Appends batches, durably whatever the schedule. Returns the log's end then.</summary>
-    /// <param name="copy">Takes note of their producers; null when it knows them.</param>
-    /// <param name="log">Where they go.</param>
-    /// <param name="expected">Where they begin.</param>
-    /// <param name="batches">As they are stored.</param>
+    /// <summary>
+    /// Appends and flushes batches at offset <paramref name="expected"/>, and returns the new log end. Updates the producer index of
+    /// <paramref name="copy"/>, if given.
+    /// </summary>
     private async Task<Offset> StoreAsync(SegmentCopy? copy, PartitionLog log, Offset expected, CopiedBatches batches)
     {
         if (batches.Bytes.IsEmpty)

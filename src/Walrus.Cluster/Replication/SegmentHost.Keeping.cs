@@ -5,12 +5,12 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <content>
-/// Copies that are being made for segments that do not name this node yet. The requester was promised that a copy is kept for a while, perhaps by this node's
-/// previous incarnation: so copies found at the start are kept as long, because the metadata may name this node for them at any moment.
+/// Temporarily retains replicas that the metadata does not assign to this node yet, during a reassignment. Replicas found at startup get
+/// the same grace period, because their reassignment may still commit.
 /// </content>
 public sealed partial class SegmentHost
 {
-    /// <summary>When each copy was last asked for.</summary>
+    /// <summary>The time of each segment's last copy request.</summary>
     private readonly ConcurrentDictionary<SegmentId, long> _kept = new();
     private long _startedAt;
     private volatile bool _isFormerLifeOver;
@@ -38,7 +38,9 @@ public sealed partial class SegmentHost
         return new CopyAges(end, log.Statistics.Bytes, Offset.Min(log.FindWithin(bytesKept), end), [.. log.AgesOf(log.Start, end)]);
     }
 
-    /// <summary>An empty copy for a coordinator that has too few replicas to complete; null unless the segment is being sealed without this node.</summary>
+    /// <summary>
+    /// Creates an empty spare replica. Returns null unless the segment is being sealed and this node is not one of its replicas.
+    /// </summary>
     private SegmentCopy? MakeSpare(SegmentId segment)
     {
         if (Volatile.Read(ref _running) is not { } running || !IsOfThisLife(Volatile.Read(ref _known))
@@ -47,13 +49,13 @@ public sealed partial class SegmentHost
             return null;
         }
 
-        KeepDuringCopy(segment); // The seal may be learnt at this very moment, before there is a copy to delete.
+        KeepDuringCopy(segment); // Ensures later cleanup if the seal commits concurrently.
         return running.Copies.Make(segment, sealing.Base, static _ => { });
     }
 
     private bool IsKept(SegmentCopy copy) => _kept.ContainsKey(copy.Id) || (copy.WasLoaded && !_isFormerLifeOver);
 
-    /// <summary>Called periodically: deletes unneeded copies once their time is over.</summary>
+    /// <summary>Deletes unassigned replicas whose grace period has expired. Called periodically.</summary>
     private void LetGoOfKept(Running running)
     {
         if (!_isFormerLifeOver && _options.Time.GetElapsedTime(_startedAt) >= Limits.CopyKeptMax)
@@ -67,7 +69,7 @@ public sealed partial class SegmentHost
 
         foreach (KeyValuePair<SegmentId, long> asked in _kept)
         {
-            // A copy that is asked for just now has another time, and stays.
+            // TryRemove fails if a concurrent request renewed the timestamp.
             if (_options.Time.GetElapsedTime(asked.Value) >= Limits.CopyKeptMax && _kept.TryRemove(asked) && running.Copies.Find(asked.Key) is { } copy)
             {
                 DeleteUnlessNeeded(running, copy);
@@ -75,7 +77,7 @@ public sealed partial class SegmentHost
         }
     }
 
-    /// <summary>What the metadata does not name by now was copied in vain, or is left over.</summary>
+    /// <summary>Deletes a sealed replica that is neither assigned to this node nor in its grace period.</summary>
     private void DeleteUnlessNeeded(Running running, SegmentCopy copy)
     {
         if (!IsKept(copy) && FindSegment(copy.Id) is { IsSealed: true } known && !known.Replicas.Contains(_own.Node))

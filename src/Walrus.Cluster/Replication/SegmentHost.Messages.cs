@@ -3,12 +3,12 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <content>What comes from other nodes.</content>
+/// <content>Inbound replication messages.</content>
 public sealed partial class SegmentHost
 {
     /// <summary>
-    /// Takes a leader's message or a follower's answer. What cannot be read is dropped and logged. Waits while the store has no room in memory: the link then
-    /// holds back.
+    /// Handles a leader's append or a follower's response. Logs and drops malformed messages. Applies backpressure while the engine's write
+    /// buffer is full.
     /// </summary>
     public async ValueTask HandleAsync(PeerMessage message, CancellationToken cancellationToken)
     {
@@ -75,7 +75,7 @@ public sealed partial class SegmentHost
         }
         else if (Volatile.Read(ref _known).FindNode(message.From.Node) is { } node && message.From.Incarnation < node.Incarnation)
         {
-            // Of a life that is over: what it held may be lost since, and the node's next life says itself what is there.
+            // Ignore an old incarnation's acknowledgement, because the restart may have lost that data.
             _meter.Refused(FollowerFate.Unknown);
         }
         else if (FindLed(read.Segment) is { } leader && leader.Lease.Epoch == read.Epoch)
@@ -84,7 +84,7 @@ public sealed partial class SegmentHost
         }
     }
 
-    /// <summary>This node does not follow the segment. The answer may be lost: the leader asks again.</summary>
+    /// <summary>Rejects an append for a segment that this node does not follow. Best effort, because the leader retries.</summary>
     private void Refuse(Running running, NodeId leader, in AppendMessage message, FollowerFate fate)
     {
         _meter.Refused(fate);

@@ -4,22 +4,22 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <content>What the copies here say about producers.</content>
+/// <content>Producer state derived from local replicas.</content>
 public sealed partial class SegmentHost
 {
     /// <summary>Prepares leaders for idempotent writes. Set before the start.</summary>
     internal ISequencePreparer? Preparer { get; set; }
 
     /// <summary>
-    /// Adds the producers of a sealed segment that ends at <paramref name="end"/> to <paramref name="table"/>; false when there is no whole copy here, and then
-    /// what there is was added. A copy that was here when the node started is read once for that.
+    /// Merges a sealed segment's producer state into <paramref name="table"/>. Returns false if the local replica is missing or incomplete.
+    /// A replica that predates startup is scanned once.
     /// </summary>
-    /// <exception cref="StorageException">The copy cannot be read.</exception>
+    /// <exception cref="StorageException">The replica cannot be read.</exception>
     internal async Task<bool> AddProducersAsync(SegmentId segment, Offset end, ProducerTable table, CancellationToken cancellationToken)
     {
         if (FindCopy(segment) is not { Log: { } log, Leader: null } copy)
         {
-            return false; // A leader that has not heard of its end is asked again.
+            return false; // If the local leader has not seen the seal yet, the requester retries.
         }
 
         await copy.LeaderEnded.WaitAsync(cancellationToken);
@@ -31,19 +31,16 @@ public sealed partial class SegmentHost
 
         lock (copy.Gate)
         {
-            // What is in the log has been noted: both are done under this lock.
+            // Appending and indexing both hold this lock, so the index covers the log.
             copy.Producers?.AddTo(table, end);
             return log.End >= end;
         }
     }
 
-    /// <summary>Copies whose producers are in memory.</summary>
+    /// <summary>The number of replicas with a producer index in memory.</summary>
     internal int CopiesWithProducers => AllCopies.Count(static copy => copy.Producers is not null);
 
-    /// <summary>
-    /// What was known at the base of <paramref name="segment"/> is kept: copies of earlier ones will not be asked any more. Between two that are here, there
-    /// may be some that are not.
-    /// </summary>
+    /// <summary>Evicts the producer indexes of earlier segments, once the snapshot for <paramref name="segment"/> is stored.</summary>
     internal void ForgetProducersBelow(SegmentId segment)
     {
         int first = Volatile.Read(ref _known).FindPartition(segment.Partition)?.First.Number.Value ?? segment.Number.Value;
@@ -61,7 +58,7 @@ public sealed partial class SegmentHost
             using BatchReadResult read = log.ReadStoredBatches(at, Limits.ProducerScanReadBytes, Visibility.Written);
             if (read.Outcome != ReadOutcome.Entries)
             {
-                return; // It was cut meanwhile.
+                return; // The log was truncated concurrently.
             }
 
             _ = copy.Note(read.Batches.Span);

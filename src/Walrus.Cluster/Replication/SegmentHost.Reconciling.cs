@@ -4,7 +4,7 @@ using Walrus.Cluster.Replication;
 
 namespace Walrus.Cluster;
 
-/// <content>Becoming what the metadata says.</content>
+/// <content>Reconciles local replicas with the metadata.</content>
 public sealed partial class SegmentHost
 {
     private readonly ConcurrentDictionary<PartitionId, SegmentLeader> _led = new();
@@ -13,10 +13,9 @@ public sealed partial class SegmentHost
     private LeaseSet _leases = LeaseSet.Empty;
 
     /// <summary>
-    /// Takes over what <paramref name="state"/> says: ends leases that are over before it begins others, makes logs of segments that are this node's to lead or
-    /// follow (in the background; appends wait for them), learns sealed lengths, which clamp reads at once, and deletes copies, but only of what the state
-    /// itself says is gone. One caller at a time; costs a comparison when nothing has changed, and a look at what has otherwise. Does nothing before
-    /// <see cref="StartAsync"/>, and with a state that is not founded, or older than the last.
+    /// Applies new metadata: revokes leases, creates logs in the background, applies seals, deletes obsolete replicas and grants leases.
+    /// Data is deleted only if the metadata proves it obsolete. Ignores older or empty metadata, and calls before <see cref="StartAsync"/>.
+    /// Not thread-safe.
     /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
@@ -46,7 +45,7 @@ public sealed partial class SegmentHost
 
         if (!isSame)
         {
-            // What was left alone while this life was not registered is looked at again.
+            // Revisit the segments that were skipped before this incarnation was registered.
             ReconcileTopics(running, isBegun ? ClusterMetadata.Empty : before, state);
         }
 
@@ -70,8 +69,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// True once the state has this start of the node, and so everything that was agreed on before it. A node that starts may see older states first than it
-    /// had seen before it ended: by those it must not follow any leader, because what it promised to coordinators is forgotten once the seal is known.
+    /// True once the metadata includes this incarnation, and therefore everything committed before the restart. The node must not follow
+    /// leaders based on older metadata, because it has discarded the fences of sealed segments.
     /// </summary>
     private bool IsOfThisLife(ClusterMetadata state) => state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
 
@@ -127,9 +126,8 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Of a segment that is given up in part, the copy here follows once it is sealed and whole. And not while it may be asked for the producers that wrote to
-    /// it. That of an open one follows when it is large, so that a full disk has room again: a follower that lacks the trimmed part is sent what comes after
-    /// it.
+    /// Applies the log start offset to the first segment's replica. A sealed replica must be complete and not needed for producer recovery.
+    /// An open replica is trimmed only when large, to free disk space; lagging followers then skip the trimmed part.
     /// </summary>
     private static void TrimFront(Running running, PartitionId id, PartitionMetadata partition)
     {
@@ -162,12 +160,10 @@ public sealed partial class SegmentHost
         void OnLog(SegmentCopy copy) => this.OnLog(copy, topic, segment);
     }
 
-    /// <summary>Takes in that a segment is sealed.</summary>
-    /// <param name="running">The copies.</param>
-    /// <param name="id">The segment.</param>
-    /// <param name="end">Where it ends.</param>
-    /// <param name="isHeld">Whether this node is to hold it.</param>
-    /// <param name="isEmpty">Whether nothing of it will ever be read: then no copy is kept, and none is missing.</param>
+    /// <summary>
+    /// Applies a committed seal. Deletes the replica if it is empty or not assigned here (<paramref name="isHeld"/>), and schedules a
+    /// repair if it is incomplete.
+    /// </summary>
     private void LearnSeal(Running running, SegmentId id, Offset end, bool isHeld, bool isEmpty)
     {
         SegmentCopy? copy = running.Copies.Find(id);
@@ -188,7 +184,7 @@ public sealed partial class SegmentHost
         }
         else if (copy is null || copy.End < end)
         {
-            // Also an empty one: when it is asked for, the gap is none. Its base is its end's place less the count, which the metadata has.
+            // Gaps later drops this item if nothing is actually missing.
             _lacking[id] = end;
         }
     }
@@ -204,7 +200,7 @@ public sealed partial class SegmentHost
 
     private void Follow(SegmentCopy copy, TopicMetadata topic, SegmentMetadata segment)
     {
-        copy.Log?.UsesDiskReserve = topic.IsInternal; // So that consumers go on while producers are refused.
+        copy.Log?.UsesDiskReserve = topic.IsInternal; // Lets consumers commit offsets on a full disk.
         if (segment.Status == SegmentStatus.Open)
         {
             copy.OpenEpoch = segment.Epoch;
@@ -233,13 +229,13 @@ public sealed partial class SegmentHost
         SegmentLeader leader = new(_own.Node, copy, lease, state.SettingsOf(topic).Acks, running.Parts) { Stores = StoresOf(lease, state) };
         if (!copy.TryLead(leader))
         {
-            return; // A coordinator was faster: what it was promised holds.
+            return; // A seal has already fenced the replica.
         }
 
         _led[lease.Partition] = leader;
         if (topic.Find(lease.Partition.Number)?.Find(new SegmentNumber(lease.Segment.Value - 1)) is { IsSequenced: true })
         {
-            Preparer?.Prepare(leader); // Its producers will go on here.
+            Preparer?.Prepare(leader); // Recover eagerly, because the previous segment had idempotent writes.
         }
 
         if (copy.Log is { } log)
@@ -264,7 +260,7 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Looks at every copy. Only what the state itself says is gone: a topic whose id was given out and is not there, a segment below the partition's first.
+    /// Deletes the replicas of deleted topics and trimmed segments. Keeps replicas that are merely unknown to this metadata.
     /// </summary>
     private void DeleteWhatIsGone(Running running, ClusterMetadata state)
     {

@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <content>Sealed copies: found damaged, and replaced.</content>
+/// <content>Detects and replaces corrupt sealed replicas.</content>
 public sealed partial class SegmentHost : ISealedCopies
 {
     private readonly ConcurrentDictionary<SegmentId, bool> _damaged = new();
@@ -63,7 +63,7 @@ public sealed partial class SegmentHost : ISealedCopies
         Offset at = from ?? log.Start;
         if (log.End < end)
         {
-            _lacking[segment] = end; // Shorter than the metadata says: filled like any other gap.
+            _lacking[segment] = end; // The replica is incomplete, so schedule a repair.
             return SealedPiece.Gone;
         }
 

@@ -4,25 +4,25 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <content>Beginning on a store that took the place of a lost one (decision 0011).</content>
+/// <content>Startup after a disk replacement (decision 0011).</content>
 public sealed partial class SegmentHost
 {
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isSettling;
 
     /// <summary>
-    /// Completes when this node knows of which segments it must not say how much it held: before that, nothing is led or followed here, and it should not say
-    /// that it takes part. At the first state at once, unless <see cref="SegmentHostOptions.ReplacesStore"/>.
+    /// Completes once the replicas affected by a disk replacement are marked as possibly truncated. Until then, the node neither leads nor
+    /// follows, and should not become active. Without <see cref="SegmentHostOptions.ReplacesStore"/>, completes on the first metadata.
     /// </summary>
     public Task Settled => _settled.Task;
 
-    /// <summary>Set once the store knows what was lost with the one before it.</summary>
+    /// <summary>The engine value that is set once all affected replicas are marked.</summary>
     private static ValueName SettledMark { get; } = new("__seg.settled");
 
     private static ImmutableArray<(NodeId Node, long Store)> StoresOf(Lease lease, ClusterMetadata state) =>
         [.. lease.Replicas.Nodes.Select(node => (node, state.FindNode(node)?.StoreNumber ?? 0))];
 
-    /// <summary>False until the doubts are durable; called again with each state, and at the interval.</summary>
+    /// <summary>Starts marking the affected replicas, and returns false until that is durable.</summary>
     private bool HasSettled(Running running, ClusterMetadata state)
     {
         if (_settled.Task.IsCompleted)
@@ -35,7 +35,7 @@ public sealed partial class SegmentHost
             return _settled.TrySetResult();
         }
 
-        // What this life was not registered in yet is the past of the store before it.
+        // Wait for this incarnation's registration. Older metadata may lack segments that the lost disk held.
         if (!Volatile.Read(ref _isSettling) && IsOfThisLife(state))
         {
             Volatile.Write(ref _isSettling, true);

@@ -8,15 +8,14 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// This node's copies of segments: leads those that it has leases for, follows the others (docs/cluster.md, "Replication" and "Failover"). Each copy is a topic
-/// of the engine. Thread-safe, but for <see cref="Reconcile"/>, which one caller calls.
+/// Hosts this node's segment replicas as engine topics, leading those that it has leases for and following the rest. Thread-safe, except
+/// for <see cref="Reconcile"/>.
 /// </summary>
 /// <remarks>
-/// <para>To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="StartAsync"/>, start the network, <see cref="Reconcile"/>
-/// with every state that is applied. Dispose it before the network and the engine. Engine and network belong to the caller.</para> <para>Durable means as durable as the
-/// engine's schedule makes an append before it completes. When the engine fails, appends say so and leaders wait for this node's answers in vain; the engine's
-/// host has to
-/// act on it.</para>
+/// <para>Startup order: <see cref="RegisterWith"/>, create the network, <see cref="StartAsync"/>, start the network, then
+/// <see cref="Reconcile"/> on each metadata change. Dispose the host before the network and the engine.</para>
+/// <para>Durability follows the engine's fsync policy. If the engine fails, appends fail and this node stops acknowledging; the engine's
+/// owner must react.</para>
 /// </remarks>
 public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, ILedSegments, IPeerMessageHandler, IPeerObserver, IAsyncDisposable
 {
@@ -31,10 +30,9 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     private Task _ticking = Task.CompletedTask;
     private int _isDisposed;
 
-    /// <summary>A host that does nothing before <see cref="StartAsync"/>.</summary>
-    /// <param name="engine">Holds the copies. Its topics whose names begin with <c>__seg.</c> are the host's.</param>
-    /// <param name="own">This node in its present life.</param>
-    /// <param name="options">What else it has to know.</param>
+    /// <summary>
+    /// Creates a host, which is idle until <see cref="StartAsync"/>. It owns all engine topics with the prefix <c>__seg.</c>.
+    /// </summary>
     public SegmentHost(LogEngine engine, NodeLife own, SegmentHostOptions options)
     {
         _engine = engine;
@@ -46,14 +44,14 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         _meter = new ReplicationMeter(own.Node, Lags, () => _led.Count, () => Volatile.Read(ref _running)?.Copies.Count ?? 0);
     }
 
-    /// <summary>The open segments that this node leads and whose logs are there: what <see cref="RolloverPolicy"/> looks at. A snapshot.</summary>
+    /// <summary>A snapshot of the open segments that this node leads, as input for <see cref="RolloverPolicy"/>.</summary>
     public IReadOnlyCollection<OpenSegmentFacts> Open => [.. _led.Select(led => led.Value.Describe(Volatile.Read(ref _known))).OfType<OpenSegmentFacts>()];
 
-    /// <summary>Where the partitions end, for readers, whose open segments this node leads. A snapshot.</summary>
+    /// <summary>The high watermarks of the partitions that this node leads.</summary>
     public IEnumerable<(PartitionId Partition, Offset End)> LedEnds => _led.Select(static led => (led.Key, led.Value.Committed));
 
     /// <summary>
-    /// Adds what this takes from other nodes to the services of a network that has not started. What comes before <see cref="StartAsync"/> is dropped.
+    /// Registers the replication handlers. Call before the network starts. Messages before <see cref="StartAsync"/> are dropped.
     /// </summary>
     public void RegisterWith(PeerServices services)
     {
@@ -62,9 +60,9 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
             .Observe(this);
     }
 
-    /// <summary>Finds the copies that are here, and what was promised for them, and begins. Once. Costs some flushes.</summary>
+    /// <summary>Loads the local replicas and their fences, and starts the host. Call once.</summary>
     /// <exception cref="StorageException">The store cannot be read or written.</exception>
-    /// <exception cref="InvalidDataException">The store's notes about copies are damaged or a newer version's.</exception>
+    /// <exception cref="InvalidDataException">The fence log is corrupt or from a newer version.</exception>
     public async Task StartAsync(PeerNetwork network, CancellationToken cancellationToken)
     {
         if (_running is not null)
@@ -79,7 +77,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         await copies.LoadAsync(BootMark.Of(_options.Fsync, _options.BootId), cancellationToken);
         if (_options.ReplacesStore && _engine.FindValue(SettledMark) is null)
         {
-            copies.DoubtAll(); // Interrupted while it found out what was lost: begins anew with the first state.
+            copies.DoubtAll(); // Marking did not finish in the previous run, and restarts with the first metadata.
         }
 
         _startedAt = _options.Time.GetTimestamp();
@@ -106,21 +104,20 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
             : new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.NotLeader));
 
     /// <summary>
-    /// Clean rollover: lets no append into the segment any more (<see cref="AppendFate.RollingOver"/>), waits until all that is in it is committed, and returns
-    /// its exact end, to be proposed with <see cref="CompleteSeal"/>. Null when this node does not lead it in that epoch, or not any more. <see cref="Reopen"/>
-    /// takes it back, also when this was cancelled.
+    /// Prepares a rollover: rejects new appends, waits until all records are committed and returns the end offset for
+    /// <see cref="CompleteSeal"/>. Returns null if this node is not the leader in <paramref name="epoch"/>. The segment stays closed until
+    /// <see cref="Reopen"/>, even after cancellation.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled. The fence stays closed.</exception>
     public async ValueTask<Offset?> DrainAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) =>
         FindLed(segment) is { } leader && leader.Lease.Epoch == epoch ? await leader.DrainAsync(cancellationToken) : null;
 
     /// <summary>
-    /// The proposal was refused, and the segment is still this node's: appends go on. Does nothing when it is not. Never to be called while the proposal may
-    /// still be accepted: what is appended from here on lies beyond the end that it names, and would be cut.
+    /// Accepts appends again after a rejected rollover. Never call this while the proposal could still commit, because later appends would
+    /// be truncated.
     /// </summary>
     public void Reopen(SegmentId segment) => FindLed(segment)?.Reopen();
 
-    /// <summary>Ends what is led, waits for what is under way, and stops. Copies stay as they are. May be called again.</summary>
+    /// <summary>Ends all leaderships and waits for background work. Keeps the replicas on disk. Idempotent.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -163,7 +160,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         }
         catch (OperationCanceledException)
         {
-            // The host ends.
+            // The host is stopping.
         }
         catch (Exception defect)
         {
@@ -184,6 +181,6 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>What there is from the start on.</summary>
+    /// <summary>The components created by <see cref="StartAsync"/>.</summary>
     private sealed record Running(HostContext Parts, CopyTable Copies, SegmentWork Work);
 }

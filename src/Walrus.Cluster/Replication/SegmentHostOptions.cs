@@ -4,36 +4,38 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>What a <see cref="SegmentHost"/> has to know of its node. Read once.</summary>
+/// <summary>Options for a <see cref="SegmentHost"/>.</summary>
 public sealed record SegmentHostOptions
 {
-    /// <summary>The engine's schedule: what a durable copy is, here and in what this node answers to others.</summary>
+    /// <summary>The engine's fsync policy, which defines when this node acknowledges a record as durable.</summary>
     public required FsyncSchedule Fsync { get; init; }
 
     /// <summary>
-    /// Names the present run of the operating system (/proc/sys/kernel/random/boot_id): as long as it is the same, what the kernel had is still there. Empty
-    /// when unknown, which counts as another one every time. At most <see cref="Limits.BootIdCharsMax"/> characters; more are cut off.
+    /// The OS boot ID. If it is unchanged after a restart, unflushed writes survived in the page cache. Empty means unknown, which counts
+    /// as a reboot. Truncated to <see cref="Limits.BootIdCharsMax"/> characters.
     /// </summary>
     public string BootId { get; init; } = string.Empty;
 
     /// <summary>
-    /// True when the store took the place of one that the node had lost (decision 0011): of segments that are open already it cannot say how much of them the
-    /// node held, so it never vouches for them. They are found once, with the first state that knows this life, and remembered.
+    /// True if this store replaces a lost disk (decision 0011). The replicas of segments that were open at that time are permanently marked
+    /// as possibly truncated.
     /// </summary>
     public bool ReplacesStore { get; init; }
 
     /// <summary>
-    /// Whether another node is about to take a partition over that this one leads while its disk is full (<see cref="RolloverPolicy.HasHeir"/>): appends wait
-    /// for it then, instead of being refused. Quick, any thread.
+    /// Reports whether another node will take over a partition from this node's full disk, so that appends wait instead of failing. Must be
+    /// fast and thread-safe.
     /// </summary>
     public Func<PartitionId, bool> HasHeir { get; init; } = static _ => false;
 
-    /// <summary>How long an append waits for a quorum before it ends as <see cref="AppendFate.Unknown"/>, and later ones are refused.</summary>
+    /// <summary>
+    /// The commit timeout. After it, pending appends complete as <see cref="AppendFate.Unknown"/> and new appends are rejected.
+    /// </summary>
     internal TimeSpan AppendWaitMax { get; init; } = Limits.RouteWaitMax;
 
-    /// <summary>The clock of pauses and of resending.</summary>
+    /// <summary>The clock for backoff and retransmission.</summary>
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Where logs go.</summary>
+    /// <summary>The logger factory.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 }

@@ -4,8 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// One append on its way: first into the local log, then, if it is to be acknowledged by a quorum, until it is committed. Pooled: it goes back when its result
-/// is taken, which is once; one whose caller does not wait goes back when the local log has it.
+/// Tracks one append through the local write and, for quorum acks, until it commits. Returned to its pool when the result is consumed, or
+/// after the local write if no caller waits.
 /// </summary>
 internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
 {
@@ -23,22 +23,22 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
         _onLocal = OnLocal;
     }
 
-    /// <summary>Whether it waits for a quorum.</summary>
+    /// <summary>True if the append waits for an ack quorum.</summary>
     public bool IsForQuorum { get; private set; }
 
-    /// <summary>The entry's offset, once the local log has it.</summary>
+    /// <summary>The record's offset, set after the local write.</summary>
     public Offset Offset { get; set; }
 
-    /// <summary>Set when it is a producer's batch.</summary>
+    /// <summary>Set for an idempotent producer's batch.</summary>
     public SegmentLeader.LocalAppend? Sequence { get; set; }
 
-    /// <summary>The next one of those that are completed together.</summary>
+    /// <summary>The next waiter in a linked list of completions.</summary>
     public AppendWaiter? NextDone { get; set; }
 
-    /// <summary>The task of this use.</summary>
+    /// <summary>The task for the current append.</summary>
     public ValueTask<AppendOutcome> Task => new(this, _core.Version);
 
-    /// <summary>Goes on when <paramref name="local"/> completes; perhaps within this call. Take <see cref="Task"/> before.</summary>
+    /// <summary>Attaches the local write. This may complete synchronously, so read <see cref="Task"/> first.</summary>
     public void Begin(ValueTask<AppendResult> local)
     {
         _local = local;
@@ -53,9 +53,8 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
     }
 
     /// <summary>
-    /// Completes the append. A caller that waited for a quorum resumes on the thread pool, because a follower's answer arrives on the link's thread, which must
-    /// not be held up. Other callers were already resumed by the local log on a suitable thread, and their continuation runs within this call; no lock may be
-    /// held.
+    /// Completes the append. Quorum waiters resume on the thread pool, so that they cannot block the peer connection. Others resume inline,
+    /// so the caller must not hold a lock.
     /// </summary>
     public void Complete(in AppendOutcome outcome)
     {
@@ -109,7 +108,7 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
         _leader!.OnLocal(this, result, failure);
     }
 
-    /// <summary>Waiters of one host; keeps at most <see cref="Limits.ReplicationPooledWaitersMax"/>.</summary>
+    /// <summary>A pool of at most <see cref="Limits.ReplicationPooledWaitersMax"/> waiters.</summary>
     internal sealed class Pool
     {
         private readonly FreeList<AppendWaiter> _free = new(Limits.ReplicationPooledWaitersMax);
@@ -117,7 +116,7 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
         /// <summary>Resumes the callers that waited for a quorum.</summary>
         public AwakeningQueue Awakening { get; } = new();
 
-        /// <summary>A waiter; <paramref name="isDetached"/> when its caller does not wait for it.</summary>
+        /// <summary>Rents a waiter. <paramref name="isDetached"/> means that no caller awaits the result (acks=0).</summary>
         public AppendWaiter Rent(SegmentLeader leader, bool isForQuorum, bool isDetached = false)
         {
             AppendWaiter waiter = _free.Take() ?? new AppendWaiter(this);

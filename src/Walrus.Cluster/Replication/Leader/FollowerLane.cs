@@ -3,16 +3,14 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>What a leader has for one follower of one segment: sends a message a turn.</summary>
+/// <summary>Sends one segment's replication messages to one follower, one per scheduling turn.</summary>
 internal sealed class FollowerLane(SegmentLeader leader, int index, NodeId node) : Sendable
 {
-    /// <summary>Used by one turn at a time.</summary>
+    /// <summary>A reusable header buffer. Sends are never concurrent.</summary>
     private readonly byte[] _head = new byte[ReplicationCodec.AppendBytes];
 
-    /// <summary>Which follower.</summary>
     public int Index => index;
 
-    /// <summary>The follower.</summary>
     public NodeId Node => node;
 
     /// <inheritdoc/>

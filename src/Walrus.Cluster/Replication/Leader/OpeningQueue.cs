@@ -2,13 +2,13 @@ using System.Buffers;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>Appends that came while the log of a segment was being made, in their order. Not thread-safe.</summary>
+/// <summary>Buffers appends in order while a segment's local log is being created. Not thread-safe.</summary>
 internal sealed class OpeningQueue
 {
     private readonly Queue<(byte[] Value, TaskCompletionSource<AppendOutcome> Done)> _queue = new();
     private long _bytes;
 
-    /// <summary>Keeps a copy of the value; busy when too much waits.</summary>
+    /// <summary>Buffers a copy of the value, or returns Busy if the queue is full.</summary>
     public ValueTask<AppendOutcome> Add(in ReadOnlySequence<byte> value)
     {
         if (_queue.Count >= Limits.ReplicationOpeningAppendsMax || _bytes + value.Length > Limits.ReplicationOpeningBytesMax)
@@ -22,7 +22,7 @@ internal sealed class OpeningQueue
         return new ValueTask<AppendOutcome>(done.Task);
     }
 
-    /// <summary>The log is there: everything goes into it, in order.</summary>
+    /// <summary>Appends all buffered values in order.</summary>
     public void Release(Func<ReadOnlySequence<byte>, ValueTask<AppendOutcome>> append)
     {
         while (_queue.TryDequeue(out (byte[] Value, TaskCompletionSource<AppendOutcome> Done) next))
@@ -33,7 +33,7 @@ internal sealed class OpeningQueue
         _bytes = 0;
     }
 
-    /// <summary>There will be no log: nothing was appended.</summary>
+    /// <summary>Fails all buffered appends.</summary>
     public void Refuse(AppendOutcome outcome) => Release(_ => new ValueTask<AppendOutcome>(outcome));
 
     private static async Task ForwardAsync(ValueTask<AppendOutcome> append, TaskCompletionSource<AppendOutcome> done)

@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <content>Entries on their way into the local log.</content>
+/// <content>Appends to the local log.</content>
 internal sealed partial class SegmentLeader
 {
     /// <summary>See <see cref="IPartitionAppender.AppendAsync(PartitionId, in ReadOnlySequence{byte})"/>.</summary>
@@ -27,7 +27,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>The local log has an append, or has refused it. From <see cref="AppendWaiter"/>.</summary>
+    /// <summary>Called by <see cref="AppendWaiter"/> when the local write succeeds or fails.</summary>
     public void OnLocal(AppendWaiter waiter, in AppendResult result, StorageException? failure)
     {
         waiter.Sequence?.Settle(failure is null ? result.First : null);
@@ -36,7 +36,7 @@ internal sealed partial class SegmentLeader
             _fence.Exit();
             Failed(failure);
 
-            // What is written goes to the followers before it is flushed here: they may have it, and the next leader goes on behind it then.
+            // Records are replicated before the local flush, so a failed write can still survive on followers.
             bool isNowhere = failure.IsTransient || failure is TopicDeletedException;
             Complete(waiter, new AppendOutcome(isNowhere ? AppendFate.Failed : AppendFate.Unknown, Failure: failure));
             return;
@@ -59,12 +59,13 @@ internal sealed partial class SegmentLeader
         int bytes = checked((int)value.Length);
         byte[] whole = ArrayPool<byte>.Shared.Rent(bytes);
         value.CopyTo(whole);
-        ValueTask<AppendResult> append = log.AppendAsync(whole.AsSpan(0, bytes)); // Copied before it returns. After a fault the array is the collector's.
+        // The engine copies synchronously. After an exception, the array is left to the GC.
+        ValueTask<AppendResult> append = log.AppendAsync(whole.AsSpan(0, bytes));
         ArrayPool<byte>.Shared.Return(whole);
         return append;
     }
 
-    /// <summary>Appends a batch without a producer.</summary>
+    /// <summary>Appends a non-idempotent batch.</summary>
     private ValueTask<AppendOutcome> Append(PartitionLog log, in BatchAppend append)
     {
         if (Enter(append.Acks, out AckPolicy policy, out bool isForQuorum) is { } refused)
@@ -99,9 +100,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>
-    /// Lets an append in that is to be acknowledged as the topic's policy says, or as its sender says when that is sooner. Null, or why it was not let in.
-    /// </summary>
+    /// <summary>Admits an append under the weaker of the topic's and the request's ack policy. Returns null, or the rejection.</summary>
     private AppendOutcome? Enter(AckPolicy wanted, out AckPolicy policy, out bool isForQuorum)
     {
         policy = _policy < wanted ? _policy : wanted;
@@ -134,7 +133,7 @@ internal sealed partial class SegmentLeader
         return task;
     }
 
-    /// <summary>The only copy has the entries.</summary>
+    /// <summary>Acknowledges an append to a single-replica segment.</summary>
     private AppendOutcome AcknowledgeAlone(in AppendResult result)
     {
         _copy.Arrived();
@@ -143,7 +142,7 @@ internal sealed partial class SegmentLeader
         return new AppendOutcome(AppendFate.Acknowledged, result.First);
     }
 
-    /// <summary>An append that was let in, and that the log threw back before it began.</summary>
+    /// <summary>Handles an admitted append that the engine rejected synchronously.</summary>
     private AppendOutcome NotBegun(StorageException failure, bool isForQuorum)
     {
         _ = isForQuorum ? Interlocked.Decrement(ref _pending) : 0;

@@ -2,10 +2,12 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <content>What becomes of entries that the local log has: they are acknowledged when an ack quorum holds them.</content>
+/// <content>Acknowledges appends once an ack quorum has stored them.</content>
 internal sealed partial class SegmentLeader
 {
-    /// <summary>The local log has grown, perhaps by what <paramref name="added"/> waits for.</summary>
+    /// <summary>
+    /// Advances the leader's log end and completes committed appends. <paramref name="added"/> is the append that was just written, if any.
+    /// </summary>
     private void Grown(Offset durable, AppendWaiter? added)
     {
         AppendWaiter? here = added;

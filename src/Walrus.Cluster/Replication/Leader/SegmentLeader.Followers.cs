@@ -3,14 +3,14 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <content>Towards the followers.</content>
+/// <content>Replication to followers.</content>
 internal sealed partial class SegmentLeader
 {
     private readonly CommitPatience _patience;
     private volatile bool _isStuck;
     private volatile bool _isLate;
 
-    /// <summary>Whether too few followers take anything: what is not committed yet may stay so for long.</summary>
+    /// <summary>True if commits have stalled because too few followers store records.</summary>
     public bool IsStuck
     {
         get
@@ -22,7 +22,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>A follower's answer.</summary>
+    /// <summary>Processes a follower's response.</summary>
     public void Answered(NodeId from, Incarnation life, in FollowerAnswer answer)
     {
         if (_step is null)
@@ -58,7 +58,7 @@ internal sealed partial class SegmentLeader
 
         if (_fence.IsClosed)
         {
-            _copy.Moved.Raise(); // A drain waits for followers, too.
+            _copy.Moved.Raise(); // A rollover also waits for follower progress.
         }
 
         if (outcome == AnswerOutcome.Contradiction)
@@ -71,7 +71,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>A link has come up.</summary>
+    /// <summary>Resumes replication after a follower connects.</summary>
     public void LinkUp(NodeId node)
     {
         if (Log is not null && _step?.Find(node) is >= 0 and int index)
@@ -80,7 +80,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>A link has ended, with what was on it.</summary>
+    /// <summary>Suspends replication after a follower disconnects.</summary>
     public void LinkLost(NodeId node)
     {
         lock (_gate)
@@ -93,8 +93,8 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>
-    /// Time has passed. True when it matters to a follower, so that the next tick should come soon. What waits in vain for a quorum ends as unknown: it stays
-    /// in the log, and is committed when the followers are back. Nothing more is taken until then.
+    /// Handles timeouts, and returns true if the next tick should come soon. Timed-out appends complete with an unknown outcome but stay in
+    /// the log. New quorum appends are rejected until they commit.
     /// </summary>
     public bool Tick()
     {
@@ -132,10 +132,10 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Entries that a follower lacks, by what it said.</summary>
+    /// <summary>Returns each follower's lag in records.</summary>
     public IEnumerable<(NodeId Node, long Entries)> Lags() => _step?.Followers.Select(follower => (follower.Node, Math.Max(0, _step.Written - follower.Durable))) ?? [];
 
-    /// <summary>What is to be sent now, and its batches, which the caller disposes; null for nothing.</summary>
+    /// <summary>Builds the next message for a follower, or returns null. The caller disposes the batches.</summary>
     public (AppendMessage Message, BatchReadResult? Batches)? TakeMessage(int follower)
     {
         SendPlan plan;
@@ -169,7 +169,6 @@ internal sealed partial class SegmentLeader
         return null;
     }
 
-    /// <summary>So many bytes of batches went out.</summary>
     public void CountSent(int bytes) => _parts.Meter.Sent(bytes);
 
     /// <summary>Whether there is something to send to the follower.</summary>
@@ -181,7 +180,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Whether the followers bear one more append that waits for them; it counts from then on.</summary>
+    /// <summary>Reserves a slot for a quorum append. Returns false if replication is stalled or too many are pending.</summary>
     private bool TryPend()
     {
         if (_isStuck || _isLate)
@@ -198,7 +197,7 @@ internal sealed partial class SegmentLeader
         return false;
     }
 
-    /// <summary>All that wait for a quorum. Under the lock.</summary>
+    /// <summary>Removes all quorum waiters. Requires the lock.</summary>
     private AppendWaiter? TakeWaiting()
     {
         AppendWaiter? all = null;
@@ -267,7 +266,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>A bit for each follower that has something to be sent. Under the lock.</summary>
+    /// <summary>Returns a bit mask of the followers with pending messages. Requires the lock.</summary>
     private int Wanted()
     {
         int wanted = 0;
@@ -279,7 +278,7 @@ internal sealed partial class SegmentLeader
         return wanted;
     }
 
-    /// <summary>Sends what is written though not flushed yet, so that followers flush beside the leader and not after it.</summary>
+    /// <summary>Replicates records as soon as they are written, so that leader and followers flush in parallel.</summary>
     private async Task WatchAsync(PartitionLog log, CancellationToken stop)
     {
         try
@@ -298,7 +297,7 @@ internal sealed partial class SegmentLeader
         }
         catch (Exception end) when (end is OperationCanceledException or StorageException)
         {
-            // The host stops, or the store has failed: appends say so.
+            // The host is stopping, or storage failed, which the appends report.
         }
         catch (Exception defect)
         {

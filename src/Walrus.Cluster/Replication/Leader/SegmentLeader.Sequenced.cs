@@ -4,16 +4,18 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <content>Batches of producers whose retries are recognised.</content>
+/// <content>Idempotent appends.</content>
 internal sealed partial class SegmentLeader
 {
     private LeaderSequences? _sequences;
     private volatile bool _needsStableLeader;
 
-    /// <summary>Whether nothing is let in any more, for good.</summary>
+    /// <summary>True once this leader has permanently stopped accepting appends.</summary>
     public bool IsEnded => _fence.IsEnded;
 
-    /// <summary>From here on batches of producers are taken; <paramref name="table"/> is what is known of them at the segment's base. Once.</summary>
+    /// <summary>
+    /// Enables idempotent appends with the producer state at the segment's base offset. Only the first call has an effect.
+    /// </summary>
     public void OpenSequences(ProducerTable table, ProducerMeter meter) =>
         Interlocked.CompareExchange(ref _sequences, new LeaderSequences(table, _copy.MakeProducers(), meter, _parts.Time), null);
 
@@ -100,13 +102,13 @@ internal sealed partial class SegmentLeader
             SequenceVerdict.OutOfOrder => RefuseAsync(new AppendOutcome(AppendFate.OutOfOrder) { Number = decision.Expected.Value }),
             SequenceVerdict.UnknownProducer => RefuseAsync(new AppendOutcome(AppendFate.UnknownProducer)),
             SequenceVerdict.Fenced => new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Fenced) { Number = decision.Epoch.Value }),
-            _ => new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Busy)), // It ends just now: ask again.
+            _ => new ValueTask<AppendOutcome>(new AppendOutcome(AppendFate.Busy)), // The producer's in-flight batches must finish first.
         };
     }
 
     /// <summary>
-    /// Only a confirmed leader may refuse: one that was replaced without knowing it lacks what the producer wrote since, and would reject its next batch as out
-    /// of order, which no retry fixes.
+    /// Returns a sequence error only after confirming leadership. A deposed leader has stale producer state, and its false out-of-order
+    /// error would not be retriable.
     /// </summary>
     private async ValueTask<AppendOutcome> RefuseAsync(AppendOutcome refusal)
     {
@@ -130,7 +132,7 @@ internal sealed partial class SegmentLeader
         return outcome;
     }
 
-    /// <summary>Entries that are in the log already: their place, when they are acknowledged as new ones would be.</summary>
+    /// <summary>Acknowledges a duplicate with its original offset, once the original satisfies the ack policy.</summary>
     private ValueTask<AppendOutcome> CommittedAsync(Offset first, int count, AckPolicy policy)
     {
         AppendOutcome done = new(AppendFate.Acknowledged, first);
@@ -165,15 +167,17 @@ internal sealed partial class SegmentLeader
 
     private static async ValueTask<AppendOutcome> WaitAsync(ValueTask<AppendOutcome> committed, Offset first) => await committed with { Offset = first };
 
-    /// <summary>A batch on its way into the local log.</summary>
+    /// <summary>The local write of an idempotent batch.</summary>
     internal sealed class LocalAppend(PartitionLog log, LeaderSequences sequences, ProducerStamp stamp, int count, Func<PartitionLog, ValueTask<AppendResult>> store)
     {
-        /// <summary>The log's answer, once <see cref="Run"/> was called.</summary>
+        /// <summary>The write's result. Set by <see cref="Run"/>.</summary>
         public ValueTask<AppendResult> Stored { get; private set; }
 
         public void Run() => Take(store(log));
 
-        /// <summary>Records the local log's result, before any caller sees it: where it is stored, null when it is not.</summary>
+        /// <summary>
+        /// Updates the producer state before any caller sees the result. <paramref name="first"/> is null if the write failed.
+        /// </summary>
         public void Settle(Offset? first)
         {
             if (first is { } at)
@@ -186,7 +190,7 @@ internal sealed partial class SegmentLeader
             }
         }
 
-        /// <summary>Tells those that wait with a retry of it how it has ended.</summary>
+        /// <summary>Completes the retries that wait for this batch.</summary>
         public void Finish(TaskCompletionSource<AppendOutcome> own, in AppendOutcome outcome) => sequences.Finish(stamp, count, own, outcome);
 
         private void Take(ValueTask<AppendResult> stored) => Stored = stored;

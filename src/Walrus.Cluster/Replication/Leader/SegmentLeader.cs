@@ -5,10 +5,10 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// An open segment that this node leads: lets appends in, puts them into the log, and completes them when they are acknowledged. With one replica, or a policy
-/// that does not wait for a quorum, an append costs what the local one does. What the step machine decides is done here and by <see cref="FollowerLane"/>.
+/// The leader of one open segment. Admits appends, writes them locally and completes them according to the ack policy. Performs the I/O
+/// that <see cref="LeaderReplica"/> decides on.
 /// </summary>
-#pragma warning disable CA1001 // The source that ends the watch has no timer, is linked to nothing, and gives nothing back.
+#pragma warning disable CA1001 // The CancellationTokenSource has no timer or link, so it needs no disposal.
 internal sealed partial class SegmentLeader
 #pragma warning restore CA1001
 {
@@ -41,22 +41,20 @@ internal sealed partial class SegmentLeader
         _lanes = _step is null ? [] : [.. _step.Followers.Select((follower, index) => new FollowerLane(this, index, follower.Node))];
     }
 
-    /// <summary>Which store each replica had when this began.</summary>
+    /// <summary>Each replica's store generation when leadership began, to detect disk replacements.</summary>
     public ImmutableArray<(NodeId Node, long Store)> Stores { get; init; } = [];
 
-    /// <summary>The right by which it is led.</summary>
     public Lease Lease { get; }
 
-    /// <summary>Which segment.</summary>
     public SegmentId Segment => _copy.Id;
 
-    /// <summary>The log, once it is there.</summary>
+    /// <summary>The local log, or null until it is created.</summary>
     public PartitionLog? Log => Volatile.Read(ref _log);
 
-    /// <summary>Whether appends are let in: it is neither being rolled over nor at its end.</summary>
+    /// <summary>True if appends are accepted. False during a rollover and after leadership ends.</summary>
     public bool IsLettingIn => !_fence.IsClosed;
 
-    /// <summary>Past the last entry that an ack quorum holds.</summary>
+    /// <summary>The high watermark: the end offset (exclusive) stored on an ack quorum.</summary>
     public Offset Committed
     {
         get
@@ -73,7 +71,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>The segment as <see cref="RolloverPolicy"/> looks at it; null while its log is not there.</summary>
+    /// <summary>Returns the input for <see cref="RolloverPolicy"/>, or null until the log exists.</summary>
     public OpenSegmentFacts? Describe(ClusterMetadata now) => Log is not { End: var end } log
         ? null
         : new OpenSegmentFacts(Lease.Partition, Lease.Segment, Lease.Epoch, end - Lease.Base, log.Statistics.Bytes)
@@ -81,14 +79,14 @@ internal sealed partial class SegmentLeader
             IsStuck = IsStuck && Committed < end,
             NeedsStableLeader = _needsStableLeader,
 
-            // With another store a replica cannot vouch for this segment, so that one copy less counts if the leader dies.
+            // A replica with a replaced disk cannot count towards a seal quorum if the leader fails.
             HasReplicaLostItsStore = Stores.Any(had => now.FindNode(had.Node)?.StoreNumber > had.Store),
         };
 
-    /// <summary>When appends are acknowledged, from the next one on.</summary>
+    /// <summary>Changes the ack policy for later appends.</summary>
     public void SetPolicy(AckPolicy policy) => _policy = policy;
 
-    /// <summary>The segment's log is there: appends go on, and the followers are looked for.</summary>
+    /// <summary>Attaches the local log, writes the buffered appends and starts replication.</summary>
     public void Open(PartitionLog log)
     {
         lock (_openGate)
@@ -114,7 +112,7 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>The segment's log cannot be made: appends fail, until <see cref="Open"/> if that comes to pass after all.</summary>
+    /// <summary>Fails all appends because the log could not be created, until <see cref="Open"/> is called.</summary>
     public void FailToOpen(StorageException failure)
     {
         lock (_openGate)
@@ -125,8 +123,8 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>
-    /// The lease is over, or this copy is sealed: nothing is let in any more. What waits ends as unknown, but what is committed. The task completes when
-    /// nothing is on its way into the log.
+    /// Ends leadership. Committed appends succeed and other pending appends get an unknown outcome. The task completes when no local write
+    /// is in flight.
     /// </summary>
     public Task EndAsync()
     {
@@ -164,11 +162,11 @@ internal sealed partial class SegmentLeader
         Offset end = log.End;
         await _copy.Moved.UntilAsync(() => _fence.IsEnded || Committed >= end, cancellationToken);
 
-        // Followers that are streaming get a moment to have everything, durably. Repair brings the rest to those that are further behind.
+        // Give streaming followers a moment to catch up. Repair completes the others later.
         _ = await _parts.Time.WithinAsync(Limits.ReplicationEvenPatience, token => _copy.Moved.UntilAsync(() => _fence.IsEnded || IsEven(end), token), cancellationToken);
         return _fence.IsEnded ? null : end;
     }
 
-    /// <summary>Lets appends in again.</summary>
+    /// <summary>Accepts appends again after an aborted rollover.</summary>
     public void Reopen() => _fence.Reopen();
 }

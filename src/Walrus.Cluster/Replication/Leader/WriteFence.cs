@@ -1,8 +1,8 @@
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// The write fence: counts the appends of a segment that are under way, and lets no new one begin once it is closed. Closing waits for admitted appends, so
-/// that none lands after a length that is read afterwards. Appends take no lock.
+/// Counts a segment's in-flight appends, and rejects new appends once closed. Closing waits for admitted appends, so the end offset read
+/// afterwards is final. Lock-free for appends.
 /// </summary>
 internal sealed class WriteFence
 {
@@ -14,13 +14,13 @@ internal sealed class WriteFence
     private long _state;
     private TaskCompletionSource? _empty;
 
-    /// <summary>True once it has ended.</summary>
+    /// <summary>True once the fence is permanently closed.</summary>
     public bool IsEnded => (Volatile.Read(ref _state) & EndedFlag) != 0;
 
-    /// <summary>True while it admits no append.</summary>
+    /// <summary>True while appends are rejected.</summary>
     public bool IsClosed => (Volatile.Read(ref _state) & Flags) != 0;
 
-    /// <summary>Lets an append in, upon which <see cref="Exit"/> must follow; false while it is closed.</summary>
+    /// <summary>Admits an append unless the fence is closed. On success, the caller must call <see cref="Exit"/>.</summary>
     public bool TryEnter()
     {
         if ((Interlocked.Increment(ref _state) & Flags) == 0)
@@ -32,7 +32,7 @@ internal sealed class WriteFence
         return false;
     }
 
-    /// <summary>An append that was let in is stored, or is known not to be.</summary>
+    /// <summary>Marks an admitted append as stored or failed.</summary>
     public void Exit()
     {
         long state = Interlocked.Decrement(ref _state);
@@ -42,13 +42,13 @@ internal sealed class WriteFence
         }
     }
 
-    /// <summary>Admits no more appends; the task completes when all admitted ones have left.</summary>
+    /// <summary>Rejects new appends and waits for the admitted appends.</summary>
     public Task CloseAsync() => CloseAsync(ClosedFlag);
 
-    /// <summary>As <see cref="CloseAsync()"/>, for good.</summary>
+    /// <summary>Closes the fence permanently.</summary>
     public Task EndAsync() => CloseAsync(EndedFlag);
 
-    /// <summary>Takes <see cref="CloseAsync()"/> back; what ended stays so.</summary>
+    /// <summary>Reopens the fence, unless it was closed permanently.</summary>
     public void Reopen()
     {
         lock (_gate)

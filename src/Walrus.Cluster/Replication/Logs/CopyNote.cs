@@ -2,29 +2,25 @@ using System.Buffers.Binary;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>What a note about a copy says.</summary>
+/// <summary>The type of a <see cref="CopyNote"/>.</summary>
 internal enum CopyNoteKind : byte
 {
-    /// <summary>The copy is sealed for the epoch, and had that end.</summary>
+    /// <summary>The replica is fenced at this epoch and end offset.</summary>
     Promised = 1,
 
-    /// <summary>The copy may have lost entries that it had acknowledged.</summary>
+    /// <summary>The replica may have lost acknowledged records.</summary>
     Doubted = 2,
 
-    /// <summary>The copy never held anything, and its segment goes on with another leader: what was promised before is over. From level 1 on.</summary>
+    /// <summary>The empty segment was reopened under a new leader, which lifts earlier fences. Requires format level 1.</summary>
     Continued = 3,
 }
 
 /// <summary>
-/// What must be known of a copy of an unsealed segment after a restart: one entry of <see cref="SegmentNames.Promises"/> (docs/formats/replication.md).
+/// A persistent fence or data-loss marker for a replica of an unsealed segment (docs/formats/replication.md). <paramref name="Epoch"/> is 0
+/// unless it is a fence. <paramref name="End"/> is the replica's end offset at that time.
 /// </summary>
-/// <param name="Kind">What it says.</param>
-/// <param name="Segment">Of which segment.</param>
-/// <param name="Epoch">Promised to the coordinator with this epoch; 0 for a doubt.</param>
-/// <param name="End">The copy's end then.</param>
 internal readonly record struct CopyNote(CopyNoteKind Kind, SegmentId Segment, SegmentEpoch Epoch, Offset End)
 {
-    /// <summary>Bytes of a note.</summary>
     public const int Bytes =
         sizeof(byte) // version
         + sizeof(byte) // kind
@@ -38,7 +34,6 @@ internal readonly record struct CopyNote(CopyNoteKind Kind, SegmentId Segment, S
 
     private const byte Version = 1;
 
-    /// <summary>Writes the note.</summary>
     public void Write(Span<byte> into)
     {
         into[..Bytes].Clear();
@@ -51,7 +46,7 @@ internal readonly record struct CopyNote(CopyNoteKind Kind, SegmentId Segment, S
         BinaryPrimitives.WriteInt64LittleEndian(into[32..], End.Value);
     }
 
-    /// <summary>Reads a note; false when it is none.</summary>
+    /// <summary>Returns false if the record is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out CopyNote note)
     {
         SpanReader reader = new(bytes);

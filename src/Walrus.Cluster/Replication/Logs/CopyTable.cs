@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>All copies that this node has, found in the store at start and made and deleted as the metadata says. Thread-safe.</summary>
+/// <summary>This node's segment replicas: loaded at startup, then created and deleted to match the metadata. Thread-safe.</summary>
 internal sealed class CopyTable(HostContext parts, SegmentWork work, CancellationToken stop)
 {
     private readonly ConcurrentDictionary<SegmentId, SegmentCopy> _copies = new();
@@ -11,18 +11,16 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     private readonly Dictionary<SegmentId, Task> _deletions = [];
     private PromiseLog? _notes;
 
-    /// <summary>The copies. No order.</summary>
     public IEnumerable<SegmentCopy> All => _copies.Select(pair => pair.Value);
 
-    /// <summary>How many there are.</summary>
     public int Count => _copies.Count;
 
-    /// <summary>The notes; there from <see cref="LoadAsync"/> on.</summary>
+    /// <summary>The log of fences and data-loss markers. Available after <see cref="LoadAsync"/>.</summary>
     public PromiseLog Notes => _notes ?? throw new InvalidOperationException("The copies are not loaded.");
 
-    /// <summary>Finds what the store has, and what must be known of it: promises and doubts. Durable before it completes.</summary>
+    /// <summary>Loads the replicas and their fences, and durably marks those that may have lost unflushed writes.</summary>
     /// <exception cref="StorageException">The store cannot be read or written.</exception>
-    /// <exception cref="InvalidDataException">The store holds notes that this program did not write.</exception>
+    /// <exception cref="InvalidDataException">The fence log has an unknown format.</exception>
     public async Task LoadAsync(BootMark now, CancellationToken cancellationToken)
     {
         foreach (Topic topic in parts.Engine.EnumerateTopics())
@@ -42,15 +40,16 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
             await DoubtAsync(cancellationToken);
         }
 
-        // After the doubts: with the mark of this run they would look vouched for at the next start.
+        // Write the boot mark last. Otherwise a crash here would hide the possible data loss from the next startup.
         await parts.Engine.SetValueAsync(BootMark.Name, now.Encode(), cancellationToken);
         parts.Log.Started(Count, All.Count(copy => copy.IsPromiseDurable), All.Count(copy => copy.IsDoubted));
     }
 
-    /// <summary>The copy, or null.</summary>
     public SegmentCopy? Find(SegmentId id) => _copies.GetValueOrDefault(id);
 
-    /// <summary>The copy; made when there is none, its log in the background, upon which <paramref name="onLog"/> is called.</summary>
+    /// <summary>
+    /// Gets or creates a replica. A new replica's log is created in the background, and then <paramref name="onLog"/> is called.
+    /// </summary>
     public SegmentCopy Make(SegmentId id, Offset start, Action<SegmentCopy> onLog)
     {
         if (_copies.TryGetValue(id, out SegmentCopy? known))
@@ -82,15 +81,15 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     }
 
     /// <summary>
-    /// A copy that never held anything, and has promised so, takes entries of another leader: the promise is over, durably, before its log becomes visible.
-    /// Returns the copy as it is from here on; <paramref name="onLog"/> is called as with <see cref="Make"/>.
+    /// Replaces an empty, fenced replica with one that accepts a new leader. The fence is durably lifted before the log becomes visible and
+    /// <paramref name="onLog"/> is called.
     /// </summary>
     public SegmentCopy Continue(SegmentCopy former, Action<SegmentCopy> onLog)
     {
         SegmentCopy copy = new(former.Id, former.Base, wasLoaded: false, parts) { Replaced = former.Replaced };
         TaskCompletionSource<bool> noted = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        // Its first turn, so that the next coordinator's promise is noted behind this.
+        // Take the lock first, so that a later fence is logged after this record.
         _ = copy.Sealing.RunAsync(() => noted.Task);
         if (!_copies.TryUpdate(copy.Id, copy, former))
         {
@@ -120,7 +119,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         return copy;
     }
 
-    /// <summary>No copy that is here vouches for its length.</summary>
+    /// <summary>Marks all replicas as possibly truncated, in memory only.</summary>
     public void DoubtAll()
     {
         foreach (SegmentCopy copy in All)
@@ -130,9 +129,8 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     }
 
     /// <summary>
-    /// Makes a copy that never vouches for its length; durable when this returns, the copy first: a doubt of a copy that is not there is forgotten.
+    /// Creates a replica and durably marks it as possibly truncated. The replica comes first, because startup discards markers without one.
     /// </summary>
-    /// <exception cref="StorageException">It cannot be made.</exception>
     public async Task DoubtAsync(SegmentId id, Offset start, CancellationToken cancellationToken)
     {
         SegmentCopy copy = _copies.GetOrAdd(id, static (id, item) => new SegmentCopy(id, item.Start, wasLoaded: false, item.Parts) { IsDoubted = true }, (Start: start, Parts: parts));
@@ -142,9 +140,9 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         parts.Log.Forgotten(id);
     }
 
-    /// <summary>The copy's log, made if it is not there: not before that of a former copy is deleted, which has the same name.</summary>
-    /// <exception cref="TopicDeletedException">The copy is deleted itself.</exception>
-    /// <exception cref="StorageException">It cannot be made.</exception>
+    /// <summary>Gets or creates a replica's log, after any earlier log of the same name is deleted.</summary>
+    /// <exception cref="TopicDeletedException">The replica was deleted.</exception>
+    /// <exception cref="StorageException">The log cannot be created.</exception>
     public async Task<PartitionLog> LogOfAsync(SegmentCopy copy, CancellationToken cancellationToken)
     {
         if (copy.Log is { } log)
@@ -171,7 +169,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         return topic.Partitions[0];
     }
 
-    /// <summary>Cuts what is beyond the sealed end, in the background.</summary>
+    /// <summary>Truncates a replica to its sealed end, in the background.</summary>
     public void Cut(SegmentCopy copy, Offset end)
     {
         if (copy.Log is { } log && log.End > end)
@@ -180,7 +178,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         }
     }
 
-    /// <summary>Gives up what lies below <paramref name="start"/> of a sealed copy, in the background.</summary>
+    /// <summary>Deletes a replica's records below <paramref name="start"/>, in the background.</summary>
     public void Trim(SegmentCopy copy, Offset start)
     {
         if (copy.Log is { } log && log.Start < start)
@@ -189,7 +187,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         }
     }
 
-    /// <summary>The metadata has the segment's length: what coordinators were promised is of no use any more.</summary>
+    /// <summary>Discards a segment's fences and markers, which are obsolete once it is sealed or deleted.</summary>
     public void ForgetNotes(SegmentId id)
     {
         if (Notes.Forget(id))
@@ -198,7 +196,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         }
     }
 
-    /// <summary>Deletes a copy, in the background; it cannot be found from here on.</summary>
+    /// <summary>Removes a replica immediately and deletes its data in the background.</summary>
     public void Delete(SegmentCopy copy, string reason)
     {
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -220,7 +218,8 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         work.Begin("Deleting the copy", copy.Id, async cancellationToken =>
         {
             _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced), cancellationToken);
-            _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), cancellationToken); // One that was to take its place, perhaps.
+            // A replacement may be in progress.
+            _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), cancellationToken);
             _ = done.TrySetResult();
             await deletion.WaitAsync(cancellationToken);
             lock (_gate)
@@ -231,9 +230,9 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     }
 
     /// <summary>
-    /// The copy's log is over: <paramref name="log"/>, which holds all of it, has its place, and the damaged one is deleted. Durable when this returns.
+    /// Switches a corrupt replica to its complete replacement and durably deletes the old log. If the deletion fails, the next startup
+    /// keeps the old log.
     /// </summary>
-    /// <exception cref="StorageException">It is not known whether the damaged one is deleted: the next start finds both, and keeps that.</exception>
     public async Task ReplaceAsync(SegmentCopy copy, PartitionLog log, CancellationToken cancellationToken)
     {
         TopicName damaged = SegmentNames.Of(copy.Id, copy.Replaced);
@@ -241,15 +240,11 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         _ = await parts.Engine.DeleteTopicAsync(damaged, cancellationToken);
     }
 
-    /// <summary>The log that is to take the place of a damaged copy's; made if it is not there.</summary>
-    /// <exception cref="StorageException">It cannot be made.</exception>
+    /// <summary>Gets or creates the replacement log for a corrupt replica.</summary>
     public async Task<PartitionLog> ReplacementOfAsync(SegmentCopy copy, CancellationToken cancellationToken) =>
         (await parts.Engine.CreateTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), copy.Base, cancellationToken: cancellationToken)).Partitions[0];
 
-    /// <summary>
-    /// A copy that the store has. Of two of one segment the earlier counts: the other was being made in its place, and was not whole, or the last step was not
-    /// reached. It is made again if it is still needed.
-    /// </summary>
+    /// <summary>Registers a log found at startup. If a segment has two, the later is an unfinished replacement and is deleted.</summary>
     private void Take(SegmentId id, int replaced, PartitionLog log)
     {
         if (_copies.TryGetValue(id, out SegmentCopy? known))
@@ -262,7 +257,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
             }
         }
 
-        // What was trimmed of it counts as there: the cluster has given it up.
+        // Use the original base offset, so that records deleted by retention do not count as missing.
         SegmentCopy copy = new(id, log.Segments[0].Base, wasLoaded: true, parts) { Replaced = replaced };
         copy.SetLog(log);
         _copies[id] = copy;
@@ -283,7 +278,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         }
         else if (note.Kind == CopyNoteKind.Doubted || copy.End < note.End)
         {
-            copy.IsDoubted = true; // Shorter than what was durable once: the disk has lost it.
+            copy.IsDoubted = true; // A replica shorter than its fenced end has lost data.
         }
         else
         {
@@ -293,8 +288,8 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     }
 
     /// <summary>
-    /// Only the last copy of a partition may be of an unsealed segment; of the others the metadata knows the length. One that was promised was flushed with the
-    /// promise.
+    /// Marks each partition's last replica as possibly truncated. Earlier segments are sealed with a known length, and fenced replicas were
+    /// flushed.
     /// </summary>
     private async Task DoubtAsync(CancellationToken cancellationToken)
     {

@@ -3,7 +3,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// The notes of one store, in a topic of its own: durable whatever the fsync schedule, read back at start, and given up when their segments are sealed or gone.
+/// The log of replica fences and data-loss markers. Always flushed, replayed at startup, and trimmed as segments are sealed or deleted.
 /// Thread-safe.
 /// </summary>
 internal sealed class PromiseLog(LogEngine engine, PartitionLog log)
@@ -12,21 +12,20 @@ internal sealed class PromiseLog(LogEngine engine, PartitionLog log)
     private readonly Dictionary<SegmentId, Offset> _oldest = [];
     private int _adding;
 
-    /// <summary>Opens the topic, made when missing, and gives what it says to <paramref name="take"/>, oldest first.</summary>
-    /// <exception cref="StorageException">It cannot be made or read.</exception>
-    /// <exception cref="InvalidDataException">It holds something that is no note.</exception>
+    /// <summary>Opens or creates the log and replays it into <paramref name="take"/>.</summary>
+    /// <exception cref="InvalidDataException">A record has an unknown format.</exception>
     public static async Task<PromiseLog> OpenAsync(LogEngine engine, Action<CopyNote> take, CancellationToken cancellationToken)
     {
         Topic topic = await engine.CreateTopicAsync(SegmentNames.Promises, cancellationToken: cancellationToken);
         PartitionLog log = topic.Partitions[0];
-        log.UsesDiskReserve = true; // A segment whose leader is gone is sealed on a full disk, too.
+        log.UsesDiskReserve = true; // Failover must work on a full disk.
         PromiseLog notes = new(engine, log);
         notes.Replay(take);
         return notes;
     }
 
-    /// <summary>Adds a note; on completion it is durable, and with it everything that was appended before.</summary>
-    /// <exception cref="StorageException">It is not known whether it is there.</exception>
+    /// <summary>Appends and flushes a record, which also flushes all earlier writes.</summary>
+    /// <exception cref="StorageException">The write has an unknown outcome.</exception>
     public async Task AddAsync(CopyNote note, CancellationToken cancellationToken)
     {
         ValueTask<AppendResult> appended;
@@ -63,7 +62,7 @@ internal sealed class PromiseLog(LogEngine engine, PartitionLog log)
         await flushed.AsTask().WaitAsync(cancellationToken);
     }
 
-    /// <summary>The segment's notes are of no use any more. True when the topic can be trimmed: <see cref="TrimAsync"/>.</summary>
+    /// <summary>Marks a segment's records as obsolete. Returns true if <see cref="TrimAsync"/> may free space.</summary>
     public bool Forget(SegmentId segment)
     {
         lock (_gate)
@@ -72,8 +71,7 @@ internal sealed class PromiseLog(LogEngine engine, PartitionLog log)
         }
     }
 
-    /// <summary>Gives up what lies before the oldest note that is of use.</summary>
-    /// <exception cref="StorageException">The engine has failed or is closed.</exception>
+    /// <summary>Deletes everything before the oldest record that is still needed.</summary>
     public async Task TrimAsync(CancellationToken cancellationToken)
     {
         Offset start;
@@ -81,7 +79,7 @@ internal sealed class PromiseLog(LogEngine engine, PartitionLog log)
         {
             if (_adding > 0)
             {
-                return; // Where that note lies is not known yet; the next one to be given up trims.
+                return; // An in-flight record has no known offset yet. A later call trims.
             }
 
             start = _oldest.Count == 0 ? log.End : _oldest.Values.Min();
@@ -93,7 +91,7 @@ internal sealed class PromiseLog(LogEngine engine, PartitionLog log)
         }
     }
 
-    /// <summary>That a segment goes on ends what was said of it before, and says nothing more itself.</summary>
+    /// <summary>Tracks a segment's oldest needed record. A Continued record makes all of them obsolete.</summary>
     private void Keep(in CopyNote note, Offset at) => _ = note.Kind == CopyNoteKind.Continued ? _oldest.Remove(note.Segment) : _oldest.TryAdd(note.Segment, at);
 
     private void Replay(Action<CopyNote> take)

@@ -3,24 +3,22 @@ using System.Globalization;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// The engine topics that hold segments: <c>__seg.&lt;topic id&gt;.&lt;partition&gt;.&lt;segment&gt;</c>, with <c>.&lt;n&gt;</c> behind it for the n-th copy
-/// that took the place of a damaged one.
+/// Names the engine topics that store segments: <c>__seg.&lt;topic id&gt;.&lt;partition&gt;.&lt;segment&gt;</c>. The n-th replacement of a
+/// corrupt replica has the suffix <c>.&lt;n&gt;</c>.
 /// </summary>
 internal static class SegmentNames
 {
     private const string Prefix = "__seg.";
 
-    /// <summary>Holds this node's promises to coordinators.</summary>
+    /// <summary>The topic of the <see cref="PromiseLog"/>.</summary>
     public static TopicName Promises { get; } = new(Prefix + "promises");
 
-    /// <summary>The topic of a segment's copy.</summary>
+    /// <summary>Returns the engine topic name of a replica.</summary>
     public static TopicName Of(SegmentId segment, int replaced = 0) => replaced == 0
         ? new(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{segment.Partition.Topic}.{segment.Partition.Number}.{segment.Number}"))
         : new(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{segment.Partition.Topic}.{segment.Partition.Number}.{segment.Number}.{replaced}"));
 
-    /// <summary>
-    /// The segment of a topic, and how often its copy was replaced; false for every other topic, and for a name that <see cref="Of"/> does not give.
-    /// </summary>
+    /// <summary>Parses a name produced by <see cref="Of"/>. Returns false for any other name.</summary>
     public static bool TryParse(TopicName name, out SegmentId segment, out int replaced)
     {
         segment = default;

@@ -3,20 +3,17 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// What is done to logs beside everything else: made, cut, deleted. Tried again while the disk is full, or the store of topics; ends with the host.
+/// Creates, truncates and deletes replica logs in the background. Retries while the disk or the topic limit is full, until the host stops.
 /// </summary>
 internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, CancellationToken stop)
 {
     private readonly ChangeSignal _ended = new();
     private int _running;
 
-    /// <summary>Begins <paramref name="work"/> now.</summary>
-    /// <param name="what">What it is, for people.</param>
-    /// <param name="segment">Of which segment.</param>
-    /// <param name="work">Is called again after a transient fault of the store.</param>
+    /// <summary>Starts a job, which is rerun after transient storage errors. <paramref name="what"/> describes it in logs.</summary>
     public void Begin(string what, SegmentId segment, Func<CancellationToken, Task> work) => _ = RunAsync(what, segment, work);
 
-    /// <summary>Completes when nothing is under way.</summary>
+    /// <summary>Waits until no job is running.</summary>
     public Task SettleAsync() => _ended.UntilAsync(() => Volatile.Read(ref _running) == 0, CancellationToken.None);
 
     private async Task RunAsync(string what, SegmentId segment, Func<CancellationToken, Task> work)
@@ -41,7 +38,7 @@ internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, Cancell
         }
         catch (Exception end) when (end is OperationCanceledException or TopicDeletedException)
         {
-            // The host ends, or the log was deleted meanwhile, by a later decision.
+            // The host is stopping, or the log was deleted concurrently.
         }
         catch (Exception fault)
         {

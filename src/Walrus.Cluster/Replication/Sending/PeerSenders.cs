@@ -4,8 +4,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// Sends replication's messages, by a loop for each peer that begins when it is first needed: everything that has some takes turns, one message each, so that
-/// no busy or lagging segment starves the others. What waits is marks, not messages: the memory is that of one message and the link's own queue. Thread-safe.
+/// Schedules replication messages with one lazily started loop per peer. Segments send one message each, round-robin, so that none starves.
+/// Messages are built just before sending, which limits memory. Thread-safe.
 /// </summary>
 internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, CancellationToken stop)
 {
@@ -13,10 +13,10 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
     private readonly Dictionary<NodeId, Channel<Sendable>> _turns = [];
     private readonly List<Task> _loops = [];
 
-    /// <summary>Whether messages to <paramref name="peer"/> are taken now.</summary>
+    /// <summary>True if the replication lane to <paramref name="peer"/> is connected.</summary>
     public bool IsConnected(NodeId peer) => network.Find(peer)?.IsConnected(ClusterChannels.Replication.Lane) ?? false;
 
-    /// <summary>Gives <paramref name="item"/> a turn at <paramref name="peer"/>, if it does not have one yet.</summary>
+    /// <summary>Schedules <paramref name="item"/> for sending, unless it is already scheduled.</summary>
     public void Call(NodeId peer, Sendable item)
     {
         if (item.TryMark())
@@ -25,10 +25,10 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
         }
     }
 
-    /// <summary>Sends a message that may be lost, if there is room.</summary>
+    /// <summary>Sends a best-effort message without waiting.</summary>
     public void TrySend(NodeId peer, MessageKind kind, PeerPayload payload) => network.Find(peer)?.TrySend(ClusterChannels.Replication, kind, payload);
 
-    /// <summary>Completes when no loop runs any more; the token was cancelled before.</summary>
+    /// <summary>Waits for all loops to exit. Cancel the stop token first.</summary>
     public Task EndAsync()
     {
         lock (_gate)
@@ -45,7 +45,7 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
         }
     }
 
-    /// <summary>By itself because what the lambda sees is an object that is made when its method begins.</summary>
+    /// <summary>A separate method, so that the caller's fast path allocates no closure.</summary>
     private Channel<Sendable> Start(NodeId peer)
     {
         Channel<Sendable> turns = Channel.CreateUnbounded<Sendable>(new UnboundedChannelOptions { SingleReader = true });
@@ -69,7 +69,7 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
         }
         catch (OperationCanceledException)
         {
-            // That is how it ends.
+            // The host is stopping.
         }
     }
 

@@ -2,20 +2,20 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>Something that has messages for one peer, and waits for its turn there once only.</summary>
+/// <summary>A source of messages for one peer. It is in the peer's send schedule at most once.</summary>
 internal abstract class Sendable
 {
     private bool _isWaiting;
 
-    /// <summary>It waits for its turn from here on; false when it does already.</summary>
+    /// <summary>Marks this source as scheduled. Returns false if it already is.</summary>
     public bool TryMark() => !Interlocked.Exchange(ref _isWaiting, true);
 
-    /// <summary>Its turn has come: what happens from here on marks it again.</summary>
+    /// <summary>Clears the mark before sending, so that new work schedules the source again.</summary>
     public void Unmark() => Interlocked.Exchange(ref _isWaiting, false);
 
-    /// <summary>Sends one message at most, waiting for room on the link. True when there is more: it gets another turn behind the others.</summary>
+    /// <summary>Sends at most one message, waiting for queue capacity. Returns true if more are pending.</summary>
     public abstract ValueTask<bool> SendAsync(PeerLink link, CancellationToken cancellationToken);
 
-    /// <summary>There is no link to that peer.</summary>
+    /// <summary>Called instead of <see cref="SendAsync"/> if the peer is unknown.</summary>
     public abstract void OnNoLink();
 }

@@ -1,28 +1,28 @@
 namespace Walrus.Cluster.Replication;
 
-/// <summary>What a follower made of a message. The numbers are those on the wire.</summary>
+/// <summary>The status in a follower's response. The values are part of the wire format.</summary>
 internal enum FollowerFate : byte
 {
-    /// <summary>It fits, or is there already.</summary>
+    /// <summary>The records were accepted or were duplicates.</summary>
     Taken = 0,
 
-    /// <summary>It does not begin where the follower's log ends.</summary>
+    /// <summary>The message does not start at the follower's log end.</summary>
     OffsetMismatch = 1,
 
-    /// <summary>Refused for good: a seal is promised, or the segment is sealed.</summary>
+    /// <summary>The replica is fenced or sealed. Not retriable.</summary>
     Sealed = 2,
 
-    /// <summary>The follower's metadata does not have the segment so, yet.</summary>
+    /// <summary>The follower does not know the segment yet.</summary>
     Unknown = 3,
 
-    /// <summary>The follower cannot store it now.</summary>
+    /// <summary>The follower's write failed, typically because its disk is full.</summary>
     NoRoom = 4,
 }
 
-/// <summary>A follower's answer: where it is, and what it made of the message of that attempt.</summary>
-/// <param name="Fate">What it made of the message.</param>
-/// <param name="Attempt">Echoes the message's.</param>
-/// <param name="Durable">Past the last entry that the follower holds durably, as its schedule says.</param>
-/// <param name="Expected">Where the next message has to begin.</param>
-/// <param name="Promised">The highest epoch that it has promised to a coordinator; 0 for none.</param>
+/// <summary>A follower's response.</summary>
+/// <param name="Fate">The status.</param>
+/// <param name="Attempt">Echoed from the leader's message.</param>
+/// <param name="Durable">The follower's durable end offset (exclusive).</param>
+/// <param name="Expected">The offset at which the next message must start.</param>
+/// <param name="Promised">The epoch at which the follower is fenced, or 0.</param>
 internal readonly record struct FollowerAnswer(FollowerFate Fate, long Attempt, Offset Durable, Offset Expected, SegmentEpoch Promised);

@@ -1,67 +1,65 @@
 namespace Walrus.Cluster.Replication;
 
-/// <summary>How a leader treats a follower of one segment.</summary>
+/// <summary>The leader's replication mode for one follower.</summary>
 internal enum FollowerState
 {
-    /// <summary>There is no link. Nothing is sent.</summary>
+    /// <summary>The follower is disconnected.</summary>
     Away = 0,
 
-    /// <summary>One empty message asks where it is; nothing else until it answers.</summary>
+    /// <summary>The leader sends one empty message to learn the follower's log end.</summary>
     Probing = 1,
 
-    /// <summary>Messages go out ahead of their answers, within the window.</summary>
+    /// <summary>The leader pipelines messages within the send window.</summary>
     Streaming = 2,
 
-    /// <summary>It could take nothing; left alone for a while.</summary>
+    /// <summary>The leader backs off after a failure.</summary>
     Paused = 3,
 
-    /// <summary>It refuses for good, or contradicts what the leader knows. Nothing is sent any more.</summary>
+    /// <summary>Replication has stopped permanently: the follower is fenced or inconsistent.</summary>
     Stopped = 4,
 }
 
-/// <summary>What a leader knows of one follower of one segment.</summary>
+/// <summary>The leader's replication state for one follower of a segment.</summary>
 internal sealed class FollowerProgress(NodeId node, Offset start)
 {
     private readonly Queue<(Offset End, int Bytes, TimeSpan SentAt)> _window = new();
     private TimeSpan _pause = Limits.ReplicationPauseMin;
 
-    /// <summary>The follower.</summary>
     public NodeId Node { get; } = node;
 
-    /// <summary>How it is treated.</summary>
     public FollowerState State { get; private set; }
 
-    /// <summary>The follower's life that <see cref="Durable"/> is of; 0 before it was heard.</summary>
+    /// <summary>The follower incarnation that reported <see cref="Durable"/>, or 0 before its first response.</summary>
     public Incarnation Life { get; private set; }
 
-    /// <summary>Past the last entry that it holds durably, by what it said in its present life.</summary>
+    /// <summary>The durable end offset reported by the follower's current incarnation.</summary>
     public Offset Durable { get; private set; } = start;
 
-    /// <summary>Where the next message begins.</summary>
+    /// <summary>The next offset to send.</summary>
     public Offset Next { get; private set; } = start;
 
-    /// <summary>Counts the times that the place to send from was set anew: hints that answer earlier messages are of no use.</summary>
+    /// <summary>Incremented whenever the send position is reset, so that stale responses can be ignored.</summary>
     public long Attempt { get; private set; } = 1;
 
-    /// <summary>The committed end that was sent with the last message.</summary>
+    /// <summary>The high watermark in the last message.</summary>
     public Offset CommittedSent { get; private set; } = start;
 
     /// <summary>Bytes sent and not acknowledged.</summary>
     public long WindowBytes { get; private set; }
 
-    /// <summary>Whether it could not store what it was sent last, and has taken nothing since.</summary>
+    /// <summary>True from a failed write on the follower until its next successful write.</summary>
     public bool LacksRoom { get; private set; }
 
-    /// <summary>When a pause ends, or since when an answer is awaited.</summary>
+    /// <summary>The end of the backoff, or the time at which the probe was sent.</summary>
     public TimeSpan Since { get; private set; }
 
-    /// <summary>Whether the probe is out.</summary>
+    /// <summary>True while a probe is in flight.</summary>
     public bool IsAsked { get; private set; }
 
-    /// <summary>Whether the window has room.</summary>
+    /// <summary>True if the send window is not full.</summary>
     public bool HasRoom => WindowBytes < Limits.ReplicationWindowBytes && _window.Count < Limits.ReplicationWindowMessages;
 
-    /// <summary>The first time at which something is due by itself; null when nothing is.</summary>
+    /// <summary>The time at which the backoff or response timeout expires, or null.</summary>
     public TimeSpan? Due => State switch
     {
         FollowerState.Paused => Since,
@@ -70,19 +68,21 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
         _ => null,
     };
 
-    /// <summary>A new segment is empty everywhere: no need to ask.</summary>
+    /// <summary>Starts streaming without a probe, because a new segment is empty on all replicas.</summary>
     public void BeginStreaming() => State = FollowerState.Streaming;
 
-    /// <summary>The link is there: ask where it is.</summary>
+    /// <summary>Starts probing for the follower's log end.</summary>
     public void Probe() => Restart(Durable, FollowerState.Probing);
 
-    /// <summary>The link is gone, with all that was under way.</summary>
+    /// <summary>Discards the in-flight messages after a disconnect.</summary>
     public void Leave() => Restart(Durable, FollowerState.Away);
 
-    /// <summary>It said where it is. Pauses stay as long as they are until it takes something: one with a full disk answers all the same.</summary>
+    /// <summary>
+    /// Streams from <paramref name="next"/>. Keeps the backoff, because a follower with a full disk still responds to probes.
+    /// </summary>
     public void MoveTo(Offset next) => Restart(next, FollowerState.Streaming);
 
-    /// <summary>It could take nothing.</summary>
+    /// <summary>Backs off exponentially.</summary>
     public void Pause(TimeSpan now)
     {
         Restart(Durable, FollowerState.Paused);
@@ -90,17 +90,17 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
         _pause = _pause * 2 > Limits.ReplicationPauseMax ? Limits.ReplicationPauseMax : _pause * 2;
     }
 
-    /// <summary>It cannot store what it was sent.</summary>
+    /// <summary>Backs off after the follower failed to store records.</summary>
     public void Refuse(TimeSpan now)
     {
         LacksRoom = true;
         Pause(now);
     }
 
-    /// <summary>It refuses for good.</summary>
+    /// <summary>Stops replication permanently.</summary>
     public void Stop() => Restart(Durable, FollowerState.Stopped);
 
-    /// <summary>It is another life of the node: what the one before held is not counted any more.</summary>
+    /// <summary>Records a new follower incarnation and discards the previous incarnation's progress.</summary>
     public void BeginLife(Incarnation life, Offset start)
     {
         bool isFirst = Life.Value == 0;
@@ -116,7 +116,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
         }
     }
 
-    /// <summary>It holds everything below <paramref name="durable"/>. Never goes back within a life.</summary>
+    /// <summary>Records an acknowledgement up to <paramref name="durable"/> and frees window capacity.</summary>
     public void Hold(Offset durable)
     {
         if (durable > Durable)
@@ -134,7 +134,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
         }
     }
 
-    /// <summary>A message is on its way.</summary>
+    /// <summary>Records a sent message.</summary>
     public void Sent(Offset next, int bytes, Offset committed, TimeSpan now)
     {
         CommittedSent = committed;
@@ -151,7 +151,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
         }
     }
 
-    /// <summary>Sends from another place on, or not at all. One that was stopped stays so.</summary>
+    /// <summary>Resets the send position and window. Does nothing once stopped.</summary>
     private void Restart(Offset next, FollowerState state)
     {
         if (State == FollowerState.Stopped)

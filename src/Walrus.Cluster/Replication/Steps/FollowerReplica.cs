@@ -1,37 +1,30 @@
 namespace Walrus.Cluster.Replication;
 
-/// <summary>What a follower does with a message.</summary>
 internal enum TakeOutcome
 {
     /// <summary>
-    /// The entries are to be appended now, before any other message; <see cref="FollowerReplica.Stored"/> or <see cref="FollowerReplica.Failed"/> follows.
+    /// The caller must append the records before handling another message, then call <see cref="FollowerReplica.Stored"/> or
+    /// <see cref="FollowerReplica.Failed"/>.
     /// </summary>
     Append = 0,
 
-    /// <summary>Nothing is to be appended; the answer goes out.</summary>
+    /// <summary>Respond without appending.</summary>
     Answer = 1,
 
-    /// <summary>Nothing at all: an append before it has just failed, and the answer to that says all.</summary>
+    /// <summary>Ignore the message: it is from another leader, or an earlier append failed.</summary>
     Drop = 2,
 }
 
-/// <summary>A leader's message, without its bytes.</summary>
-/// <param name="From">The sender.</param>
-/// <param name="Epoch">In which epoch it writes.</param>
-/// <param name="Attempt">To be echoed.</param>
-/// <param name="Base">Where its entries begin.</param>
-/// <param name="Next">Where they end; <paramref name="Base"/> when there are none.</param>
-/// <param name="Committed">What is committed, by the leader.</param>
+/// <summary>
+/// The header of a replication message. It covers the offsets from <paramref name="Base"/> to <paramref name="Next"/> (exclusive), and
+/// carries the leader's high watermark in <paramref name="Committed"/>.
+/// </summary>
 internal readonly record struct LeaderMessage(NodeLife From, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed);
 
 /// <summary>
-/// A follower's side of one segment (docs/cluster.md, "Replication"), pure: accepts its leader's batches in order unless it is fenced, and reports its end. Not
-/// thread-safe.
+/// The follower's replication state machine. Accepts the leader's batches in order until fenced, and reports its log end. The initial range
+/// up to <paramref name="end"/> must be durable. No I/O; not thread-safe.
 /// </summary>
-/// <param name="leader">The segment's.</param>
-/// <param name="epoch">The segment's.</param>
-/// <param name="start">The segment's base.</param>
-/// <param name="end">Where the copy ends; all of it is durable.</param>
 internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offset start, Offset end)
 {
     private int _underWay;
@@ -39,43 +32,40 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
     private FollowerFate _fate;
     private long _attempt;
 
-    /// <summary>The only node whose messages are accepted.</summary>
     public NodeLife Leader { get; } = leader;
 
-    /// <summary>In which epoch.</summary>
     public SegmentEpoch Epoch { get; } = epoch;
 
-    /// <summary>Where the next message has to begin: behind what was taken, stored or not.</summary>
+    /// <summary>The offset at which the next message must start. Includes writes in flight.</summary>
     public Offset Expected { get; private set; } = end;
 
-    /// <summary>Past the last entry that is stored durably.</summary>
+    /// <summary>The durable end offset (exclusive).</summary>
     public Offset Durable { get; private set; } = end;
 
-    /// <summary>What the leader said is committed. Readers get no more than is stored, too.</summary>
+    /// <summary>The leader's high watermark. May exceed the local log end.</summary>
     public Offset Committed { get; private set; } = start;
 
-    /// <summary>The highest epoch that was promised to a coordinator; 0 for none.</summary>
+    /// <summary>The highest epoch at which a seal fenced this replica, or 0.</summary>
     public SegmentEpoch Promised { get; private set; }
 
-    /// <summary>Whether nothing is taken any more.</summary>
+    /// <summary>True once the replica rejects all appends.</summary>
     public bool IsSealed { get; private set; }
 
-    /// <summary>Whether there is something to answer.</summary>
+    /// <summary>True if a response is pending.</summary>
     public bool OwesAnswer { get; private set; }
 
-    /// <summary>Refuses the leader from here on, for a coordinator.</summary>
+    /// <summary>Fences the replica.</summary>
     public void Seal(SegmentEpoch promised)
     {
         IsSealed = true;
         Promised = promised > Promised ? promised : Promised;
     }
 
-    /// <summary>Decides what to do with a message.</summary>
     public TakeOutcome Take(in LeaderMessage message)
     {
         if (message.From != Leader || message.Epoch != Epoch)
         {
-            // A late message of another leader: the answer is for its sender, and must not look like one to the present leader.
+            // Do not respond to a stale leader's message, because the response would go to the current leader.
             return TakeOutcome.Drop;
         }
 
@@ -121,7 +111,7 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
         }
     }
 
-    /// <summary>An append was not carried out, and so none behind it. Everything is dropped until they have all come back.</summary>
+    /// <summary>Records a failed write. Later writes fail too, so messages are dropped until all have completed.</summary>
     public void Failed()
     {
         _underWay--;
@@ -129,7 +119,7 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
         Mend();
     }
 
-    /// <summary>The answer to send; nothing is owed then.</summary>
+    /// <summary>Returns and clears the pending response.</summary>
     public FollowerAnswer TakeAnswer()
     {
         OwesAnswer = false;
@@ -148,7 +138,7 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
         }
     }
 
-    /// <summary>One answer says all: of several that are owed the newest attempt's, and of those the one that is not good news.</summary>
+    /// <summary>Coalesces pending responses. The latest attempt wins, and within an attempt an error wins.</summary>
     private TakeOutcome Owe(FollowerFate fate, long attempt)
     {
         if (attempt > _attempt || !OwesAnswer)

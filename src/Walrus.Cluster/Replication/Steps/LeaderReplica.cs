@@ -1,60 +1,48 @@
 namespace Walrus.Cluster.Replication;
 
-/// <summary>A message that a leader may send now.</summary>
-/// <param name="Attempt">To be echoed.</param>
-/// <param name="From">Where it begins.</param>
-/// <param name="IsEmpty">Whether it carries no entries: a question, or news of <paramref name="Committed"/>.</param>
-/// <param name="Committed">The committed end that it tells.</param>
+/// <summary>The next message for a follower. An empty message is a probe or a high watermark update.</summary>
 internal readonly record struct SendPlan(long Attempt, Offset From, bool IsEmpty, Offset Committed);
 
-/// <summary>What an answer did.</summary>
 internal enum AnswerOutcome
 {
-    /// <summary>It changed nothing that needs an action.</summary>
+    /// <summary>The response was processed normally.</summary>
     Noted = 0,
 
-    /// <summary>It was for an earlier life of the follower, or comes from no follower.</summary>
+    /// <summary>The response is from an old incarnation or a stopped follower.</summary>
     Ignored = 1,
 
-    /// <summary>The follower refuses for good: a seal is promised.</summary>
+    /// <summary>A seal has fenced the follower.</summary>
     Refused = 2,
 
-    /// <summary>The follower says that it has more than the leader: no replica can.</summary>
+    /// <summary>The follower reports more records than the leader has, which is impossible.</summary>
     Contradiction = 3,
 }
 
 /// <summary>
-/// The leader's side of one segment (docs/cluster.md, "Replication"), pure: each follower's progress, what to send next, and what is committed. Time comes in
-/// as a parameter, and the caller does the sending. Not thread-safe.
+/// The leader's replication state machine: follower progress, the next message to send, and the high watermark. No I/O; not thread-safe.
 /// </summary>
 /// <remarks>
-/// Committed is the ack quorum's highest durable end among the replicas, the leader counting as one, and never goes back. A follower's word counts in the life
-/// in which it was given: the next one begins with nothing.
+/// The high watermark is the highest offset that is durable on an ack quorum, counting the leader. A follower's progress is reset when it
+/// restarts.
 /// </remarks>
-/// <param name="own">The leader's node.</param>
-/// <param name="replicas">The segment's.</param>
-/// <param name="start">Where the segment begins, empty.</param>
 internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset start)
 {
     private readonly Offset _start = start;
     private readonly int _ackQuorum = replicas.AckQuorum;
 
-    /// <summary>All replicas but this one.</summary>
+    /// <summary>All replicas except the leader.</summary>
     public IReadOnlyList<FollowerProgress> Followers { get; } = [.. replicas.Nodes.Where(node => node != own).Select(node => new FollowerProgress(node, start))];
 
     /// <summary>The end of the leader's own log.</summary>
     public Offset Written { get; private set; } = start;
 
-    /// <summary>Past the last entry that the leader holds durably, as its schedule says.</summary>
+    /// <summary>The leader's durable end offset under its fsync policy.</summary>
     public Offset Durable { get; private set; } = start;
 
-    /// <summary>Past the last entry that an ack quorum holds durably. Never goes back.</summary>
+    /// <summary>The high watermark. Never decreases.</summary>
     public Offset Committed { get; private set; } = start;
 
-    /// <summary>
-    /// Whether so many followers have no room that nothing more can be committed. What they were sent is sent again until one takes it, so that this ends by
-    /// itself.
-    /// </summary>
+    /// <summary>True if too few followers can store records to form an ack quorum. Clears when a retransmission succeeds.</summary>
     public bool IsStuck
     {
         get
@@ -69,7 +57,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         }
     }
 
-    /// <summary>The leader's own log has grown. True when <see cref="Committed"/> moved.</summary>
+    /// <summary>Advances the leader's log end. Returns true if the high watermark advanced.</summary>
     public bool Grow(Offset written, Offset durable)
     {
         Durable = Offset.Max(Durable, durable);
@@ -77,7 +65,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         return Commit();
     }
 
-    /// <summary>The follower's place among <see cref="Followers"/>; -1 for none.</summary>
+    /// <summary>Returns the node's index in <see cref="Followers"/>, or -1.</summary>
     public int Find(NodeId node)
     {
         for (int index = 0; index < Followers.Count; index++)
@@ -91,7 +79,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         return -1;
     }
 
-    /// <summary>A link to the follower is there. <paramref name="isNew"/> when the segment has just been made, so that it is empty everywhere.</summary>
+    /// <summary>Starts replication to a connected follower. A new segment (<paramref name="isNew"/>) needs no probe.</summary>
     public void LinkUp(int follower, bool isNew = false)
     {
         FollowerProgress progress = Followers[follower];
@@ -105,10 +93,9 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         }
     }
 
-    /// <summary>The link is gone.</summary>
     public void LinkLost(int follower) => Followers[follower].Leave();
 
-    /// <summary>A follower's answer. <paramref name="hasCommitted"/> when <see cref="Committed"/> moved.</summary>
+    /// <summary>Processes a follower's response. <paramref name="hasCommitted"/> is true if the high watermark advanced.</summary>
     public AnswerOutcome Answered(int follower, Incarnation life, in FollowerAnswer answer, TimeSpan now, out bool hasCommitted)
     {
         hasCommitted = false;
@@ -149,7 +136,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         return AnswerOutcome.Noted;
     }
 
-    /// <summary>What to send to the follower now; null for nothing.</summary>
+    /// <summary>Returns the next message for the follower, or null.</summary>
     public SendPlan? Plan(int follower)
     {
         FollowerProgress progress = Followers[follower];
@@ -163,9 +150,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         };
     }
 
-    /// <summary>
-    /// Takes note that what was planned goes out now, with entries up to <paramref name="next"/>. False when the plan is outdated: then it must not be sent.
-    /// </summary>
+    /// <summary>Records a planned message as sent. Returns false if the plan is stale and must not be sent.</summary>
     public bool TrySend(int follower, in SendPlan plan, Offset next, int bytes, TimeSpan now)
     {
         FollowerProgress progress = Followers[follower];
@@ -174,15 +159,15 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
             return false;
         }
 
-        Written = Offset.Max(Written, next); // What could be read is written, whether or not it was told.
+        Written = Offset.Max(Written, next); // The read may be ahead of the last Grow call.
         progress.Sent(next, bytes, plan.Committed, now);
         return true;
     }
 
-    /// <summary>Leaves a follower alone for a while: what it lacks cannot be read, or sent.</summary>
+    /// <summary>Backs off after the follower's missing records could not be read.</summary>
     public void Pause(int follower, TimeSpan now) => Followers[follower].Pause(now);
 
-    /// <summary>Ends pauses and probes followers that have not answered for too long. True when there is something to send.</summary>
+    /// <summary>Probes the followers whose backoff or response timeout has expired. Returns true if there were any.</summary>
     public bool Tick(TimeSpan now)
     {
         bool any = false;
@@ -198,7 +183,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         return any;
     }
 
-    /// <summary>Whether a follower pauses or owes an answer, so that time matters.</summary>
+    /// <summary>True if any follower has a backoff or response timeout running.</summary>
     public bool WaitsForTime => Followers.Any(static progress => progress.Due is not null);
 
     private static void Follow(FollowerProgress progress, in FollowerAnswer answer, TimeSpan now)
@@ -220,11 +205,11 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
 
     private bool Commit()
     {
-        // The ack quorum's highest: of N sorted ends, descending, that at place AckQuorum - 1.
+        // The high watermark is the AckQuorum-th highest durable end.
         Span<long> ends = stackalloc long[Limits.ReplicationFactorMax];
         ends[0] = Durable.Value;
         int count = 1;
-        for (int index = 0; index < Followers.Count; index++) // For each append: an enumerator would be an object.
+        for (int index = 0; index < Followers.Count; index++) // Hot path: foreach would allocate an enumerator.
         {
             ends[count++] = Followers[index].Durable.Value;
         }
