@@ -1,18 +1,17 @@
 namespace Walrus.Cluster;
 
-/// <summary>The open segments that this node writes, as the rollover monitor sees them.</summary>
+/// <summary>The rollover monitor's interface to the segments that this node leads.</summary>
 public interface ILedSegments
 {
-    /// <summary>What it writes now.</summary>
+    /// <summary>The open segments that this node leads.</summary>
     IReadOnlyCollection<OpenSegmentFacts> Open { get; }
 
     /// <summary>
-    /// Takes no more appends into a segment and waits until everything in it is acknowledged: then its end is final, and is returned. Null when this node does
-    /// not write the segment in that epoch (any more).
+    /// Rejects new appends, waits until all records are committed and returns the final end offset. Returns null if this node is not the
+    /// leader in <paramref name="epoch"/>. The segment stays closed until <see cref="Reopen"/>, even after cancellation.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled; the segment goes on refusing appends until <see cref="Reopen"/>.</exception>
     ValueTask<Offset?> DrainAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken);
 
-    /// <summary>The rollover does not happen: appends are taken again, if this node still holds the lease.</summary>
+    /// <summary>Aborts a rollover and accepts appends again, if this node is still the leader.</summary>
     void Reopen(SegmentId segment);
 }

@@ -3,32 +3,27 @@ namespace Walrus.Cluster;
 /// <summary>Why a segment is rolled over.</summary>
 public enum RolloverReason
 {
-    /// <summary>It has as many entries as its topic allows.</summary>
+    /// <summary>The segment reached its record count limit.</summary>
     Entries = 0,
 
-    /// <summary>It has as many bytes as its topic allows.</summary>
+    /// <summary>The segment reached its size limit.</summary>
     Bytes = 1,
 
-    /// <summary>Its leader is draining.</summary>
+    /// <summary>The leader is being drained or shut down.</summary>
     LeaderDrains = 2,
 
-    /// <summary>A replica is draining or removed, or has lost its store, or there are fewer copies than there could be.</summary>
+    /// <summary>A replica is draining, was removed or lost its disk, or the segment is under-replicated.</summary>
     Replicas = 3,
 
-    /// <summary>Its leader leads more than its share.</summary>
+    /// <summary>The leader has more than its share of partitions.</summary>
     Balance = 4,
 
-    /// <summary>Its leader's disk is full.</summary>
+    /// <summary>The leader's disk is full.</summary>
     LeaderFull = 5,
 
-    /// <summary>More followers' disks are full than need be.</summary>
+    /// <summary>A follower's disk is full, and a node with free space can replace it.</summary>
     FollowerFull = 6,
 }
 
-/// <summary>A segment that its leader should roll over now: take no more appends, wait until all is committed, propose <see cref="CompleteSeal"/>.</summary>
-/// <param name="Partition">Its partition.</param>
-/// <param name="Segment">Its number.</param>
-/// <param name="Epoch">Its open epoch.</param>
-/// <param name="Reason">Why.</param>
-/// <param name="Next">Where the next segment goes.</param>
+/// <summary>A segment that its leader should roll over now, with the reason and the next segment's placement.</summary>
 public sealed record RolloverDecision(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, RolloverReason Reason, SegmentAssignment Next);

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Rolls over what this node writes: at each look what <see cref="RolloverPolicy"/> names, and at a graceful stop everything. It drains a segment first, then
-/// proposes the exact end: appends meanwhile wait for the next segment.
+/// Rolls over the segments that this node leads, when <see cref="RolloverPolicy"/> says so and on graceful shutdown. It drains a segment
+/// and proposes its exact end; new appends wait for the next segment.
 /// </summary>
 internal sealed partial class RolloverMonitor(IClusterView view, IMetadataProposer proposer, ILedSegments led, TimeSpan interval, TimeProvider time, ILogger<RolloverMonitor> log)
 {
@@ -15,19 +15,16 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     private readonly ConcurrentDictionary<SegmentId, TaskCompletionSource> _rolling = new();
     private object? _nodes;
 
-    /// <summary>Entries from which this node rolls over what it leads, in place of the cluster's default; null goes by that.</summary>
+    /// <summary>This node's override of the cluster's default record limit per segment, or null.</summary>
     public long? EntriesMaxHere { get; init; }
 
-    /// <summary>Finds out what a segment's record is to say of its content; null leaves that unknown.</summary>
+    /// <summary>Collects the statistics that are stored with a sealed segment. If null, they stay unknown.</summary>
     public SegmentContents? Contents { get; init; }
 
-    /// <summary>
-    /// A node may have come, or a disk may be full: looks at once. What it is needed for as a replica has fewer copies than it should, and would be out of
-    /// reach if its only node died before the next look.
-    /// </summary>
+    /// <summary>Requests an immediate check after a node connects or a disk fills, which shortens under-replication.</summary>
     public void Trigger() => _loop.Trigger();
 
-    /// <summary>Looks at once when the nodes in the metadata have changed. One caller at a time.</summary>
+    /// <summary>Requests a check if the nodes in the metadata changed. Not thread-safe.</summary>
     public void Reconcile(ClusterMetadata state)
     {
         if (!ReferenceEquals(_nodes, state.Nodes))
@@ -37,7 +34,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
         }
     }
 
-    /// <summary>Looks until <paramref name="cancellationToken"/> is cancelled, which is how it ends.</summary>
+    /// <summary>Runs rollover checks until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -50,17 +47,15 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
         }
     }
 
-    /// <summary>One look: rolls over what is due and waits until that is done.</summary>
+    /// <summary>Runs one check and waits for the resulting rollovers.</summary>
     public Task LookAsync(CancellationToken cancellationToken)
     {
-        // With a full disk writers wait for it: nodes that have not heard of that still give it segments, and the others may have no room yet.
+        // Check more often on a full disk, because producers wait for the leadership to move.
         _loop.Interval = view.IsFull(view.Own.Node) && interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : interval;
         return RollAsync(RolloverPolicy.Decide(view.State, view.Own, led.Open, view.CanLead, EntriesMaxHere, view.IsFull), view.CanLead, cancellationToken);
     }
 
-    /// <summary>
-    /// Hands everything that this node writes, or only what it writes of one partition, to other nodes that answer. Returns at once when there are none.
-    /// </summary>
+    /// <summary>Transfers all leaderships, or only that of one partition, to other live nodes. Does nothing if there are none.</summary>
     public Task HandOverAsync(CancellationToken cancellationToken, PartitionId? only = null)
     {
         ClusterMetadata state = view.State;
@@ -96,7 +91,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     }
 
     /// <summary>
-    /// Rolls all of them over. Those that have the same reason, and one that lies with nodes, are logged in one line: a node may lead thousands.
+    /// Runs the rollovers in parallel. Those not caused by size are logged in one line per reason, because there can be thousands.
     /// </summary>
     private async Task RollAsync(ImmutableArray<RolloverDecision> decisions, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
@@ -124,7 +119,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
         }
     }
 
-    /// <summary>Such as <c>14 segments continue on nodes 1 (orders-a) and 3 (orders-c)</c>.</summary>
+    /// <summary>Formats a summary such as <c>14 segments continue on nodes 1 (orders-a) and 3 (orders-c)</c>.</summary>
     private string Continuation(NodeId[] heirs)
     {
         string[] names = [.. heirs.Distinct().Order().Select(node => view.State.NameOf(node))];
@@ -144,8 +139,8 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     };
 
     /// <summary>
-    /// One rollover of a segment at a time: a stop may want to hand over what a look is rolling over. A rollover that gives up opens the segment again, and
-    /// what is taken from then on would lie beyond the end that the other has seen.
+    /// Serializes rollovers per segment. Otherwise an aborted rollover could reopen the segment after a concurrent one has read its end
+    /// offset.
     /// </summary>
     private async ValueTask<NodeId?> RollAsync(RolloverDecision decision, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
@@ -161,7 +156,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
             Offset? end = null;
             if (!await time.WithinAsync(Limits.RolloverDrainMax, async token => end = await led.DrainAsync(segment, decision.Epoch, token), cancellationToken))
             {
-                // Too few replicas answer. Nothing is proposed yet, and writers are better off waiting for acknowledgements than being refused.
+                // Too few replicas respond. Nothing was proposed yet, so reopening is safe.
                 LogTookTooLong(segment, Limits.RolloverDrainMax);
                 led.Reopen(segment);
                 return null;
@@ -177,10 +172,9 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     }
 
     /// <summary>
-    /// Proposes until the end is certain. The segment opens again only when no proposal can be applied any more: an entry that was taken beyond a proposed end
-    /// would be cut off by it.
+    /// Proposes the seal until its outcome is known, and returns the next leader or null. Reopens the segment only if no proposal can still
+    /// commit, because it would truncate newer appends.
     /// </summary>
-    /// <returns>The leader of the next segment; null when this one was not sealed.</returns>
     private async ValueTask<NodeId?> SealAsync(RolloverDecision decision, Offset end, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
         SegmentAssignment next = decision.Next;
@@ -198,7 +192,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
                 return next.Leader.Node;
             }
 
-            // Unknown: the same proposal again finds itself done, if it was.
+            // The proposal is idempotent, so an unknown outcome is retried.
             mayBeUnderWay |= outcome.Fate == ProposalFate.Unknown;
             if (outcome.Fate == ProposalFate.Rejected)
             {
@@ -229,13 +223,12 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     }
 
     /// <summary>
-    /// True when there is nothing left to roll over: the topic was deleted, or an earlier proposal was applied unheard and its segment given up since, or
-    /// another node has begun to seal it, which takes this node's lease. No other answer will ever come: an epoch does not come back.
+    /// True if the rollover is permanently obsolete: the topic was deleted, the segment was trimmed, or a failover took over.
     /// </summary>
     private static bool IsGone(MetadataRefusal refusal) =>
         refusal is MetadataRefusal.SegmentTrimmed or MetadataRefusal.UnknownTopic or MetadataRefusal.UnknownPartition or MetadataRefusal.WrongEpoch;
 
-    /// <summary>True when the node that was to be next has changed meanwhile: another place may do.</summary>
+    /// <summary>True if only the next segment's placement was rejected, so that another placement may succeed.</summary>
     private static bool IsAboutPlacement(MetadataRefusal refusal) =>
         refusal is MetadataRefusal.UnknownNode or MetadataRefusal.NodeRemoved or MetadataRefusal.NodeNotActive or MetadataRefusal.StaleIncarnation;
 

@@ -3,21 +3,18 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Which of a node's open segments to roll over now. Segments that are long enough go at once, all of them, and never empty; so do all segments that suffer
-/// from a full disk, if others have room. Those that go for another reason may be empty, and at most <see cref="Limits.TidyRolloversPerLookMax"/> of them go in
-/// one look.
+/// Decides which open segments to roll over. Rollovers for size limits and full disks happen immediately. Those for draining, replication
+/// and balance are limited to <see cref="Limits.TidyRolloversPerLookMax"/> per check.
 /// </summary>
 public static class RolloverPolicy
 {
-    /// <summary>Decides, each placement knowing of those before it.</summary>
+    /// <summary>Plans rollovers, accounting for the load that each placement adds.</summary>
     /// <param name="state">The metadata.</param>
-    /// <param name="own">The node that asks, in its life of now.</param>
-    /// <param name="open">What it writes; segments that are no longer its own in <paramref name="state"/> are passed over.</param>
-    /// <param name="isLive">Whether a node answers, as far as the caller knows.</param>
-    /// <param name="entriesMaxHere">
-    /// What the asking node goes by in place of the cluster's default; topics with a value of their own keep it. Null: nothing of that kind.
-    /// </param>
-    /// <param name="isFull">Whether a node's disk is full, as far as the caller knows. Null: no disk is.</param>
+    /// <param name="own">This node's ID and incarnation.</param>
+    /// <param name="open">The locally led segments. Those that the metadata has reassigned are skipped.</param>
+    /// <param name="isLive">Identifies reachable nodes.</param>
+    /// <param name="entriesMaxHere">Overrides the cluster's default record limit, but not a topic's own.</param>
+    /// <param name="isFull">Identifies nodes with full disks.</param>
     public static ImmutableArray<RolloverDecision> Decide(
         ClusterMetadata state, NodeLife own, IEnumerable<OpenSegmentFacts> open, Func<NodeId, bool> isLive, long? entriesMaxHere = null, Func<NodeId, bool>? isFull = null)
     {
@@ -29,13 +26,13 @@ public static class RolloverPolicy
         {
             if (facts.IsStuck || Find(state, own, facts, entriesMaxHere) is not var (settings, segment))
             {
-                continue; // Draining what is stuck would only hold up writers that do not wait for followers.
+                continue; // A stalled segment cannot drain, and trying would block producers with weaker acks.
             }
 
             RolloverReason? reason = Length(facts, settings)
                 ?? Room(segment, settings, placement, cannotWrite)
                 ?? (tidied < Limits.TidyRolloversPerLookMax ? Tidy(state, own.Node, (facts, segment), settings, placement) : null);
-            bool isLong = reason is RolloverReason.Entries or RolloverReason.Bytes; // It has as much as it may, and nothing is wrong with its leader.
+            bool isLong = reason is RolloverReason.Entries or RolloverReason.Bytes; // Only a size limit was reached.
             bool keepsLeader = isLong && (facts.NeedsStableLeader || state.FindTopic(facts.Partition.Topic) is { IsInternal: true });
             if (reason is { } why && SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader) is { } next)
             {
@@ -49,8 +46,7 @@ public static class RolloverPolicy
     }
 
     /// <summary>
-    /// Whether others can write a partition that this node cannot while its disk is full: then <see cref="Decide"/> hands it on, and writers had better wait
-    /// for it. Walks the nodes.
+    /// True if other nodes can take over a partition from this node's full disk, so that producers should wait instead of failing.
     /// </summary>
     public static bool HasHeir(IClusterView view, PartitionId partition)
     {
@@ -99,8 +95,7 @@ public static class RolloverPolicy
             return placement.HaveRoom(settings) ? RolloverReason.LeaderFull : null;
         }
 
-        // One follower without room is borne, a second one may stop the segment for good, and may come soon: it goes while it can, if fewer followers of the
-        // next one will be full.
+        // Replace a full follower early, because a second one could stall commits and prevent the rollover.
         ImmutableArray<PlacementCandidate> candidates = placement.Candidates;
         int full = candidates.Count(candidate => candidate.IsFull && segment.Replicas.Contains(candidate.Life.Node));
         int fullNext = Math.Max(0, Math.Min(settings.ReplicationFactor, candidates.Length) - candidates.Count(candidate => !candidate.IsFull));
@@ -114,13 +109,13 @@ public static class RolloverPolicy
         ImmutableArray<PlacementCandidate> candidates = placement.Candidates;
         if (placement.AreDraining)
         {
-            return null; // Segments would go round among nodes that all want to be rid of them.
+            return null; // All nodes are draining, so leadership would only circulate.
         }
 
         bool canLead = candidates.Any(candidate => candidate.Life.Node == own);
         if (!canLead || state.FindNode(own) is not { Status: NodeStatus.Alive })
         {
-            // No other node can lead, and rolling over to this one again would not help.
+            // Roll over only if another node can lead.
             return candidates.Any(candidate => candidate.Life.Node != own) ? RolloverReason.LeaderDrains : null;
         }
 
@@ -134,29 +129,22 @@ public static class RolloverPolicy
         PlacementCandidate self = candidates.First(candidate => candidate.Life.Node == own);
         if (self.IsFull)
         {
-            return null; // Others could not write it either, and this node says at least why.
+            return null; // No other node can write either, so keep leading and report the full disk.
         }
 
-        // One more than the rotation tolerates, so that the next leader has at least two fewer and nothing swings back.
+        // The extra margin prevents leadership from oscillating.
         int least = placement.Leaders.Min(candidate => candidate.Leaderships);
         return self.Leaderships > least + Limits.LeadershipSlackSegments + 1 ? RolloverReason.Balance : null;
     }
 }
 
-/// <summary>An open segment as its leader sees it.</summary>
-/// <param name="Partition">Its partition.</param>
-/// <param name="Segment">Its number.</param>
-/// <param name="Epoch">The epoch in which the leader writes it.</param>
-/// <param name="Entries">Entries in it.</param>
-/// <param name="Bytes">Their bytes as stored.</param>
+/// <summary>A leader's statistics of an open segment: its epoch, record count and stored size.</summary>
 public readonly record struct OpenSegmentFacts(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, long Entries, long Bytes)
 {
-    /// <summary>True when one of its replicas has lost what it held of it, and has another store.</summary>
+    /// <summary>True if a replica's disk was replaced since the segment opened.</summary>
     public bool HasReplicaLostItsStore { get; init; }
 
-    /// <summary>
-    /// True when the leader has entries that too few replicas take, because they have no room or do not answer: a rollover would wait for them in vain.
-    /// </summary>
+    /// <summary>True if records cannot commit because too few replicas store them, so that a rollover could not drain.</summary>
     public bool IsStuck { get; init; }
 
     /// <summary>

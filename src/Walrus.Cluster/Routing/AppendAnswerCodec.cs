@@ -1,20 +1,19 @@
 namespace Walrus.Cluster;
 
-/// <summary>What a leader answers to a request to append.</summary>
-/// <param name="Fate">What became of it there.</param>
-/// <param name="Offset">The first entry's offset, when acknowledged; the number that belongs to the fate when that is about a producer.</param>
-/// <param name="Segment">The last segment of the partition that the answering node knows; 0 when it knows none.</param>
-/// <param name="Epoch">That segment's epoch as it knows it.</param>
-/// <param name="Reason">Why the store failed, cut at <see cref="Limits.PeerRefusalTextBytesMax"/> bytes.</param>
+/// <summary>A leader's response to a forwarded append.</summary>
+/// <param name="Fate">The status.</param>
+/// <param name="Offset">The base offset on success. For a producer error, the expected sequence or current epoch.</param>
+/// <param name="Segment">The responder's latest known segment, or 0.</param>
+/// <param name="Epoch">That segment's epoch.</param>
+/// <param name="Reason">The storage error message, if any.</param>
 internal readonly record struct AppendAnswer(AppendFate Fate, Offset Offset, SegmentNumber Segment, SegmentEpoch Epoch, string Reason);
 
-/// <summary>Answers to requests to append, docs/formats/cursors.md.</summary>
+/// <summary>Encodes responses to forwarded appends (docs/formats/cursors.md).</summary>
 internal static class AppendAnswerCodec
 {
     private const byte Version = 1;
-    private const int HeadBytes = (2 * sizeof(byte)) + sizeof(long) + sizeof(int) + sizeof(long); // Before the reason.
+    private const int HeadBytes = (2 * sizeof(byte)) + sizeof(long) + sizeof(int) + sizeof(long); // The error message follows.
 
-    /// <summary>The bytes of an answer.</summary>
     public static byte[] Encode(in AppendAnswer answer)
     {
         byte[] reason = ClusterFields.ReasonBytes(answer.Reason);
@@ -29,7 +28,7 @@ internal static class AppendAnswerCodec
         return bytes;
     }
 
-    /// <summary>False when these are not the bytes of an answer.</summary>
+    /// <summary>Returns false if the response is malformed.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out AppendAnswer answer)
     {
         SpanReader reader = new(bytes);

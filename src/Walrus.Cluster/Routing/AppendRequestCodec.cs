@@ -1,14 +1,12 @@
 namespace Walrus.Cluster;
 
-/// <summary>What stands before the entry in a request to append.</summary>
-/// <param name="Partition">The partition.</param>
-/// <param name="Segment">
-/// The segment that the sender takes for the open one. Only that one may be appended to: else an entry that was refused could be overtaken by the next.
-/// </param>
-/// <param name="Run">The <see cref="AppendRun"/> with which the sender sends it. 0 for a producer's batch, whose numbers keep the order.</param>
+/// <summary>The header of a forwarded append.</summary>
+/// <param name="Partition">The target partition.</param>
+/// <param name="Segment">The only segment that may accept the append, so that it cannot overtake a rejected append.</param>
+/// <param name="Run">The sender's <see cref="AppendRun"/>, or 0 for an idempotent batch.</param>
 internal readonly record struct AppendRequestHeader(PartitionId Partition, SegmentNumber Segment, long Run = 0);
 
-/// <summary>Requests to append, docs/formats/cursors.md: a header of fixed size, then the entry's value.</summary>
+/// <summary>Encodes a forwarded single-record append: a fixed header, then the value (docs/formats/cursors.md).</summary>
 internal static class AppendRequestCodec
 {
     private const byte Version = 2;
@@ -16,7 +14,6 @@ internal static class AppendRequestCodec
     /// <summary>Bytes before the value.</summary>
     public const int HeaderBytes = sizeof(byte) + ClusterFields.SegmentBytes + sizeof(long);
 
-    /// <summary>Writes <see cref="HeaderBytes"/>.</summary>
     public static void Write(Span<byte> into, in AppendRequestHeader header)
     {
         SpanWriter writer = new(into);
@@ -25,7 +22,7 @@ internal static class AppendRequestCodec
         writer.Int64(header.Run);
     }
 
-    /// <summary>False when these are not the bytes of a request. The value is what follows <see cref="HeaderBytes"/>.</summary>
+    /// <summary>Decodes the header. Returns false if it is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> request, out AppendRequestHeader header)
     {
         SpanReader reader = new(request);

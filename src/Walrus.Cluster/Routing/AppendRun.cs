@@ -1,9 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Entries of this node for one partition that go to one leader without waiting for one another. Once one of them was not taken the run is broken: its leader
-/// takes no later one either, and the next run begins when all of this one have come to an end, or when it is given up (<see cref="TryPass"/>): then nothing is
-/// sent again that comes back later. So an entry that is sent again is overtaken by none that was handed in after it.
+/// A pipeline of non-idempotent appends from this node to one partition leader. After one append is rejected, the leader rejects the rest
+/// of the run, and the next run waits for this one to finish. A retry is therefore never overtaken by a later append. An abandoned run
+/// (<see cref="TryPass"/>) is not retried.
 /// </summary>
 internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentEpoch epoch, long number)
 {
@@ -16,10 +16,10 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
     private bool _isGivenUp;
     private bool _isOver;
 
-    /// <summary>Names the run towards the leader.</summary>
+    /// <summary>The run's ID, sent with each append.</summary>
     public long Number => number;
 
-    /// <summary>Completes when the outcome of all its entries is known.</summary>
+    /// <summary>Completes when no append of this run is in flight.</summary>
     public Task Over
     {
         get
@@ -31,7 +31,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         }
     }
 
-    /// <summary>Whether one more entry may go with this run; then <see cref="Leave"/> must follow.</summary>
+    /// <summary>Adds an append if the run is still open in this epoch. On success, the caller must call <see cref="Leave"/>.</summary>
     public bool TryJoin(SegmentEpoch open)
     {
         lock (_lock)
@@ -47,9 +47,8 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
     }
 
     /// <summary>
-    /// Whether entries that could not join need not wait for this run any more. It is over; or they are for a later leader, have waited for
-    /// <see cref="Limits.RouteProbeMax"/>, and nothing of it is just coming back: then it is given up, because its segment's leader may be cut off from all
-    /// nodes but this one, and answer too late.
+    /// True if later appends need not wait for this run. After a leader change, the run is abandoned once
+    /// <see cref="Limits.RouteProbeMax"/> has passed and no retry is being queued, because the old leader may respond very late.
     /// </summary>
     public bool TryPass(SegmentEpoch open, TimeProvider time)
     {
@@ -66,8 +65,8 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
     }
 
     /// <summary>
-    /// An entry was not taken; <see cref="LeaveToWait"/> follows when it has its place among those that wait. False when it cannot be sent again, because later
-    /// ones have gone to another leader since.
+    /// Closes the run after a rejection. If this returns true, queue the retry and call <see cref="LeaveToWait"/>. False means that the run
+    /// was abandoned, and a retry would be out of order.
     /// </summary>
     public bool TryBreak()
     {
@@ -79,7 +78,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         }
     }
 
-    /// <summary>An entry waits in its place to be sent again.</summary>
+    /// <summary>Leaves the run after the append's retry has been queued.</summary>
     public void LeaveToWait()
     {
         lock (_lock)
@@ -90,7 +89,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         Leave();
     }
 
-    /// <summary>An entry has come to an end.</summary>
+    /// <summary>Leaves the run after an append completed.</summary>
     public void Leave()
     {
         TaskCompletionSource? over;

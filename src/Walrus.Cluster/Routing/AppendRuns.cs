@@ -2,18 +2,16 @@ using System.Collections.Concurrent;
 
 namespace Walrus.Cluster;
 
-/// <summary>
-/// What this node has on its way to other leaders: at most one <see cref="AppendRun"/> for each partition, apart from those that were given up.
-/// </summary>
+/// <summary>The current <see cref="AppendRun"/> of each partition with forwarded appends in flight.</summary>
 internal sealed class AppendRuns(TimeProvider time)
 {
     private readonly ConcurrentDictionary<PartitionId, AppendRun> _runs = new();
     private long _number;
 
-    /// <summary>Whether entries of that partition are on their way. Costs a look.</summary>
+    /// <summary>True if the partition has forwarded appends in flight.</summary>
     public bool IsUnderWay(PartitionId partition) => _runs.ContainsKey(partition);
 
-    /// <summary>The run that must be over before this node appends to the partition's open segment itself; null when there is none.</summary>
+    /// <summary>Returns the run that must finish before a local append, or null.</summary>
     public AppendRun? FindBefore(PartitionId partition, SegmentEpoch open)
     {
         if (!_runs.TryGetValue(partition, out AppendRun? run) || !run.TryPass(open, time))
@@ -25,7 +23,7 @@ internal sealed class AppendRuns(TimeProvider time)
         return null;
     }
 
-    /// <summary>Joins the partition's run, or begins one. False when <paramref name="run"/> must be over first.</summary>
+    /// <summary>Joins or starts the partition's run. Returns false if <paramref name="run"/> must finish first.</summary>
     public bool TryJoin(PartitionId partition, SegmentEpoch epoch, out AppendRun run)
     {
         while (true)
@@ -44,10 +42,10 @@ internal sealed class AppendRuns(TimeProvider time)
                 return false;
             }
 
-            Remove(partition, run); // If it has just ended, the thread that ended it may not have removed it yet.
+            Remove(partition, run); // The thread that finished the run may not have removed it yet.
         }
     }
 
-    /// <summary>Forgets a run that no append waits for any more.</summary>
+    /// <summary>Removes a finished or abandoned run.</summary>
     public void Remove(PartitionId partition, AppendRun run) => _runs.TryRemove(KeyValuePair.Create(partition, run));
 }

@@ -4,32 +4,34 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Takes appends that other nodes send to the leader, and never sends one on: the sender is told when it is wrong, and waits for newer metadata.
+/// Serves appends forwarded by other nodes. Never forwards them again: a non-leader rejects them, and the sender waits for newer metadata.
 /// </summary>
 internal sealed class AppendService(IClusterView view, IPartitionAppender appender, AppendRoom room, TimeProvider time, RoutingLog log) : IPeerRequestHandler
 {
     private readonly BrokenRuns _broken = new(time);
 
-    /// <summary>One entry.</summary>
+    /// <summary>The message kind of a single-record append.</summary>
     public static MessageKind Kind { get; } = new(1);
 
-    /// <summary>A producer's batch.</summary>
+    /// <summary>The message kind of a native idempotent batch.</summary>
     public static MessageKind SequencedKind { get; } = new(2);
 
-    /// <summary>A ready batch.</summary>
+    /// <summary>The message kind of an encoded record batch.</summary>
     public static MessageKind BatchKind { get; } = new(5);
 
-    /// <summary>The request could not be read.</summary>
+    /// <summary>The request could not be decoded.</summary>
     public static RefusalCode Malformed { get; } = new(RefusalCode.ServicesFrom);
 
     /// <inheritdoc/>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => room.WaitAsync(cancellationToken);
 
-    /// <summary>The local append is called before the first wait, so entries of one sender keep their order.</summary>
+    /// <summary>Starts the local append before the first await, which preserves each sender's order.</summary>
     public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) =>
         request.Kind == SequencedKind ? TakeSequencedAsync(request) : request.Kind == BatchKind ? TakeBatchAsync(request) : TakeEntryAsync(request);
 
-    /// <summary>The link was too full for an entry. A shorter one of the same run may find room, and must not be taken before it.</summary>
+    /// <summary>
+    /// Rejects the rest of a run after the transport rejected one of its appends, so that a smaller append cannot overtake it.
+    /// </summary>
     public void NotTaken(PeerMessage request)
     {
         if (AppendRequestCodec.TryRead(request.Payload.Span, out AppendRequestHeader header))
@@ -92,7 +94,7 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
 
     private static NodeLife Sender(in PeerMessage request) => new(request.From.Node, request.From.Incarnation);
 
-    /// <summary>An entry for another segment than the open one comes after one that was refused, or before this node knows the metadata.</summary>
+    /// <summary>True if this node leads the requested segment. A mismatch means that one side's metadata is stale.</summary>
     private bool IsOpenHere(SegmentMetadata? last, SegmentNumber segment) => last is not null && last.Number == segment && last.Leader == view.Own;
 
     private PeerReply Unreadable(PeerMessage request)

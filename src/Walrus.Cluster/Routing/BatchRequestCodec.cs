@@ -3,8 +3,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Requests to append a ready batch, docs/formats/producers.md: the header of a request to append, when it is to be acknowledged, flags, then the batch.
-/// Between nodes from level 1 on.
+/// Encodes a forwarded batch: append header, ack policy, flags and batch (docs/formats/producers.md). Requires format level 1.
 /// </summary>
 internal static class BatchRequestCodec
 {
@@ -15,7 +14,6 @@ internal static class BatchRequestCodec
     /// <summary>Bytes before the batch.</summary>
     public const int HeadBytes = FlagsAt + sizeof(byte);
 
-    /// <summary>Writes <see cref="HeadBytes"/>.</summary>
     public static void Write(Span<byte> into, in AppendRequestHeader header, in BatchAppend append)
     {
         AppendRequestCodec.Write(into, header);
@@ -23,7 +21,7 @@ internal static class BatchRequestCodec
         into[FlagsAt] = append.TakesUnknownProducers ? TakesUnknownFlag : (byte)0;
     }
 
-    /// <summary>False when these are not the bytes of a request. The batch is a slice of <paramref name="request"/>.</summary>
+    /// <summary>Returns false if the request is malformed. The batch is a slice of <paramref name="request"/>.</summary>
     public static bool TryRead(ReadOnlyMemory<byte> request, out AppendRequestHeader header, out BatchAppend append)
     {
         append = default;

@@ -1,15 +1,12 @@
 namespace Walrus.Cluster;
 
-/// <summary>Appends to segments that another node leads: the way there, and what the answers mean.</summary>
+/// <summary>Forwards appends to a remote leader and interprets the responses.</summary>
 internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, CancellationToken stopping)
 {
-    /// <summary>Asks the segment's leader. Null when the append has completed, in whatever way; else nothing was done.</summary>
-    /// <param name="state">The metadata that names the leader.</param>
-    /// <param name="open">The partition's open segment there.</param>
-    /// <param name="append">What to append. Its place in the order is decided before this returns its task.</param>
-    /// <param name="run">See <see cref="AppendRequestHeader"/>.</param>
-    /// <param name="timeout">How long the answer is waited for.</param>
-    /// <exception cref="OperationCanceledException">The node stops; it may be carried out.</exception>
+    /// <summary>
+    /// Sends one attempt, which is ordered before the task is returned. Returns null if the append is complete, or the reason to retry.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The node is stopping. The append may still be stored.</exception>
     public async Task<RetryReason?> AskAsync(ClusterMetadata state, SegmentMetadata open, PendingCall append, long run, TimeSpan timeout)
     {
         NodeId leader = open.Leader.Node;
@@ -43,7 +40,7 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
         return append.TryComplete(state, mayOvertake, read.Reason.Length > 0 ? end with { Reason = $"node {leader}: {read.Reason}" } : end);
     }
 
-    /// <summary>Why the leader did nothing; null when it did, or when trying again is of no use.</summary>
+    /// <summary>Returns the error message for a retriable rejection, or null for a final result.</summary>
     private static string? FindRefusal(NodeId leader, SegmentNumber segment, in AppendAnswer answer) => answer.Fate switch
     {
         AppendFate.NotLeader => $"node {leader} does not lead segment {segment}; it knows of segment {answer.Segment} in epoch {answer.Epoch}",

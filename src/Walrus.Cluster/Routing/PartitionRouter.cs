@@ -5,13 +5,12 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Brings appends to the leader of the partition's open segment: this node, without a detour, or another one. While no leader accepts them they wait, in order,
-/// for up to <see cref="Limits.RouteWaitMax"/>. What may have been carried out is never sent again.
+/// Routes appends to the partition's local or remote leader. Rejected appends are retried in order for up to
+/// <see cref="Limits.RouteWaitMax"/>; those with an unknown outcome are not.
 /// </summary>
 /// <remarks>
-/// Appends to one partition
-/// reach the leader's log in the order of the calls, as long as none of them fails: a refused one holds up those after it, also those that are on their way to
-/// another node already (<see cref="AppendRun"/>).
+/// Appends to one partition keep their call order unless one fails. A rejected append also holds back later appends that are already in
+/// flight (<see cref="AppendRun"/>).
 /// </remarks>
 internal sealed class PartitionRouter : IAsyncDisposable
 {
@@ -24,7 +23,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly AppendRuns _runs;
     private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends = new(static (outcome, _) => RoutedAppend.Of(outcome), Limits.PooledRequestsMax);
 
-    /// <summary>Reaches other nodes by <paramref name="calls"/>; <paramref name="engineRoom"/> is that of this node's engine.</summary>
+    /// <summary><paramref name="engineRoom"/> waits for capacity in the local storage engine.</summary>
     public PartitionRouter(
         IClusterView view, IPartitionAppender appender, Func<CancellationToken, ValueTask> engineRoom, INodeCalls calls, TimeProvider time, ILoggerFactory loggers)
     {
@@ -39,28 +38,27 @@ internal sealed class PartitionRouter : IAsyncDisposable
         Service = new AppendService(view, appender, Room, time, _log);
     }
 
-    /// <summary>A connection awaits this before each append.</summary>
+    /// <summary>The backpressure that a client connection awaits before each append.</summary>
     public AppendRoom Room { get; }
 
-    /// <summary>Batches of producers that are on their way.</summary>
+    /// <summary>The in-flight batches of idempotent producers.</summary>
     public ProducerOrder Producers { get; } = new();
 
-    /// <summary>What answers other nodes.</summary>
     public IPeerRequestHandler Service { get; }
 
-    /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
+    /// <summary>Registers the peer request handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services
         .OnRequest(ClusterChannels.Appends, AppendService.Kind, Service)
         .OnRequest(ClusterChannels.Appends, AppendService.SequencedKind, Service)
         .OnRequest(ClusterChannels.Appends, AppendService.BatchKind, Service);
 
     /// <summary>
-    /// Appends one entry and waits until it is acknowledged, by whichever node. Its place in the order of this node's calls for the partition is decided before
-    /// this returns, and <paramref name="value"/> is not touched afterwards. Allocates nothing when this node leads.
+    /// Appends one record and waits for its acknowledgement. The record is ordered and <paramref name="value"/> is copied before the task
+    /// is returned. Does not allocate if this node is the leader.
     /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value)
     {
-        // In this order: what comes back from another leader is in its gate before its run is over.
+        // The order of the checks matters: a rejected append enters the retry queue before its run ends.
         if (_runs.IsUnderWay(partition) || _gates.IsClosed(partition))
         {
             return Submit(_gates, new PendingAppend(this, partition, value));
@@ -82,24 +80,20 @@ internal sealed class PartitionRouter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Appends a producer's batch, which must be sound (<see cref="SequencedEntries"/>), as <see cref="AppendAsync(PartitionId, in ReadOnlySequence{byte})"/> does an entry; one that is in the
-    /// log already is acknowledged with its place. Batches of this node's producers keep their order among themselves; entries without a producer do not wait
-    /// for them.
+    /// Appends a valid idempotent batch. A duplicate is acknowledged with its original offset. Idempotent batches are ordered among
+    /// themselves, but not relative to other appends.
     /// </summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in ProducerStamp stamp, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
         Submit(_sequencedGates, new PendingSequenced(this, partition, stamp, lengths, values));
 
-    /// <summary>
-    /// Appends a ready batch, by whichever node. Its place among this node's batches for the partition is decided before this returns, and its bytes are not
-    /// touched afterwards: they are copied only when another node leads.
-    /// </summary>
+    /// <summary>Appends an encoded batch. It is ordered before the task is returned, and the caller may then reuse its buffer.</summary>
     public ValueTask<RoutedAppend> AppendAsync(PartitionId partition, in BatchAppend append)
     {
         bool isSequenced = append.Batch.Producer is not null;
         RouteGates<PartitionId> gates = isSequenced ? _sequencedGates : _gates;
         if ((isSequenced || !_runs.IsUnderWay(partition)) && !gates.IsClosed(partition))
         {
-            // As in PendingBatch: another leader may have the one before.
+            // The producer's previous batch may still be in flight to another leader.
             bool mayOvertake = append.TakesUnknownProducers && append.Batch.Producer is { } stamp && Producers.IsUnderWay(partition, stamp.Id);
             if (_appender.AppendAsync(partition, mayOvertake ? append with { TakesUnknownProducers = false } : append).IsTaken(out ValueTask<AppendOutcome> local, out _))
             {
@@ -110,7 +104,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         return Submit(gates, new PendingBatch(this, partition, append));
     }
 
-    /// <summary>Ends what waits, as not done. Answers that are on their way end as unknown.</summary>
+    /// <summary>Fails queued appends as not executed, and in-flight appends with an unknown outcome.</summary>
     public async ValueTask DisposeAsync()
     {
         await _gates.DisposeAsync();
@@ -188,7 +182,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         new(state, "earlier entries have not reached a leader yet") { Before = run?.Over };
 
     /// <summary>
-    /// Whether one that was handed in before has come back and waits since this entry was found free to go. To be asked when no run is in the way any more.
+    /// True if an earlier append has re-entered the retry queue since this append was released. Call after checking the runs.
     /// </summary>
     private bool IsOvertaking(PendingCall append) => !append.HasOwnOrder && _gates.IsBehind(append.Partition, append);
 
@@ -219,7 +213,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
             if (run.TryBreak())
             {
-                retry = obstacle with { Run = run }; // It leaves the run when it has its place among those that wait.
+                retry = obstacle with { Run = run }; // The append leaves the run once its retry is queued.
                 return retry;
             }
 

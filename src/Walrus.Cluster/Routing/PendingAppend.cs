@@ -3,7 +3,7 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>An append with a copy of its value, for as long as it takes to find its leader.</summary>
+/// <summary>A single-record append being routed. Owns a copy of the value.</summary>
 internal sealed class PendingAppend : PendingCall
 {
     public PendingAppend(PartitionRouter router, PartitionId partition, in ReadOnlySequence<byte> value)

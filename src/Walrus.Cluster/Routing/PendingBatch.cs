@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>A ready batch with a copy of its bytes, for as long as it takes to find its leader.</summary>
+/// <summary>An encoded batch being routed. Owns a copy of the bytes.</summary>
 internal sealed class PendingBatch : PendingCall
 {
     private readonly BatchAppend _append;
@@ -16,7 +16,7 @@ internal sealed class PendingBatch : PendingCall
         _append = append with { Batch = own };
     }
 
-    /// <summary>An unknown producer may begin with any number, but not with its second batch while the first is on its way.</summary>
+    /// <summary>An unknown producer may start at any sequence number, but not while its previous batch is in flight.</summary>
     private BatchAppend Append => MayOvertake ? _append with { TakesUnknownProducers = false } : _append;
 
     /// <inheritdoc cref="BatchAppend.IsFromKafka"/>

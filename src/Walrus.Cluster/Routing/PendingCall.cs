@@ -3,7 +3,7 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>An append of whatever form, with its request to another node in one piece: a head, which names the segment, and the values.</summary>
+/// <summary>An append being routed. One pooled buffer holds the peer request's header and payload.</summary>
 internal abstract class PendingCall : RoutedCall
 {
     private readonly TaskCompletionSource<RoutedAppend> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -28,31 +28,29 @@ internal abstract class PendingCall : RoutedCall
 
     public Task<RoutedAppend> End => _end.Task;
 
-    /// <summary>Completes when the batch that its producer sent before it has come to its end.</summary>
+    /// <summary>Completes when the producer's previous batch has completed.</summary>
     public Task Before { get; }
 
-    /// <summary>Whether that batch may still get in behind this one: then a leader's word that this one does not come next is not the last.</summary>
+    /// <summary>True while the previous batch is pending, so that a sequence error for this batch is not final.</summary>
     public bool MayOvertake => !Before.IsCompleted;
 
     public override int Bytes => _length;
 
     public override bool IsAbandoned => false;
 
-    /// <summary>Which request it is to another node.</summary>
+    /// <summary>The peer message kind for forwarding.</summary>
     public abstract MessageKind Kind { get; }
 
-    /// <summary>The values; they are this call's until <see cref="Complete"/>.</summary>
+    /// <summary>The payload. Valid until <see cref="Complete"/>.</summary>
     protected Memory<byte> Values => _request.AsMemory(_headBytes, _length - _headBytes);
 
-    /// <summary>Whether the call alone says where it belongs, so that it need not be sent behind those before it.</summary>
+    /// <summary>True if sequence numbers order this append, so that it needs no <see cref="AppendRun"/>.</summary>
     public abstract bool HasOwnOrder { get; }
 
     /// <summary>Appends on this node.</summary>
     public abstract ValueTask<AppendOutcome> AppendHere(IPartitionAppender appender);
 
-    /// <summary>The request to the leader of <paramref name="segment"/>; valid until the next.</summary>
-    /// <param name="segment">The partition's open segment.</param>
-    /// <param name="run">The number of the run that it goes with; 0 when it has an order of its own.</param>
+    /// <summary>Returns the peer request for a segment and run. Valid until the next call.</summary>
     public PeerPayload RequestFor(SegmentNumber segment, long run)
     {
         WriteHead(_request.AsSpan(0, _headBytes), new AppendRequestHeader(Partition, segment, run));
@@ -63,10 +61,7 @@ internal abstract class PendingCall : RoutedCall
 
     public override void GiveUp(string reason) => Complete(new RoutedAppend(RouteFate.Unavailable, default, reason));
 
-    /// <summary>
-    /// Ends it with a leader's answer, unless that refuses its number although the batch before it was still on its way (<paramref name="mayOvertake"/>): then
-    /// it is tried again.
-    /// </summary>
+    /// <summary>Completes the append, or requests a retry if its sequence error may be due to overtaking the previous batch.</summary>
     public RetryReason? TryComplete(ClusterMetadata state, bool mayOvertake, RoutedAppend end)
     {
         if (mayOvertake && end.Fate is RouteFate.OutOfOrder or RouteFate.UnknownProducer)
@@ -78,7 +73,7 @@ internal abstract class PendingCall : RoutedCall
         return null;
     }
 
-    /// <summary>Ends it; its memory goes back. Once, and never while an attempt has it in hand.</summary>
+    /// <summary>Completes the append and returns its buffer. Call once, and never while an attempt uses the buffer.</summary>
     public void Complete(RoutedAppend end)
     {
         ArrayPool<byte>.Shared.Return(_request);
@@ -90,6 +85,6 @@ internal abstract class PendingCall : RoutedCall
         _end.SetResult(end);
     }
 
-    /// <summary>Writes what stands before the values.</summary>
+    /// <summary>Encodes the request header.</summary>
     protected abstract void WriteHead(Span<byte> into, in AppendRequestHeader header);
 }

@@ -3,7 +3,7 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>A producer's batch with a copy of its values, for as long as it takes to find its leader.</summary>
+/// <summary>A native idempotent batch being routed. Owns a copy of the values.</summary>
 internal sealed class PendingSequenced : PendingCall
 {
     private readonly int[] _lengths;

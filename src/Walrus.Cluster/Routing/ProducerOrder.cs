@@ -3,17 +3,17 @@ using System.Collections.Concurrent;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Which batches of a producer are on their way through this node. One that overtakes those before it, because a leader refused them and took the next
-/// moment's, is sent again behind them: to its sender that would look as if they were lost. Thread-safe.
+/// Tracks each producer's last in-flight batch. A batch that overtakes a rejected predecessor is then retried after it, instead of failing
+/// with a sequence error. Thread-safe.
 /// </summary>
 internal sealed class ProducerOrder
 {
     private readonly ConcurrentDictionary<(PartitionId Partition, ProducerId Producer), Task> _last = new();
 
-    /// <summary>Whether a batch of the producer is on its way.</summary>
+    /// <summary>True if the producer has a batch in flight.</summary>
     public bool IsUnderWay(PartitionId partition, ProducerId producer) => _last.ContainsKey((partition, producer));
 
-    /// <summary>A batch goes on its way. Completes when the one before it has come to its end.</summary>
+    /// <summary>Registers a batch and returns the task of its predecessor.</summary>
     public Task Add(PartitionId partition, ProducerId producer, Task end)
     {
         Task before = _last.GetValueOrDefault((partition, producer), Task.CompletedTask);
@@ -21,7 +21,7 @@ internal sealed class ProducerOrder
         return before;
     }
 
-    /// <summary>A batch has come to its end.</summary>
+    /// <summary>Unregisters a completed batch.</summary>
     public void Remove(PartitionId partition, ProducerId producer, Task end) =>
         _ = _last.TryRemove(new KeyValuePair<(PartitionId Partition, ProducerId Producer), Task>((partition, producer), end));
 }

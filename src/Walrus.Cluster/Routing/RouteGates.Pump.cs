@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <content>The pump of a gate: retries the waiting calls, from the first one's arrival until none is left.</content>
+/// <content>The retry loop of one queue.</content>
 internal sealed partial class RouteGates<TKey>
 {
     private async Task PumpAsync(RouteGate<TKey> gate)
@@ -34,7 +34,7 @@ internal sealed partial class RouteGates<TKey>
 
             Task<RetryReason?> attempt = first.TryAsync(first.AnswerTime(time));
 
-            // Not longer than a refusal takes to come back: an attempt that takes longer was accepted.
+            // Rejections return quickly, so treat a slower attempt as accepted.
             await attempt.WaitAsync(Limits.RouteProbeMax, time, Stopping).Quietly();
             if (!attempt.IsCompleted)
             {
@@ -57,8 +57,8 @@ internal sealed partial class RouteGates<TKey>
     }
 
     /// <summary>
-    /// The first call got through, or is on its way: the others are sent as fast as there is room for them. False when one of them has come back; true when none
-    /// is left, and the gate is gone.
+    /// Drains the queue after its first request got through. Returns true if the queue is empty and removed, or false after another
+    /// rejection.
     /// </summary>
     private async ValueTask<bool> ReleaseAsync(RouteGate<TKey> gate, RetryReason? last)
     {
@@ -89,7 +89,7 @@ internal sealed partial class RouteGates<TKey>
         }
     }
 
-    /// <summary>Waits until there is a reason to try again.</summary>
+    /// <summary>Waits for the backoff, a metadata change, a reconnect or the completion of earlier requests.</summary>
     private async Task WaitAsync(RetryReason? obstacle, int round)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
@@ -102,7 +102,9 @@ internal sealed partial class RouteGates<TKey>
         Stopping.ThrowIfCancellationRequested();
     }
 
-    /// <summary>The next that is still worth trying. When there is none the gate is gone: a later call is tried at once. Throws when the node stops.</summary>
+    /// <summary>
+    /// Dequeues the next request, failing those that expired. Returns null and removes the queue when it is empty. Throws at shutdown.
+    /// </summary>
     private RoutedCall? TakeNext(RouteGate<TKey> gate, RetryReason? last)
     {
         while (true)

@@ -3,12 +3,9 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Keeps the order of calls to one place while attempts do nothing. Without trouble a call is tried at once and nothing is kept. Once an attempt did
-/// nothing, the call and all later ones of its place wait in order; the first is tried again after a change of metadata, the return of a link or a
-/// pause, and when it got through the others follow without waiting for one another. A place has a gate from its first waiting call until its queue is found
-/// empty.
+/// Retries routed requests while preserving their order per key. Normally a request is sent immediately. After a rejection, it and all
+/// later requests of its key are queued; the first is retried, and once it gets through the rest are pipelined.
 /// </summary>
-/// <typeparam name="TKey">The place: within one, calls keep their order.</typeparam>
 internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls calls, PeerLane lane, TimeProvider time, RoutingLog log, AppendRoom? room = null)
     : IAsyncDisposable
     where TKey : notnull
@@ -24,16 +21,13 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
     private volatile int _gateCount;
     private bool _isStopped;
 
-    /// <summary>Ends attempts of a node that stops.</summary>
+    /// <summary>Cancelled at shutdown.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
-    /// <summary>True while calls to that place wait, so that the next one must, too. Costs a read while nothing waits anywhere.</summary>
+    /// <summary>True if the key has a retry queue, which new requests must join. Lock-free while no queue exists.</summary>
     public bool IsClosed(TKey key) => IsBehind(key, call: null);
 
-    /// <summary>
-    /// Whether a call that is about to go must let others go first: one that has not waited, while any other waits; else one that was asked for after the first
-    /// that waits, which came back only just now.
-    /// </summary>
+    /// <summary>True if the request must wait for others: it is new and a queue exists, or an older request was just requeued.</summary>
     public bool IsBehind(TKey key, RoutedCall? call)
     {
         if (_gateCount == 0)
@@ -47,7 +41,7 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
         }
     }
 
-    /// <summary>Tries a new call now, or after those of its place that wait.</summary>
+    /// <summary>Sends a new request immediately, or queues it after the key's waiting requests.</summary>
     public void Submit(TKey key, RoutedCall call)
     {
         Admit(call);
@@ -61,14 +55,14 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
         }
     }
 
-    /// <summary>Takes in a new call whose first attempt did nothing.</summary>
+    /// <summary>Queues a new request whose first attempt was already rejected.</summary>
     public void SubmitRefused(TKey key, RoutedCall call, RetryReason obstacle)
     {
         Admit(call);
         TryWait(key, call, obstacle);
     }
 
-    /// <summary>Ends everything that waits as not done, and what is on its way as unknown.</summary>
+    /// <summary>Fails queued requests as not executed, and in-flight requests with an unknown outcome.</summary>
     public async ValueTask DisposeAsync()
     {
         Task[] pumps;
@@ -83,7 +77,7 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
             pumps = [.. _gates.Values.Select(static gate => gate.Pump)];
         }
 
-        await _stopping.CancelAsync(); // Never disposed: it has no timer, and late calls still ask for its token.
+        await _stopping.CancelAsync(); // Never disposed: it has no timer, and late requests still read its token.
         await Task.WhenAll(pumps);
     }
 
@@ -93,7 +87,7 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
         call.StartedAt = time.GetTimestamp();
     }
 
-    /// <summary>Sees to a call that is on its way: it waits again when the attempt did nothing.</summary>
+    /// <summary>Awaits an attempt and requeues the request if it was rejected.</summary>
     private async Task WatchAsync(TKey key, RoutedCall call, Task<RetryReason?> attempt)
     {
         if (await attempt is { } obstacle)
@@ -102,7 +96,7 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
         }
     }
 
-    /// <summary>False when the call need not wait, because no other call does and there is no obstacle. Otherwise it waits, or has ended.</summary>
+    /// <summary>Queues or fails the request. Returns false if there is no reason to wait.</summary>
     private bool TryWait(TKey key, RoutedCall call, RetryReason? obstacle)
     {
         RouteGate<TKey>? opened = null;
@@ -138,7 +132,7 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
         return true;
     }
 
-    /// <summary>Takes out the first that waits at a gate. When there is none the gate is gone, and its pump must end.</summary>
+    /// <summary>Dequeues the oldest request. If there is none, removes the queue; its retry loop must then exit.</summary>
     private RoutedCall? TakeHead(RouteGate<TKey> gate)
     {
         lock (_lock)
@@ -156,7 +150,7 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
         }
     }
 
-    /// <summary>Why a call is not worth another attempt; null while it is.</summary>
+    /// <summary>Returns an error message if the request is cancelled or has timed out; otherwise null.</summary>
     private string? FindEnd(RoutedCall call, RetryReason? last)
     {
         if (call.IsAbandoned)

@@ -1,51 +1,48 @@
 namespace Walrus.Cluster;
 
-/// <summary>What became of an append that may have gone to another node.</summary>
+/// <summary>The final status of a routed append.</summary>
 public enum RouteFate
 {
-    /// <summary>It is acknowledged at <see cref="RoutedAppend.Offset"/>.</summary>
+    /// <summary>The append is acknowledged at <see cref="RoutedAppend.Offset"/>.</summary>
     Acknowledged = 0,
 
     /// <summary>Nothing was appended: no leader accepted it within <see cref="Limits.RouteWaitMax"/>. Safe to retry.</summary>
     Unavailable = 1,
 
     /// <summary>
-    /// It may be in the log, now or later, or never: the answer was lost, the segment was sealed by others while it waited, or the leader's store failed under
-    /// it.
+    /// The records may or may not be committed: the response was lost, a failover occurred, or the leader's storage failed.
     /// </summary>
     Unknown = 2,
 
-    /// <summary>Nothing was appended: the leader's store did not take it.</summary>
+    /// <summary>Rejected by the leader's storage engine.</summary>
     Failed = 3,
 
     /// <summary>Nothing was appended: the topic was deleted.</summary>
     TopicGone = 4,
 
-    /// <summary>Nothing was appended: the producer's numbers do not go on there. <see cref="RoutedAppend.Number"/> comes next.</summary>
+    /// <summary>Rejected: the sequence number is out of order. <see cref="RoutedAppend.Number"/> is the expected sequence number.</summary>
     OutOfOrder = 5,
 
-    /// <summary>Nothing was appended: the producer's id is used in a newer epoch, <see cref="RoutedAppend.Number"/>.</summary>
+    /// <summary>Rejected: the producer is fenced. <see cref="RoutedAppend.Number"/> is the newer epoch.</summary>
     Fenced = 6,
 
-    /// <summary>Nothing was appended: the partition remembers as many producers as it can.</summary>
+    /// <summary>Rejected: the partition's producer table is full.</summary>
     TooManyProducers = 7,
 
     /// <summary>
-    /// Nothing was appended now: the partition does not know the producer, whose first batch this is not. It may have been appended before, and forgotten.
+    /// Rejected: the producer is unknown and this is not its first batch. The batch may have been stored before the producer's state
+    /// expired.
     /// </summary>
     UnknownProducer = 8,
 }
 
-/// <summary>The end of a routed append.</summary>
-/// <param name="Fate">How it ended.</param>
-/// <param name="Offset">The entry's offset, when acknowledged.</param>
-/// <param name="Reason">Which node failed and why, as text; null when acknowledged.</param>
+/// <summary>The result of a routed append: the base offset on success, or an error message.</summary>
 public readonly record struct RoutedAppend(RouteFate Fate, Offset Offset = default, string? Reason = null)
 {
-    /// <summary>The sequence number or the epoch that belongs to the fate; 0 for all others.</summary>
+    /// <summary>The expected sequence number for OutOfOrder, or the current epoch for Fenced; otherwise 0.</summary>
     public int Number { get; init; }
 
-    /// <summary>What an append came to where it was led. Not for outcomes after which it is tried again.</summary>
+    /// <summary>Converts a leader's final result.</summary>
     internal static RoutedAppend Of(in AppendOutcome outcome) => outcome.Fate switch
     {
         AppendFate.Acknowledged => new RoutedAppend(RouteFate.Acknowledged, outcome.Offset),

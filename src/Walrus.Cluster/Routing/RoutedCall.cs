@@ -2,59 +2,56 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>A call on its way to the one node that may carry it out. Completes itself; tried again for as long as nothing was done.</summary>
+/// <summary>A request being routed to a leader or coordinator, with its retry state.</summary>
 internal abstract class RoutedCall
 {
-    /// <summary>Its place among the calls that this node was asked for: those with lower numbers go first.</summary>
+    /// <summary>The submission sequence number. Lower numbers are retried first.</summary>
     public long Ticket { get; set; }
 
-    /// <summary>Whether it has its place among those that wait, or had it.</summary>
+    /// <summary>True once the request has been in a retry queue.</summary>
     public bool HasWaited { get; set; }
 
-    /// <summary>When it was asked for, as the clock's timestamp.</summary>
+    /// <summary>The timestamp of submission.</summary>
     public long StartedAt { get; set; }
 
-    /// <summary>
-    /// How much of the time since then it spent in a wait that it asked for, at a node that had accepted it. That does not count as time without a leader.
-    /// </summary>
+    /// <summary>The time spent in long polls, which does not count against the routing deadline.</summary>
     public TimeSpan Waited { get; protected set; }
 
-    /// <summary>How much longer it may look for a node that accepts it.</summary>
+    /// <summary>The time until the routing deadline.</summary>
     public TimeSpan TimeLeft(TimeProvider time) => Limits.RouteWaitMax + Waited - time.GetElapsedTime(StartedAt);
 
-    /// <summary>How long an attempt waits for its answer: until that time is over, but long enough for one that comes.</summary>
+    /// <summary>The timeout of one attempt: the remaining time, but at least <see cref="Limits.RouteAnswerMin"/>.</summary>
     public TimeSpan AnswerTime(TimeProvider time)
     {
         TimeSpan left = TimeLeft(time);
         return left > Limits.RouteAnswerMin ? left : Limits.RouteAnswerMin;
     }
 
-    /// <summary>Memory that it holds while it waits.</summary>
+    /// <summary>The memory charged to the retry queue.</summary>
     public abstract int Bytes { get; }
 
-    /// <summary>True when the caller has stopped waiting: it need not be tried.</summary>
+    /// <summary>True if the caller has cancelled.</summary>
     public abstract bool IsAbandoned { get; }
 
     /// <summary>
-    /// Tries it once. What decides its order is done before this returns its task. Null when the call has completed, in whatever way; else nothing was
-    /// done, and it may be tried again. Throws nothing.
+    /// Makes one attempt, which is ordered before the task is returned. Returns null if the request is complete, or the reason to retry.
+    /// Must not throw.
     /// </summary>
-    /// <param name="timeout">How long another node's answer is waited for.</param>
     public abstract Task<RetryReason?> TryAsync(TimeSpan timeout);
 
-    /// <summary>Completes it as not done.</summary>
+    /// <summary>Fails the request without another attempt.</summary>
     public abstract void GiveUp(string reason);
 }
 
-/// <summary>Why an attempt did nothing, and what may change that.</summary>
-/// <param name="Seen">The metadata by which the way was chosen: a newer one is a reason to try again.</param>
-/// <param name="Reason">Which node did not accept the call and why, as text.</param>
-/// <param name="Unlinked">The node that no connection leads to; its return is a reason to try again. None when that is not the cause.</param>
+/// <summary>Why an attempt must be retried, and which events trigger the retry.</summary>
+/// <param name="Seen">The metadata used for routing. A change triggers a retry.</param>
+/// <param name="Reason">The error message.</param>
+/// <param name="Unlinked">The disconnected target, if any. A reconnect triggers a retry.</param>
 internal sealed record RetryReason(ClusterMetadata Seen, string Reason, NodeId Unlinked = default)
 {
-    /// <summary>Completes when what was sent before has come to an end, if that is the cause.</summary>
+    /// <summary>The earlier requests that this one waits for, if any.</summary>
     public Task? Before { get; init; }
 
-    /// <summary>The run that the call was sent with. To be left when the call has its place among those that wait: then later ones may go.</summary>
+    /// <summary>The run to leave once the retry is queued.</summary>
     public AppendRun? Run { get; init; }
 }

@@ -3,13 +3,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster;
 
-/// <summary>What routing logs. Never the bytes of an entry.</summary>
+/// <summary>Routing log messages. Record contents are never logged.</summary>
 internal sealed partial class RoutingLog(ILogger logger, NodeId node)
 {
     private long _givenUp;
     private long _malformed;
 
-    /// <summary>A call that no node accepted in time. Logged less and less often, so that a long outage does not fill the disk.</summary>
+    /// <summary>Logs a routing timeout. Throttled exponentially, so that a long outage cannot fill the disk.</summary>
     public void GaveUp(object place, string reason)
     {
         long count = Interlocked.Increment(ref _givenUp);
@@ -19,7 +19,7 @@ internal sealed partial class RoutingLog(ILogger logger, NodeId node)
         }
     }
 
-    /// <summary>Bytes that no node of this version sends. Logged less and less often.</summary>
+    /// <summary>Logs an undecodable message. Throttled exponentially.</summary>
     public void Malformed(NodeId from, string what)
     {
         long count = Interlocked.Increment(ref _malformed);

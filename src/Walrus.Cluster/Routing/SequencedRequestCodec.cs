@@ -1,16 +1,16 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Requests to append a producer's batch, docs/formats/producers.md: the header of a request to append, the stamp, the lengths of the values, then the values.
+/// Encodes a forwarded idempotent batch: append header, producer ID, epoch, sequence, value lengths and values (docs/formats/producers.md).
 /// </summary>
 internal static class SequencedRequestCodec
 {
-    private const int LengthsAt = AppendRequestCodec.HeaderBytes + sizeof(long) + sizeof(short) + sizeof(int) + sizeof(int); // Behind the stamp and the count.
+    // After the producer fields and the record count.
+    private const int LengthsAt = AppendRequestCodec.HeaderBytes + sizeof(long) + sizeof(short) + sizeof(int) + sizeof(int);
 
     /// <summary>Bytes before the values.</summary>
     public static int HeadBytes(int entries) => LengthsAt + (entries * sizeof(int));
 
-    /// <summary>Writes <see cref="HeadBytes"/>.</summary>
     public static void Write(Span<byte> into, in AppendRequestHeader header, in ProducerStamp stamp, ReadOnlySpan<int> lengths)
     {
         AppendRequestCodec.Write(into, header);
@@ -25,9 +25,7 @@ internal static class SequencedRequestCodec
         }
     }
 
-    /// <summary>
-    /// False when these are not the bytes of a request; otherwise the entries are sound. Their values are a slice of <paramref name="request"/>.
-    /// </summary>
+    /// <summary>Decodes and validates a request. The values are a slice of <paramref name="request"/>.</summary>
     public static bool TryRead(ReadOnlyMemory<byte> request, out AppendRequestHeader header, out SequencedEntries entries)
     {
         SpanReader reader = new(request.Span);

@@ -2,39 +2,33 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Asks other nodes. Behind it are the links; tests put their own network there.</summary>
+/// <summary>The RPC client for requests to other nodes. Tests substitute their own network.</summary>
 internal interface INodeCalls
 {
-    /// <summary>Sends a question and waits for its end. It is queued in order, and its bytes are copied, before this returns its task.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled: the question may be carried out.</exception>
+    /// <summary>Sends a request and waits for the result. The request is ordered and copied before the task is returned.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled. The request may still be executed.</exception>
     ValueTask<NodeAnswer> AskAsync(NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken);
 
-    /// <summary>Completes when a lane to the node is connected; never for a node that no link is known to.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Waits until the lane to a node is connected. For an unknown node, waits until cancelled.</summary>
     Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken);
 }
 
-/// <summary>What became of a question to another node.</summary>
+/// <summary>The status of a request to another node.</summary>
 internal enum NodeAnswerFate
 {
-    /// <summary>It answered.</summary>
     Answered = 0,
 
-    /// <summary>Nothing was sent, there is no connection.</summary>
+    /// <summary>Not sent, because the node is disconnected.</summary>
     Unlinked = 1,
 
-    /// <summary>Nothing was done: too much is on its way, or the node stops or knows no such service.</summary>
+    /// <summary>Not executed: a queue is full, the node is stopping, or it does not support the request.</summary>
     NotTaken = 2,
 
-    /// <summary>It was sent, and no answer came: it may have been carried out, or may be later.</summary>
+    /// <summary>No response arrived. The request may have been executed, or may still be.</summary>
     Lost = 3,
 }
 
-/// <summary>The end of a question. The payload is valid until it is disposed.</summary>
-/// <param name="Fate">How it ended.</param>
-/// <param name="Payload">The answer's bytes.</param>
-/// <param name="Text">Why there is no answer, for people.</param>
-/// <param name="Owner">Of the payload's memory.</param>
+/// <summary>The result of a request to another node: a response payload, valid until disposal, or an error message.</summary>
 internal readonly record struct NodeAnswer(NodeAnswerFate Fate, ReadOnlyMemory<byte> Payload, string Text, IDisposable? Owner = null) : IDisposable
 {
     /// <inheritdoc/>

@@ -2,12 +2,12 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Questions over the links of a network. Before <see cref="Join"/> no node can be reached.</summary>
+/// <summary>Sends requests over a <see cref="PeerNetwork"/>. All nodes are unreachable until <see cref="Join"/>.</summary>
 internal sealed class PeerCalls : INodeCalls
 {
     private PeerNetwork? _network;
 
-    /// <summary>From here on questions go by <paramref name="network"/>. Once.</summary>
+    /// <summary>Attaches the network. Call once.</summary>
     public void Join(PeerNetwork network) => Volatile.Write(ref _network, network);
 
     /// <inheritdoc/>

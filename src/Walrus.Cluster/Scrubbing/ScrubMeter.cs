@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Cluster;
 
-/// <summary>What scrubbing counts, in a meter named <see cref="Name"/>; its tag tells the nodes of one process apart.</summary>
+/// <summary>Scrubbing metrics, tagged with the node ID.</summary>
 internal sealed class ScrubMeter : IDisposable
 {
     public const string Name = "Walrus.Cluster.Scrubbing";

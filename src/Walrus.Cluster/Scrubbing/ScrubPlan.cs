@@ -1,10 +1,9 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What to scrub next, pure: all sealed copies in order, round after round, each round from another place on, so that a node that is often restarted gets to
-/// all of them without remembering where it was. Time is passed in.
+/// Schedules scrub rounds, which start <paramref name="every"/> apart. Each round begins at a random replica, so that a frequently
+/// restarted node still covers all of them.
 /// </summary>
-/// <param name="every">Time from the beginning of one round to that of the next.</param>
 internal sealed class ScrubPlan(TimeSpan every)
 {
     private SegmentId[] _round = [];
@@ -12,14 +11,14 @@ internal sealed class ScrubPlan(TimeSpan every)
     private int _taken;
     private TimeSpan? _began;
 
-    /// <summary>How long until the next round is due; zero when it is, or one is under way.</summary>
+    /// <summary>Returns the time until the next round, or zero if a round is due or running.</summary>
     public TimeSpan Wait(TimeSpan now) =>
         _taken < _round.Length || _began is not { } began || now - began >= every ? TimeSpan.Zero : began + every - now;
 
-    /// <summary>True when a round must be begun before there is a next.</summary>
+    /// <summary>True if the current round has no replicas left.</summary>
     public bool IsRoundOver => _taken >= _round.Length;
 
-    /// <summary>Begins a round over <paramref name="copies"/>, at a place that <paramref name="chance"/>, 0 to below 1, picks.</summary>
+    /// <summary>Starts a round. <paramref name="chance"/>, a random number from 0 to below 1, selects the first replica.</summary>
     public void Begin(IEnumerable<SegmentId> copies, double chance, TimeSpan now)
     {
         _round = [.. copies.OrderBy(copy => copy.Partition.Topic.Value).ThenBy(copy => copy.Partition.Number.Value).ThenBy(copy => copy.Number.Value)];
@@ -28,6 +27,6 @@ internal sealed class ScrubPlan(TimeSpan every)
         _began = now;
     }
 
-    /// <summary>The next copy of the round; null when the round is over.</summary>
+    /// <summary>Returns the round's next replica, or null.</summary>
     public SegmentId? Next() => IsRoundOver ? null : _round[(_first + _taken++) % _round.Length];
 }

@@ -5,15 +5,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads this node's sealed copies against their checksums, all of them again and again, no faster than it is allowed to. What is damaged is condemned
-/// (<see cref="ISealedCopies.MarkDamaged"/>); <see cref="GapFiller"/> replaces it.
+/// Periodically verifies the checksums of this node's sealed replicas, at a limited rate. Marks corrupt replicas, which
+/// <see cref="GapFiller"/> then replaces.
 /// </summary>
-/// <param name="node">The node that holds the copies.</param>
-/// <param name="copies">The copies.</param>
-/// <param name="options">How fast, and how often.</param>
-/// <param name="time">The clock.</param>
-/// <param name="chance">Where rounds begin; used by one thread at a time.</param>
-/// <param name="loggers">Where logs go.</param>
 internal sealed partial class Scrubber(NodeId node, ISealedCopies copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers) : IDisposable
 {
     private readonly ILogger _log = loggers.CreateLogger<Scrubber>();
@@ -21,15 +15,13 @@ internal sealed partial class Scrubber(NodeId node, ISealedCopies copies, ScrubO
     private readonly RepairPace _pace = new(Math.Max(1, options.BytesPerSecond), time);
     private readonly Counters _counted = new(Meters.Of(ScrubMeter.Name, node));
 
-    /// <summary>Scrubs until the token is cancelled; ends at once when scrubbing is off.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    /// <exception cref="Exception">A defect; logged.</exception>
+    /// <summary>Scrubs until cancelled, or returns immediately if disabled. Unexpected exceptions are logged and rethrown.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => ScrubAllAsync(cancellationToken).ReportingDefectsAsync(LogDied, cancellationToken);
 
-    /// <summary>Releases its instruments. After <see cref="RunAsync"/> has ended.</summary>
+    /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _counted.Meter.Dispose();
 
-    /// <summary>Takes one copy after another; a round begins when it is due and there is something to scrub.</summary>
+    /// <summary>Scrubs replicas one at a time, and starts a new round when one is due.</summary>
     private async Task ScrubAllAsync(CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
@@ -76,7 +68,7 @@ internal sealed partial class Scrubber(NodeId node, ISealedCopies copies, ScrubO
         }
         catch (StorageException failure)
         {
-            LogNotReadable(segment, failure.Message); // The disk, or a library that is missing: nothing that another copy would heal.
+            LogNotReadable(segment, failure.Message); // Not corruption, so replacing the replica would not help.
         }
     }
 
@@ -97,12 +89,12 @@ internal sealed partial class Scrubber(NodeId node, ISealedCopies copies, ScrubO
     }
 }
 
-/// <summary>How a node scrubs.</summary>
-/// <param name="BytesPerSecond">Bytes that it reads a second, at most; 0 turns scrubbing off.</param>
-/// <param name="Every">Time from the beginning of one round to that of the next; one that takes longer is followed by the next at once.</param>
+/// <summary>Settings for background checksum verification.</summary>
+/// <param name="BytesPerSecond">The read rate limit. 0 disables scrubbing.</param>
+/// <param name="Every">The minimum time between the starts of two rounds.</param>
 public sealed record ScrubOptions(long BytesPerSecond, TimeSpan Every)
 {
-    /// <summary>What a node does unless it is told otherwise.</summary>
+    /// <summary>The default rate and interval.</summary>
     public static ScrubOptions Default { get; } = new(Limits.ScrubBytesPerSecondDefault, Limits.ScrubEveryDefault);
 
     /// <summary>False when scrubbing is off.</summary>

@@ -1,25 +1,20 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds out where one segment ends (docs/cluster.md, "Failover", steps 2 to 4). Pure: answers, losses and the time go in, <see cref="SealEffect"/>s come out.
-/// For one epoch; a new attempt begins with a new coordinator, which may have the same epoch.
+/// Determines a segment's end offset during a failover, for one epoch. A state machine without I/O: responses and time go in, and
+/// <see cref="SealEffect"/>s come out, starting with the first <see cref="Tick"/>.
 /// </summary>
 /// <remarks>
-/// <para>Why the end is never short: an acknowledged entry was durable on an ack quorum before any of its members promised, and any seal quorum has one of those
-/// members. So the longest of <see cref="ReplicaSet.SealQuorum"/> promised copies has it; more copies only make it longer. A replica that cannot vouch is none of them.</para>
-/// <para>Why the copies suffice: the whole segment is on <see cref="ReplicaSet.AckQuorum"/> replicas before the end is proposed. Where the number of replicas is even,
-/// the seal quorum is smaller, and it may be that no more answer: after <see cref="Limits.SealCopiesPatience"/> the seal quorum is enough. It survives the loss
-/// of any minority, since fewer than half are fewer than <see cref="ReplicaSet.SealQuorum"/>.</para>
-/// <para>That does not suffice where the topic wants more copies than the segment has replicas (<see cref="NeedsAckQuorum"/>): the seal makes entries readable,
-/// and their retries acknowledged, that only the seal quorum may have. Then a copy that cannot vouch is completed, or one on a node outside the set, a spare.
-/// Neither has a say in where the segment ends.</para>
-/// <para>When too few can vouch (a power cut of all nodes under a schedule that flushes later), but every replica has promised and told what it holds, or belongs to a removed node, no replica is left that
-/// could know more: the longest of all counts (<see cref="IsDoubtful"/>). A copy that turned out unreadable is not among them: then an operator has to look.</para>
+/// <para>No acknowledged record is lost: it was durable on an ack quorum before fencing, and every seal quorum overlaps every ack quorum.
+/// The longest replica of a fenced seal quorum therefore contains it. Possibly truncated replicas do not count.</para>
+/// <para>Before the end is proposed, the segment is completed on an ack quorum. With an even replica count, the smaller seal quorum
+/// suffices after <see cref="Limits.SealCopiesPatience"/>, because half of the replicas still survive the loss of any minority.</para>
+/// <para>An under-replicated segment always needs an ack quorum (<see cref="NeedsAckQuorum"/>), because sealing makes its uncommitted
+/// records readable. A possibly truncated replica or a spare node can then receive the data, but does not influence the end offset.</para>
+/// <para>If too few replicas are known to be complete, for example after a cluster-wide power failure without fsync, the longest replica
+/// wins once all remaining replicas have reported (<see cref="IsDoubtful"/>). An unreadable replica blocks this and requires an
+/// operator.</para>
 /// </remarks>
-/// <param name="set">The segment's replicas.</param>
-/// <param name="epoch">The coordinator's.</param>
-/// <param name="begun">The time. No request is sent before the first <see cref="Tick"/>.</param>
-/// <param name="isRemoved">Whether a node is no more; none is when not given.</param>
 internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSpan begun, Func<NodeId, bool>? isRemoved = null)
 {
     private readonly SealReplica[] _replicas = [.. set.Nodes.Select(node => new SealReplica(node, isRemoved?.Invoke(node) == true))];
@@ -28,34 +23,34 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     private TimeSpan? _enoughSince;
     private int _turn;
 
-    /// <summary>Whether an ack quorum must have the whole segment, however long that takes.</summary>
+    /// <summary>Requires the complete segment on an ack quorum, without a timeout.</summary>
     public bool NeedsAckQuorum { get; init; }
 
-    /// <summary>True while the replicas have not sufficed in time, and no spare was added: see <see cref="AddSpare"/>.</summary>
+    /// <summary>True if the caller should supply an additional node with <see cref="AddSpare"/>.</summary>
     public bool WantsSpare { get; private set; }
 
-    /// <summary>The spare, once it holds all up to the proposed <see cref="End"/>.</summary>
+    /// <summary>The spare node, once it has all records up to <see cref="End"/>.</summary>
     public NodeId? Spare => _spare?.Held >= End ? _spare!.Node : null;
 
-    /// <summary>True when the end is what is left, and may be less than was acknowledged: fewer than a seal quorum could vouch.</summary>
+    /// <summary>True if fewer than a seal quorum are known to be complete, so that acknowledged records may be lost.</summary>
     public bool IsDoubtful { get; private set; }
 
-    /// <summary>True when every replica has promised that it has never had more than it has now.</summary>
+    /// <summary>True if every replica is fenced and known not to have lost records.</summary>
     public bool IsCertain => Array.TrueForAll(_replicas, replica => replica is { End: not null, IsWhatIsLeft: false });
 
-    /// <summary>The end that was proposed; null before.</summary>
+    /// <summary>The proposed end offset, or null.</summary>
     public Offset? End { get; private set; }
 
-    /// <summary>True once nothing more comes: it has proposed or given up.</summary>
+    /// <summary>True once the coordinator has proposed an end or aborted.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>How many replicas have told their length.</summary>
+    /// <summary>The number of replicas that reported a trustworthy end offset.</summary>
     public int KnownLengths => _replicas.Count(replica => replica.End is not null);
 
-    /// <summary>When something is due without an answer; null when nothing is.</summary>
+    /// <summary>The time at which <see cref="Tick"/> is next needed, or null.</summary>
     public TimeSpan? Wake { get; private set; }
 
-    /// <summary>What is to be done since the last call.</summary>
+    /// <summary>Returns and clears the pending effects.</summary>
     public IReadOnlyList<SealEffect> TakeEffects()
     {
         SealEffect[] taken = [.. _effects];
@@ -63,10 +58,10 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         return taken;
     }
 
-    /// <summary>Time has passed; the first call begins.</summary>
+    /// <summary>Handles timeouts. The first call starts the seal.</summary>
     public void Tick(TimeSpan now) => Decide(now);
 
-    /// <summary>A node outside the set may be given a copy. Once, when the coordinator <see cref="WantsSpare"/>.</summary>
+    /// <summary>Adds a non-replica as a copy target. Allowed only while <see cref="WantsSpare"/> is true.</summary>
     public void AddSpare(NodeId node, TimeSpan now)
     {
         if (!WantsSpare || set.Contains(node))
@@ -78,16 +73,16 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         Decide(now);
     }
 
-    /// <summary>What a replica answered to <see cref="AskSeal"/>; null when it did not.</summary>
+    /// <summary>Processes the response to an <see cref="AskSeal"/>. Null means no response.</summary>
     public void Sealed(NodeId node, SealAnswer? answer, TimeSpan now) => Take(node, answer, isCompletion: false, now);
 
-    /// <summary>What the target of a <see cref="CopyPart"/> answered; null when it did not.</summary>
+    /// <summary>Processes the target's response to a <see cref="CopyPart"/>. Null means no response.</summary>
     public void Copied(CopyPart part, SealAnswer? answer, TimeSpan now) => Take(part.Target, answer, isCompletion: true, now);
 
-    /// <summary>The source of a <see cref="CopyPart"/> gave nothing.</summary>
-    /// <param name="part">The part.</param>
-    /// <param name="isLost">It answered that it cannot: its copy is damaged, gone, or shorter than it had promised. Otherwise it did not answer.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>
+    /// Processes a failed read from a copy source. <paramref name="isLost"/> is true if its replica is corrupt, missing or too short, and
+    /// false if it did not respond.
+    /// </summary>
     public void SourceFailed(CopyPart part, bool isLost, TimeSpan now)
     {
         if (IsDone)
@@ -126,21 +121,21 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
                 replica.Lose(doubted.Promised == epoch ? doubted.End : null);
                 break;
             case { Fate: SealFate.Sealed } spare when spare.Promised == epoch && replica == _spare && !isCompletion:
-                replica.Lose(spare.End); // It never followed the leader, so its length says nothing about the end.
+                replica.Lose(spare.End); // A spare never followed the leader, so it cannot determine the end offset.
                 break;
             case { Fate: SealFate.Sealed or SealFate.SealedAsLeft } promised when promised.Promised == epoch:
                 replica.IsWhatIsLeft |= promised.Fate == SealFate.SealedAsLeft;
 
-                // A late answer from before it lost its data is no answer of what it holds; one to a completion is.
+                // For a possibly truncated replica, ignore late fence responses, which may predate the loss.
                 bool isMore = replica.Doubtful is not null && isCompletion ? replica.Completed(promised.End) : replica.Has(promised.End);
                 if (!isMore)
                 {
-                    replica.Rest(now, isHeard: true); // Nothing new: not again at once.
+                    replica.Rest(now, isHeard: true); // No progress, so back off.
                 }
 
                 break;
             default:
-                // One whose metadata is behind says that it does not know the seal: it will soon.
+                // NotSealing usually means stale metadata, so keep waiting for that replica.
                 replica.Rest(now, isHeard: answer?.Fate != SealFate.NotSealing);
                 break;
         }
@@ -195,20 +190,20 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
 
     private IEnumerable<SealReplica> All => _spare is null ? _replicas : _replicas.Append(_spare);
 
-    /// <summary>Whole copies that there must be. Of a doubtful segment no more than there are replicas left.</summary>
+    /// <summary>The number of complete replicas required. After data loss, it is capped at the remaining replicas.</summary>
     private int Required(bool isLate)
     {
         int wanted = isLate && !NeedsAckQuorum ? set.SealQuorum : set.AckQuorum;
         return IsDoubtful ? Math.Min(wanted, _replicas.Count(replica => !replica.IsRemoved)) : wanted;
     }
 
-    /// <summary>True when every replica has told what it holds, or never will.</summary>
+    /// <summary>True if every remaining replica has reported its end offset.</summary>
     private bool IsAllThereIs() => Array.TrueForAll(_replicas, replica => replica.IsRemoved || replica.End is not null || replica.Doubtful is not null)
         && Array.Exists(_replicas, replica => !replica.IsRemoved);
 
     private Offset? Length(SealReplica replica) => replica.End ?? (IsDoubtful ? replica.Doubtful : null);
 
-    /// <summary>Asks those that have said nothing yet, or nothing of use.</summary>
+    /// <summary>Sends fence requests to the replicas whose end offset is still unknown.</summary>
     private void Ask(TimeSpan now)
     {
         foreach (SealReplica replica in All)
@@ -229,7 +224,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         }
     }
 
-    /// <summary>Completes as many short copies as an ack quorum lacks, those first that lack least.</summary>
+    /// <summary>Catches up enough replicas to form an ack quorum, longest first.</summary>
     private void Copy(SealReplica[] known, SealReplica[] holders, Offset end, TimeSpan now)
     {
         SealReplica[] behind = [.. known.Where(replica => replica.Held < end).OrderByDescending(replica => replica.Held)];
@@ -254,7 +249,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         }
     }
 
-    /// <summary>One of those that have everything, each in its turn; null while all of them rest.</summary>
+    /// <summary>Picks a complete replica round-robin. Returns null if all are in backoff.</summary>
     private SealReplica? Source(SealReplica[] holders, TimeSpan now)
     {
         for (int i = 0; i < holders.Length; i++)

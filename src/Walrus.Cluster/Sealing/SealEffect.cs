@@ -1,20 +1,19 @@
 namespace Walrus.Cluster;
 
-/// <summary>What a coordinator wants done; the answer comes back to it.</summary>
+/// <summary>An action that the <see cref="SealCoordinator"/> needs its caller to perform.</summary>
 internal abstract record SealEffect;
 
-/// <summary>Ask a replica for its promise and length.</summary>
+/// <summary>Fence a replica and get its end offset.</summary>
 internal sealed record AskSeal(NodeId Replica) : SealEffect;
 
-/// <summary>Read what <paramref name="Target"/> lacks from <paramref name="Source"/>, and complete the target with it: a piece of it is enough.</summary>
-/// <param name="Source">A sealed replica that has it.</param>
-/// <param name="Target">A sealed replica.</param>
-/// <param name="From">The target's end.</param>
-/// <param name="Until">After the last entry that is to be copied.</param>
+/// <summary>
+/// Copy records from <paramref name="From"/> up to <paramref name="Until"/> (exclusive) between two fenced replicas. A partial copy is
+/// allowed.
+/// </summary>
 internal sealed record CopyPart(NodeId Source, NodeId Target, Offset From, Offset Until) : SealEffect;
 
-/// <summary>Propose the end, for good: this is the coordinator's last word.</summary>
+/// <summary>Propose the segment's end offset. This is the final effect.</summary>
 internal sealed record ProposeEnd(Offset End) : SealEffect;
 
-/// <summary>Another coordinator has a higher epoch, or the segment is not being sealed any more: look at the metadata.</summary>
+/// <summary>Abort the seal, because another coordinator has a higher epoch.</summary>
 internal sealed record GiveUp(string Reason) : SealEffect;

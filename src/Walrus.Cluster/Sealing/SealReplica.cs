@@ -1,44 +1,42 @@
 namespace Walrus.Cluster;
 
-/// <summary>What a coordinator knows of one replica.</summary>
+/// <summary>A seal coordinator's state for one replica.</summary>
 internal sealed class SealReplica(NodeId node, bool isRemoved = false)
 {
     private TimeSpan _pause = Limits.SealRetryMin;
 
     public NodeId Node { get; } = node;
 
-    /// <summary>What it holds durably, once it has promised; never less than it has said before. Null before, and when it cannot vouch.</summary>
+    /// <summary>The durable end offset after fencing. Null until reported, or if the replica may be truncated.</summary>
     public Offset? End { get; private set; }
 
-    /// <summary>It lost or cannot read its copy. Nothing that it says counts any more in this attempt, late answers from before the loss included.</summary>
+    /// <summary>True if the replica may have lost data. It then never counts towards this attempt's seal quorum.</summary>
     public bool MaybeTruncated { get; private set; } = isRemoved;
 
-    /// <summary>
-    /// What it holds now, having promised, though it cannot vouch that it is all it ever had. Counts only when no replica is left that could know more.
-    /// </summary>
+    /// <summary>The end offset of a possibly truncated replica. It determines the seal only as a last resort.</summary>
     public Offset? Doubtful { get; private set; }
 
-    /// <summary>What it holds durably, whether it vouches for that or not.</summary>
+    /// <summary>The durable end offset, whether or not the replica may be truncated.</summary>
     public Offset? Held => End ?? Doubtful;
 
-    /// <summary>Its <see cref="End"/> is what the fsync schedule has left of it, and may have been more.</summary>
+    /// <summary>True if this sole replica may have lost unflushed records, as its fsync policy permits.</summary>
     public bool IsWhatIsLeft { get; set; }
 
-    /// <summary>The metadata has removed its node: it never answers again.</summary>
+    /// <summary>True if the node was removed from the cluster.</summary>
     public bool IsRemoved { get; } = isRemoved;
 
-    /// <summary>It has answered, or is known not to answer now: the coordinator does not wait for it.</summary>
+    /// <summary>True once the replica has responded or failed, so that the coordinator need not wait for it.</summary>
     public bool IsHeard { get; private set; } = isRemoved;
 
-    /// <summary>A question, or a part to complete it with, is on its way.</summary>
+    /// <summary>True while a request to the replica is in flight.</summary>
     public bool IsBusy { get; private set; }
 
-    /// <summary>Before this it is not asked again.</summary>
+    /// <summary>The end of the current backoff.</summary>
     public TimeSpan RetryAt { get; private set; }
 
     public void Begin() => IsBusy = true;
 
-    /// <summary>It promised, and holds so much. Says whether that is more than it had.</summary>
+    /// <summary>Records the fenced replica's end offset. Returns true if it advanced.</summary>
     public bool Has(Offset end)
     {
         IsBusy = false;
@@ -53,7 +51,9 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
         return true;
     }
 
-    /// <summary>It cannot vouch; <paramref name="doubtful"/> is what it holds all the same, if it has promised and its copy can be read.</summary>
+    /// <summary>
+    /// Marks the replica as possibly truncated. <paramref name="doubtful"/> is its end offset, if it is fenced and readable.
+    /// </summary>
     public void Lose(Offset? doubtful)
     {
         IsBusy = false;
@@ -63,7 +63,7 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
         Doubtful = doubtful;
     }
 
-    /// <summary>Its doubtful copy was completed up to there. Says whether that is more than it had.</summary>
+    /// <summary>Records copy progress on a possibly truncated replica. Returns true if its end advanced.</summary>
     public bool Completed(Offset end)
     {
         IsBusy = false;
@@ -76,7 +76,7 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
         return true;
     }
 
-    /// <summary>It did not answer, or not with what helps: after a pause, which doubles, it may be asked again.</summary>
+    /// <summary>Ends a failed request and backs off.</summary>
     public void Rest(TimeSpan now, bool isHeard)
     {
         IsBusy = false;
@@ -84,7 +84,7 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
         Avoid(now);
     }
 
-    /// <summary>Leaves it alone for a pause, without touching what is on its way to it.</summary>
+    /// <summary>Backs off exponentially, without affecting an in-flight request.</summary>
     public void Avoid(TimeSpan now)
     {
         RetryAt = now + _pause;

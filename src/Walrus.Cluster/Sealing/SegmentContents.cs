@@ -1,15 +1,12 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Finds out what a segment's record is to say of its content, right before it is sealed. Costs a question to each replica that answers; what no replica
-/// reports in time stays unknown.
+/// Collects a segment's size, record count and arrival times from its replicas just before sealing. Values that no replica reports in time
+/// stay unknown.
 /// </summary>
 internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    /// <summary>
-    /// <paramref name="command"/> with what the replicas of the segment know; as it is at the first level, whose nodes do not know the question.
-    /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Adds the replicas' statistics to the command. Does nothing at format level 0, which lacks the request.</summary>
     public async ValueTask<CompleteSeal> DescribeAsync(CompleteSeal command, CancellationToken cancellationToken)
     {
         ClusterMetadata state = view.State;
@@ -28,8 +25,8 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
     }
 
     /// <summary>
-    /// Size and number of entries are those of a copy that ends where the segment does. Of the times the middle one counts, so that one clock that is wrong
-    /// makes nothing old or young; of an even number the later one of the two in the middle, because what is young is kept.
+    /// Takes size and record count from a complete replica. Uses the median of the times, to tolerate one wrong clock; with an even count,
+    /// the later time, which retains data longer.
     /// </summary>
     public static CompleteSeal Describe(CompleteSeal command, Offset start, IReadOnlyList<CopyContent> copies)
     {

@@ -3,19 +3,20 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Makes copies that other nodes ask for, before the metadata names this node as their holder. Each is protected from being deleted until
-/// <see cref="Limits.CopyKeptMax"/> after the last request for it. Thread-safe.
+/// Builds a new local replica for a reassignment. It is protected from deletion until <see cref="Limits.CopyKeptMax"/> after the last
+/// request. Thread-safe.
 /// </summary>
 internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, TimeProvider time) : IDisposable
 {
-    private readonly SemaphoreSlim _places = new(Limits.RepairsPerNodeMax); // Never disposed: a waiter would then wait for ever, and the node could not stop.
+    // Never disposed, because that would hang waiters and block shutdown.
+    private readonly SemaphoreSlim _places = new(Limits.RepairsPerNodeMax);
     private volatile bool _isDisposed;
 
-    /// <summary>Copies for one turn.</summary>
-    /// <param name="request">What is wanted; its end is what the metadata says here, too.</param>
-    /// <param name="start">The segment's base.</param>
-    /// <param name="cancellationToken">Stops the turn; what was copied stays.</param>
-    /// <exception cref="StorageException">The copy could not be stored.</exception>
+    /// <summary>
+    /// Copies for up to <see cref="Limits.CopyTurnMax"/> and reports the progress, which survives cancellation. <paramref name="start"/> is
+    /// the segment's base offset.
+    /// </summary>
+    /// <exception cref="StorageException">The records could not be stored.</exception>
     public async ValueTask<CopyAnswer> RunTurnAsync(CopyRequest request, Offset start, CancellationToken cancellationToken)
     {
         if (_isDisposed || replicas.Damaged.Contains(request.Segment))
@@ -38,7 +39,7 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
                 return filled;
             }
 
-            // What the segment's leader once sent may still be on its way to the disk, and others are given up on this answer.
+            // Flush first, because other replicas are deleted on the strength of this response.
             Offset end = await replicas.FillAsync(request.Segment, request.SealedEnd, default, cancellationToken);
             return new CopyAnswer(end < request.SealedEnd ? CopyProgress.NotNow : CopyProgress.Whole, end);
         }
@@ -49,7 +50,7 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
         }
     }
 
-    /// <summary>Takes nothing any more. Copies stay protected: the node stops, and its next life keeps them for a while.</summary>
+    /// <summary>Rejects further requests. Partial replicas get a grace period after the restart.</summary>
     public void Dispose() => _isDisposed = true;
 
     private Offset End(SegmentId segment, Offset start) => replicas.Find(segment)?.End ?? start;

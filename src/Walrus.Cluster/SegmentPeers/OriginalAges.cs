@@ -3,14 +3,14 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// How old the entries of a new copy are: as old as the originals, by the younger of two replicas. Retention goes by most of the copies, so ages taken from one
-/// replica would let a single wrong clock count twice, and delete entries early.
+/// Gives a new replica the record ages of the existing replicas, taking the younger of two. Retention is a majority decision, so copying
+/// from one replica would let one wrong clock count twice.
 /// </summary>
 internal static class OriginalAges
 {
     /// <summary>
-    /// Asks the replicas. Null when too few answer, or the segment is still being sealed: the entries are new in this copy then, and stay longer rather than
-    /// shorter.
+    /// Queries the replicas. Returns null if too few respond or the segment is not sealed; the records then count as new and are retained
+    /// longer.
     /// </summary>
     public static async ValueTask<IReadOnlyList<StoredAge>?> AskAsync(IClusterView view, ISegmentPeers peers, SegmentId id, CancellationToken cancellationToken)
     {

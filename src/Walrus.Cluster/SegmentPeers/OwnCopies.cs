@@ -3,12 +3,11 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>What this node answers about its copies, to others and to itself. Thread-safe.</summary>
+/// <summary>Serves reads and queries from this node's replicas, for local and remote callers. Thread-safe.</summary>
 internal sealed class OwnCopies(ISegmentReplicas replicas, RepairProgress progress, ReadLog log, TimeProvider time)
 {
     /// <summary>
-    /// A part of the copy: what is committed, or up to what the asker vouches for. The last batch may reach beyond, so the asker clamps. The caller disposes
-    /// the piece.
+    /// Reads up to the request's limit, or else the high watermark. The last batch may cross that limit. The caller disposes the result.
     /// </summary>
     public SegmentPiece Read(in ReadRequest request)
     {
@@ -17,7 +16,7 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, RepairProgress progre
             return SegmentPiece.Without(CopyFate.NoCopy);
         }
 
-        Offset from = Offset.Max(request.From, extent.Base); // A copy whose front was given up begins later than its segment.
+        Offset from = Offset.Max(request.From, extent.Base); // A trimmed replica can start after its segment's base offset.
         Offset end = request.Until is { } until ? Offset.Min(until, extent.End) : extent.Committed;
         if (from >= end)
         {
@@ -45,13 +44,12 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, RepairProgress progre
             return new SegmentPiece(new CopyHeader(CopyFate.Batches, extent.Committed, extent.End), read.Batches, read);
         }
 
-        // It was cut or deleted since its extent was looked up.
+        // The replica was truncated or deleted concurrently.
         read?.Dispose();
         return SegmentPiece.Without(CopyFate.NoCopy);
     }
 
-    /// <summary>Answers when more is committed than the asker has seen, or its patience ends.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Long-polls until the high watermark passes the requested offset or the timeout expires.</summary>
     public async ValueTask<CopyHeader> WaitAsync(WaitRequest request, CancellationToken cancellationToken)
     {
         CopyHeader now = Extent(request);
@@ -64,7 +62,9 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, RepairProgress progre
         return hasMoved ? Extent(request) : now;
     }
 
-    /// <summary>Size and age of a whole copy of a sealed segment; null when the copy is not whole, or cannot be read. Only older builds ask.</summary>
+    /// <summary>
+    /// Returns a sealed replica's size and last timestamp, or null if it is incomplete or unreadable. Used only by older builds.
+    /// </summary>
     public SegmentSize? Measure(in SizeRequest request)
     {
         if (replicas.Find(request.Segment) is not { } extent || extent.End < request.SealedEnd || request.SealedEnd <= extent.Base)
@@ -78,7 +78,7 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, RepairProgress progre
             : null;
     }
 
-    /// <summary>How long this node has had the copy's entries; null when there is no copy that can be asked.</summary>
+    /// <summary>Returns the replica's record ages, or null if it is unavailable.</summary>
     public CopyAges? AgesOf(in AgesRequest request)
     {
         try
@@ -87,11 +87,11 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, RepairProgress progre
         }
         catch (StorageException)
         {
-            return null; // Deleted meanwhile, or damaged, which a read will report.
+            return null; // Deleted concurrently, or corrupt, which a read will report.
         }
     }
 
-    /// <summary>The first entry that is as new as a time; null when there is no whole copy here, or it cannot be read.</summary>
+    /// <summary>Finds the first record at or after a timestamp. Returns null if the replica is incomplete or unreadable.</summary>
     public TimeAnswer? FindTime(in TimeRequest request)
     {
         if (replicas.Find(request.Segment) is not { } extent || extent.End < request.SealedEnd)
@@ -115,7 +115,7 @@ internal sealed class OwnCopies(ISegmentReplicas replicas, RepairProgress progre
         }
     }
 
-    /// <summary>What this node lacks, and how far it is. Walks the gaps.</summary>
+    /// <summary>Reports this node's missing replicas and repair progress.</summary>
     public CopyReport Report()
     {
         IReadOnlyList<ReplicaGap> gaps = replicas.Gaps;

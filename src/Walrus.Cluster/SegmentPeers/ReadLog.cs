@@ -5,7 +5,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>What reading copies counts (meter <see cref="MeterName"/>) and logs.</summary>
+/// <summary>Logs and metrics of replica reads.</summary>
 internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDisposable
 {
     public const string MeterName = "Walrus.Cluster.Reading";
@@ -16,13 +16,12 @@ internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDi
     private long _damages;
     private long _nonsense;
 
-    /// <summary>Reads of copies here that failed so far.</summary>
+    /// <summary>The number of failed local reads.</summary>
     public long Damages => Volatile.Read(ref _damages);
 
-    /// <summary>That of a node; the caller disposes it.</summary>
     public static ReadLog Of(NodeId node, ILoggerFactory loggers) => new(Meters.Of(MeterName, node), loggers);
 
-    /// <summary>A copy here cannot be read. Logged less and less often, because each reader meets it again.</summary>
+    /// <summary>Logs a failed local read. Throttled exponentially, because every consumer hits the same error.</summary>
     public void Unreadable(SegmentId segment, Offset from, StorageException failure)
     {
         _damaged.Add(1);
@@ -33,7 +32,7 @@ internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDi
         }
     }
 
-    /// <summary>A node answered with bytes that are no entries of that place.</summary>
+    /// <summary>Logs a read response with corrupt batches or wrong offsets.</summary>
     public void Nonsense(NodeId node, SegmentId segment, string fault)
     {
         long count = Interlocked.Increment(ref _nonsense);

@@ -2,16 +2,16 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Answers what other nodes ask about copies here: <see cref="ClusterChannels.Reading"/>.</summary>
+/// <summary>Serves the peer requests on <see cref="ClusterChannels.Reading"/>.</summary>
 internal sealed class ReadService(OwnCopies copies) : IPeerRequestHandler, IDisposable
 {
-    /// <summary>What bounds the memory of answers that wait for the network.</summary>
+    /// <summary>Limits the memory of responses that wait to be sent.</summary>
     private readonly SemaphoreSlim _served = new(Limits.SegmentReadsServedMax);
 
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        // A read goes to the disk: not on the thread that takes the channel's requests.
+        // Keep disk reads off the channel's dispatch loop.
         await Task.Yield();
         ReadOnlyMemory<byte> payload = request.Payload;
         return request.Kind.Value switch
@@ -36,7 +36,7 @@ internal sealed class ReadService(OwnCopies copies) : IPeerRequestHandler, IDisp
         return PeerReply.Answer(new PeerPayload(served.Piece.Header.Encode(), served.Piece.Batches), served);
     }
 
-    /// <summary>A piece on its way: its memory and its place are free when the network has it.</summary>
+    /// <summary>Releases a response's buffer and semaphore slot once it is queued for sending.</summary>
     private sealed class Served(SegmentPiece piece, SemaphoreSlim places) : IDisposable
     {
         private int _isDisposed;

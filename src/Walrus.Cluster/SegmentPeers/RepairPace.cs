@@ -1,13 +1,13 @@
 namespace Walrus.Cluster;
 
-/// <summary>Spreads bytes over time: each taker waits until those before it have had theirs. Thread-safe.</summary>
+/// <summary>A FIFO byte rate limiter. Thread-safe.</summary>
 internal sealed class RepairPace(long bytesPerSecond, TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly long _start = time.GetTimestamp();
     private TimeSpan _free;
 
-    /// <summary>How long to wait before so many bytes go; zero as long as the rate is not used up.</summary>
+    /// <summary>Reserves bandwidth and returns the delay before the bytes may be transferred.</summary>
     public TimeSpan Take(long bytes)
     {
         TimeSpan now = time.GetElapsedTime(_start);
@@ -19,8 +19,7 @@ internal sealed class RepairPace(long bytesPerSecond, TimeProvider time)
         }
     }
 
-    /// <summary>Waits as <see cref="Take"/> says.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled; the bytes count all the same.</exception>
+    /// <summary>Reserves bandwidth and waits for it. Cancellation does not refund the reservation.</summary>
     public Task WaitAsync(long bytes, CancellationToken cancellationToken)
     {
         TimeSpan pause = Take(bytes);

@@ -1,9 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>
-/// How far a node is with the copies that it makes. What is done counts from when the present work began: from the last moment on at which there was nothing to
-/// do. Thread-safe.
-/// </summary>
+/// <summary>This node's repair progress. The totals reset when work starts after an idle period. Thread-safe.</summary>
 internal sealed class RepairProgress
 {
     private readonly Lock _gate = new();
@@ -13,7 +10,7 @@ internal sealed class RepairProgress
     private long _done;
     private long _bytes;
 
-    /// <summary>Counts <paramref name="work"/>, a copy or a move, while it runs, and as done when it says so.</summary>
+    /// <summary>Counts a job as in progress while it runs, and as done if it returns true.</summary>
     public async Task<bool> CountAsync(Func<Task<bool>> work)
     {
         bool isDone = false;
@@ -38,7 +35,7 @@ internal sealed class RepairProgress
         }
     }
 
-    /// <summary>Bytes were taken in.</summary>
+    /// <summary>Counts received bytes.</summary>
     public void Copied(long bytes)
     {
         lock (_gate)
@@ -48,10 +45,10 @@ internal sealed class RepairProgress
         }
     }
 
-    /// <summary>So many moves of segments to other nodes are decided and not begun.</summary>
+    /// <summary>Sets the number of reassignments that are planned but not started.</summary>
     public void Planned(int moves) => _waitingMoves = moves;
 
-    /// <summary>There is nothing to do: what is done from the next beginning on counts anew.</summary>
+    /// <summary>Marks repair as idle if no job is running or planned.</summary>
     public void Rested()
     {
         lock (_gate)
@@ -60,7 +57,6 @@ internal sealed class RepairProgress
         }
     }
 
-    /// <summary>The counts of now.</summary>
     public (int WaitingMoves, int UnderWay, long Done, long Bytes) Read()
     {
         lock (_gate)

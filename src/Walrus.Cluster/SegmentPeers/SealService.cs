@@ -4,9 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>
-/// Serves the requests of coordinators and of repair for local copies (<see cref="ClusterChannels.Sealing"/>), from other nodes and from this one.
-/// </summary>
+/// <summary>Serves seal and repair requests for local replicas, from this node and on <see cref="ClusterChannels.Sealing"/>.</summary>
 internal sealed partial class SealService(IClusterView view, ISegmentReplicas replicas, CopyWork copies, ILoggerFactory loggers) : IPeerRequestHandler
 {
     private readonly ILogger _log = loggers.CreateLogger<SealService>();
@@ -35,8 +33,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
     }
 
-    /// <summary>Promises and answers the length.</summary>
-    /// <exception cref="StorageException">See <see cref="ISegmentReplicas.SealAsync"/>. Logged.</exception>
+    /// <summary>Fences the replica and returns its end offset. Storage errors are logged and rethrown.</summary>
     public async ValueTask<SealAnswer> SealAsync(SealRequest request, CancellationToken cancellationToken)
     {
         try
@@ -56,17 +53,15 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
     }
 
-    /// <summary>Whether the copy here still stands by its leader.</summary>
+    /// <summary>True if the local replica is not fenced against this leader epoch.</summary>
     public bool AcceptsLeader(StandRequest request) => replicas.AcceptsLeader(request.Segment, request.Epoch);
 
-    /// <summary>What is known of the content of the copy here.</summary>
     public CopyContent? Describe(ContentRequest request) => replicas.Describe(request.Segment);
 
-    /// <summary>Completes a sealed copy.</summary>
-    /// <exception cref="StorageException">
-    /// See <see cref="ISegmentReplicas.CompleteAsync"/>. Logged, but for a full disk: that was said when it filled up, and this is tried again until there is
-    /// room.
-    /// </exception>
+    /// <summary>
+    /// Appends missing records to a fenced replica. Storage errors are rethrown, and logged except for a full disk, which is logged
+    /// elsewhere.
+    /// </summary>
     public async ValueTask<SealAnswer> CompleteAsync(CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
     {
         try
@@ -80,7 +75,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
     }
 
-    /// <summary>Makes a copy for one turn.</summary>
+    /// <summary>Copies a segment to this node for one time slice.</summary>
     public async ValueTask<CopyAnswer> CopyAsync(CopyRequest request, CancellationToken cancellationToken)
     {
         if (view.State.FindPartition(request.Segment.Partition)?.Find(request.Segment.Number) is not { } segment || segment.SealedEnd != request.SealedEnd)
@@ -96,7 +91,8 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
         catch (TopicDeletedException)
         {
-            return new CopyAnswer(CopyProgress.NotNow, Offset.Zero); // The copy is no longer needed: its topic was deleted, or it is known to stay empty.
+            // The replica is no longer needed: its topic was deleted, or the segment is empty.
+            return new CopyAnswer(CopyProgress.NotNow, Offset.Zero);
         }
         catch (StorageException failure)
         {

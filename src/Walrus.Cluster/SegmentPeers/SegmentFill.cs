@@ -2,24 +2,21 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Fills a copy of a sealed segment here from another node's, in pieces, no faster than the node's rate for repairs.</summary>
+/// <summary>Fetches a sealed segment's missing records from another node, in chunks and at the repair rate limit.</summary>
 internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, ISegmentPeers peers, RepairPace pace, ReadLog log, TimeProvider time)
 {
-    /// <summary>Where bytes are counted.</summary>
     public RepairProgress Progress { get; init; } = new();
 
     /// <summary>
-    /// Fills from <paramref name="from"/>, which is the copy's end, up to <paramref name="sealedEnd"/>, or for as long as <paramref name="turn"/>.
+    /// Extends the local replica from <paramref name="from"/> to <paramref name="sealedEnd"/>, for at most the time
+    /// <paramref name="turn"/>. Progress survives cancellation.
     /// </summary>
-    /// <exception cref="StorageException">What came could not be stored.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled; what was taken stays.</exception>
+    /// <exception cref="StorageException">The records could not be stored.</exception>
     public ValueTask<CopyAnswer> RunAsync(
         SegmentId segment, NodeId source, Offset from, Offset sealedEnd, TimeSpan turn, CancellationToken cancellationToken) =>
         RunAsync(segment, source, (from, sealedEnd), replicas.FillAsync, turn, cancellationToken);
 
-    /// <summary>As above, into what takes it; <paramref name="missing"/> ends at the sealed end.</summary>
-    /// <exception cref="StorageException">What came could not be stored.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled; what was taken stays.</exception>
+    /// <summary>Fetches the range <paramref name="missing"/> and passes each chunk to <paramref name="store"/>.</summary>
     public async ValueTask<CopyAnswer> RunAsync(
         SegmentId segment,
         NodeId source,
@@ -67,7 +64,7 @@ internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, 
         return new CopyAnswer(CopyProgress.Whole, end);
     }
 
-    /// <summary>What of it speaks of entries from <paramref name="end"/> on.</summary>
+    /// <summary>Returns the ages that apply at or after <paramref name="end"/>.</summary>
     private static IReadOnlyList<StoredAge>? From(IReadOnlyList<StoredAge>? ages, Offset end) =>
         ages is null ? null : [.. ages.Where((age, i) => i + 1 >= ages.Count || ages[i + 1].From > end)];
 

@@ -5,10 +5,9 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What nodes ask each other about copies of segments, both sides of it: reading (<see cref="ClusterChannels.Reading"/>), sealing and copying
-/// (<see cref="ClusterChannels.Sealing"/>). One per node; reading, sealing and repair go through it. Thread-safe.
+/// The client and server for peer requests about segment replicas: reading, sealing and repair. One per node. Thread-safe.
 /// </summary>
-/// <remarks>Before the network starts: <see cref="RegisterWith"/> and <see cref="Join"/>. Dispose it after the network has stopped.</remarks>
+/// <remarks>Call <see cref="RegisterWith"/> and <see cref="Join"/> before the network starts. Dispose after it has stopped.</remarks>
 public sealed class SegmentPeers : ISegmentPeers, IDisposable
 {
     private readonly NodeId _own;
@@ -20,7 +19,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     private readonly CancellationToken _left;
     private readonly PeerCalls _calls = new();
 
-    /// <summary>Serves the copies of <paramref name="replicas"/>.</summary>
+    /// <summary>Creates the service for the local replicas.</summary>
     public SegmentPeers(IClusterView view, ISegmentReplicas replicas, TimeProvider time, ILoggerFactory loggers)
     {
         _own = view.Own.Node;
@@ -33,16 +32,15 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         _seals = new SealService(view, replicas, _copyWork, loggers);
     }
 
-    /// <summary>What reading counts and logs.</summary>
     internal ReadLog Log { get; }
 
-    /// <summary>Fills copies here; all that do share its rate.</summary>
+    /// <summary>Shared by all repairs, so that they share one rate limit.</summary>
     internal SegmentFill Fill { get; }
 
-    /// <summary>How far this node is with the copies that it makes.</summary>
+    /// <summary>This node's repair progress.</summary>
     internal RepairProgress Progress { get; } = new();
 
-    /// <summary>Registers what this node does for others.</summary>
+    /// <summary>Registers the peer request handlers.</summary>
     public void RegisterWith(PeerServices services)
     {
         Register(services, ClusterChannels.Reading, _reads,
@@ -51,17 +49,13 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             SegmentMessages.Seal, SegmentMessages.Complete, SegmentMessages.Copy, SegmentMessages.Stand, SegmentMessages.Content);
     }
 
-    /// <summary>Asks through <paramref name="network"/> from here on.</summary>
+    /// <summary>Attaches the network for outbound requests.</summary>
     public void Join(PeerNetwork network) => _calls.Join(network);
 
-    /// <summary>
-    /// Cancels long polls, now and from here on. Call it before the network stops, which waits for requests in flight: these take up to
-    /// <see cref="Limits.SegmentWaitMax"/>, and their answers are no longer needed.
-    /// </summary>
+    /// <summary>Cancels current and future long polls. Call before stopping the network, which would otherwise wait for them.</summary>
     public void StopWaiting() => _leaving.Cancel();
 
-    /// <summary>What <paramref name="node"/> lacks and how far it is; null when it does not answer in time.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Gets a node's missing replicas and repair progress, or null on timeout.</summary>
     public ValueTask<CopyReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => node == _own
         ? new(_copies.Report())
         : AskAsync(node, ClusterChannels.Reading, SegmentMessages.Report, default, Limits.RepairReportPatience, CopyReport.TryDecode, cancellationToken);
@@ -103,7 +97,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return null; // This node leaves.
+            return null; // This node is stopping.
         }
     }
 
@@ -142,7 +136,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         ? await _seals.CopyAsync(request, cancellationToken)
         : await AskAsync(node, ClusterChannels.Sealing, SegmentMessages.Copy, request.Encode(), Limits.CopyPatience, CopyAnswer.TryDecode, cancellationToken);
 
-    /// <summary>Releases what it holds.</summary>
+    /// <inheritdoc/>
     public void Dispose()
     {
         _leaving.Dispose();
@@ -162,7 +156,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         }
         catch (StorageException)
         {
-            return null; // It was logged where it happened.
+            return null; // Already logged.
         }
     }
 

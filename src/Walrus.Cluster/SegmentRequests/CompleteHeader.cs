@@ -1,12 +1,12 @@
 namespace Walrus.Cluster;
 
-/// <summary>Stands before the record batches with which a coordinator completes a sealed copy. Bytes: docs/formats/segment-requests.md.</summary>
-/// <param name="Segment">Which.</param>
-/// <param name="Epoch">The coordinator's.</param>
-/// <param name="Expected">Where the batches begin, and where the copy must end.</param>
+/// <summary>
+/// The header of a request that appends missing batches to a fenced replica. <paramref name="Expected"/> must equal the replica's end
+/// offset.
+/// </summary>
 internal readonly record struct CompleteHeader(SegmentId Segment, SegmentEpoch Epoch, Offset Expected)
 {
-    /// <summary>Its length; batches follow it.</summary>
+    /// <summary>The header size. The batches follow.</summary>
     public const int Bytes =
         SegmentWire.RequestBytes +
         sizeof(long) + // epoch
@@ -14,7 +14,7 @@ internal readonly record struct CompleteHeader(SegmentId Segment, SegmentEpoch E
 
     public byte[] Encode() => SegmentWire.Request(0, Segment, Epoch.Value, Expected.Value);
 
-    /// <summary>Null when the bytes do not begin so, or no batches follow.</summary>
+    /// <summary>Returns null if the header is malformed or no batches follow.</summary>
     public static CompleteHeader? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, 0, out _);

@@ -1,9 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>
-/// Asks a replica what it knows of the content of its copy. From level 1 on; nodes of the first level do not know it. Bytes: docs/formats/segment-requests.md.
-/// </summary>
-/// <param name="Segment">Which.</param>
+/// <summary>Requests a replica's size, record count and arrival times. Requires format level 1.</summary>
 internal readonly record struct ContentRequest(SegmentId Segment)
 {
     private const byte HasCopy = 1;
@@ -11,11 +8,10 @@ internal readonly record struct ContentRequest(SegmentId Segment)
 
     public byte[] Encode() => SegmentWire.Request(0, Segment);
 
-    /// <summary>Null when the bytes are no such request.</summary>
     public static ContentRequest? TryDecode(ReadOnlySpan<byte> bytes) =>
         SegmentWire.Read(bytes, 0, static (ref reader, _) => new ContentRequest(reader.Segment()));
 
-    /// <summary>The answer of a replica; null when it has no copy.</summary>
+    /// <summary>Encodes the response. Null means that the node has no replica.</summary>
     public static byte[] EncodeAnswer(CopyContent? content) => SegmentWire.Answer(
         content is null ? (byte)0 : content.Value.Times is null ? HasCopy : HasCopyAndTimes,
         content?.End.Value ?? 0,
@@ -24,7 +20,7 @@ internal readonly record struct ContentRequest(SegmentId Segment)
         content?.Times?.First.UnixMilliseconds ?? 0,
         content?.Times?.Last.UnixMilliseconds ?? 0);
 
-    /// <summary>Null when the bytes are no such answer, or there is no copy.</summary>
+    /// <summary>Returns null if the response is malformed or the node has no replica.</summary>
     public static CopyContent? TryDecodeAnswer(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, HasCopyAndTimes, out byte known);
@@ -36,9 +32,8 @@ internal readonly record struct ContentRequest(SegmentId Segment)
     }
 }
 
-/// <summary>What a node knows of the content of its copy of a segment.</summary>
-/// <param name="End">After the last entry here.</param>
-/// <param name="Entries">How many there are.</param>
-/// <param name="Bytes">What they take.</param>
-/// <param name="Times">When the first and the last came here, by this node's clock; null when it was not up the whole time.</param>
+/// <summary>
+/// A replica's end offset, record count and size. <paramref name="Times"/> holds the local arrival times of the first and last record, or
+/// null if the node restarted since.
+/// </summary>
 public readonly record struct CopyContent(Offset End, long Entries, long Bytes, SegmentTimes? Times);

@@ -3,11 +3,11 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>What a copy of a segment holds, as retention asks.</summary>
-/// <param name="End">After the last entry that readers may see there.</param>
-/// <param name="Bytes">What the copy takes, about.</param>
-/// <param name="Within">From where on it has at least the bytes that were asked for.</param>
-/// <param name="Ages">How long that node has had its entries, in the order of offsets.</param>
+/// <summary>A replica's retention data.</summary>
+/// <param name="End">The high watermark.</param>
+/// <param name="Bytes">The approximate size.</param>
+/// <param name="Within">The start offset that retains at least the requested bytes.</param>
+/// <param name="Ages">How long the node has stored the records, in offset order.</param>
 public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableArray<StoredAge> Ages)
 {
     private const long MillisecondsMax = 1L << 48;
@@ -20,13 +20,13 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
         sizeof(long) + // within
         sizeof(int); // ages
 
-    /// <summary>From which offset on entries are there for less than <paramref name="age"/>; the end when none is.</summary>
+    /// <summary>Returns the first offset that is not older than <paramref name="age"/>, or the end offset.</summary>
     public Offset FindYounger(TimeSpan age) => FirstWithin(age) is { } stored ? Offset.Min(stored.From, End) : End;
 
-    /// <summary>How long until the next entry is as old as that; null when there is none.</summary>
+    /// <summary>Returns the time until the next record reaches <paramref name="age"/>, or null.</summary>
     public TimeSpan? Until(TimeSpan age) => age - FirstWithin(age)?.Age;
 
-    /// <summary>The answer of a node; null when it has no copy that is whole as far as it should be.</summary>
+    /// <summary>Encodes the response. Null means that the node has no complete replica.</summary>
     internal static byte[] Encode(CopyAges? ages)
     {
         SpanWriter writer = SegmentWire.Begin(ages is null ? (byte)0 : (byte)1, FixedBytes + ((ages?.Ages.Length ?? 0) * AgeBytes), out byte[] bytes);
@@ -43,7 +43,7 @@ public sealed record CopyAges(Offset End, long Bytes, Offset Within, ImmutableAr
         return bytes;
     }
 
-    /// <summary>Null when the bytes are no such answer, or there is no copy.</summary>
+    /// <summary>Returns null if the response is malformed or the node has no replica.</summary>
     internal static CopyAges? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);

@@ -1,29 +1,26 @@
 namespace Walrus.Cluster;
 
-/// <summary>How far a node has come with a copy.</summary>
+/// <summary>The status of copying a segment to a node.</summary>
 internal enum CopyProgress : byte
 {
-    /// <summary>The copy is whole and durable, and is kept for <see cref="Limits.CopyKeptMax"/>.</summary>
+    /// <summary>The replica is complete and durable, and is retained for <see cref="Limits.CopyKeptMax"/>.</summary>
     Whole = 0,
 
-    /// <summary>Part of it is there: ask again.</summary>
+    /// <summary>The copy is in progress. Repeat the request to continue.</summary>
     UnderWay = 1,
 
-    /// <summary>The node does not know the segment as sealed at that end, or has too much to do: ask later.</summary>
+    /// <summary>The node's metadata differs, or it cannot store the replica now. Retry later.</summary>
     NotNow = 2,
 
-    /// <summary>The source does not give what is missing: name another.</summary>
+    /// <summary>The source could not serve the records. Retry with another source.</summary>
     SourceFailed = 3,
 }
 
-/// <summary>The answer to a <see cref="CopyRequest"/>.</summary>
-/// <param name="Progress">How far.</param>
-/// <param name="End">After the last entry of the copy.</param>
+/// <summary>The response to a <see cref="CopyRequest"/>, with the replica's current end offset.</summary>
 internal readonly record struct CopyAnswer(CopyProgress Progress, Offset End)
 {
     public byte[] Encode() => SegmentWire.Answer((byte)Progress, End.Value);
 
-    /// <summary>Null when the bytes are no such answer.</summary>
     public static CopyAnswer? TryDecode(ReadOnlySpan<byte> bytes) =>
         SegmentWire.Read(bytes, (byte)CopyProgress.SourceFailed, static (ref reader, code) => new CopyAnswer((CopyProgress)code, reader.Offset()));
 }

@@ -1,28 +1,28 @@
 namespace Walrus.Cluster;
 
-/// <summary>What a node says about the copy that it was asked for.</summary>
+/// <summary>The status of a replica read.</summary>
 internal enum CopyFate : byte
 {
     /// <summary>Record batches follow.</summary>
     Batches = 0,
 
-    /// <summary>There is nothing at that place, or not yet.</summary>
+    /// <summary>No records are available at the offset.</summary>
     AtEnd = 1,
 
-    /// <summary>The node has no copy.</summary>
+    /// <summary>The node has no replica of the segment.</summary>
     NoCopy = 2,
 
-    /// <summary>The copy cannot be read.</summary>
+    /// <summary>The replica is unreadable.</summary>
     Unreadable = 3,
 }
 
-/// <summary>The beginning of an answer to <see cref="ReadRequest"/>, before the batches, and all of one to <see cref="WaitRequest"/>.</summary>
-/// <param name="Fate">What there is.</param>
-/// <param name="Committed">Of the copy there; zero when there is none.</param>
-/// <param name="End">Of the copy there; zero when there is none.</param>
+/// <summary>
+/// The response header for a <see cref="ReadRequest"/> or <see cref="WaitRequest"/>: the status, high watermark and log end. The offsets
+/// are zero without a replica.
+/// </summary>
 internal readonly record struct CopyHeader(CopyFate Fate, Offset Committed, Offset End)
 {
-    /// <summary>Its length; batches follow it.</summary>
+    /// <summary>The header size. The batches follow.</summary>
     public const int Bytes =
         SegmentWire.HeaderBytes +
         sizeof(long) + // committed
@@ -30,7 +30,7 @@ internal readonly record struct CopyHeader(CopyFate Fate, Offset Committed, Offs
 
     public byte[] Encode() => SegmentWire.Answer((byte)Fate, Committed.Value, End.Value);
 
-    /// <summary>Null when the bytes do not begin so, or something follows that has no place there.</summary>
+    /// <summary>Returns null if the header is malformed, or if the presence of batches contradicts the status.</summary>
     public static CopyHeader? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, (byte)CopyFate.Unreadable, out byte code);

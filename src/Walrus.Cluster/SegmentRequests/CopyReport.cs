@@ -2,24 +2,23 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>What a node says of its own copies of sealed segments: <c>CLUSTER</c> puts these together (docs/formats/segment-requests.md).</summary>
-/// <param name="IsSettled">False while it does not know the metadata yet, so that it cannot know what it lacks.</param>
-/// <param name="Lacking">Copies that it should hold and does not hold whole, damaged ones included.</param>
-/// <param name="Waiting">Copies and moves that are to be made and are not begun.</param>
-/// <param name="UnderWay">Those that are being made.</param>
-/// <param name="Done">Those made since the present work began.</param>
-/// <param name="Bytes">Bytes taken in since then.</param>
-/// <param name="Damaged">Copies that are damaged and not replaced yet.</param>
-/// <param name="Segments">Which it lacks, at most <see cref="Limits.RepairReportSegmentsMax"/>.</param>
+/// <summary>A node's repair status, which the <c>CLUSTER</c> command aggregates.</summary>
+/// <param name="IsSettled">False until the node has applied metadata and knows its assignments.</param>
+/// <param name="Lacking">The number of missing, incomplete or corrupt replicas.</param>
+/// <param name="Waiting">Repair jobs not started yet.</param>
+/// <param name="UnderWay">Repair jobs in progress.</param>
+/// <param name="Done">Jobs completed since repair was last idle.</param>
+/// <param name="Bytes">Bytes received since then.</param>
+/// <param name="Damaged">Corrupt replicas not yet replaced.</param>
+/// <param name="Segments">The affected segments, at most <see cref="Limits.RepairReportSegmentsMax"/>.</param>
 public sealed record CopyReport(
     bool IsSettled, long Lacking, long Waiting, long UnderWay, long Done, long Bytes, long Damaged, ImmutableArray<SegmentId> Segments)
 {
     private const int HeadBytes =
         SegmentWire.HeaderBytes +
-        (6 * sizeof(long)) + // lacking, waiting, under way, done, bytes, damaged
+        (6 * sizeof(long)) + // the six counters
         sizeof(int); // segments that follow
 
-    /// <summary>The bytes.</summary>
     internal byte[] Encode()
     {
         SpanWriter writer = SegmentWire.Begin(IsSettled ? (byte)1 : (byte)0, HeadBytes + (Segments.Length * ClusterFields.SegmentBytes), out byte[] bytes);
@@ -33,7 +32,6 @@ public sealed record CopyReport(
         return bytes;
     }
 
-    /// <summary>Null when the bytes are no report.</summary>
     internal static CopyReport? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, 1, out byte code);

@@ -1,32 +1,32 @@
 namespace Walrus.Cluster;
 
-/// <summary>Asks any node about its copies of segments, this one included. Null answers: the node did not answer, or with something that cannot be.</summary>
+/// <summary>Requests to the segment replicas of any node, including this one. A null result means no valid response.</summary>
 internal interface ISegmentPeers
 {
-    /// <summary>A part of a copy. The caller disposes the piece; its batches are not checked.</summary>
+    /// <summary>Reads a chunk of a replica. The caller validates the batches and disposes the result.</summary>
     ValueTask<SegmentPiece?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Answers when more is committed there than was seen, or the patience has ended.</summary>
+    /// <summary>Long-polls for the replica's high watermark to advance.</summary>
     ValueTask<CopyHeader?> WaitAsync(NodeId node, WaitRequest request, CancellationToken cancellationToken);
 
-    /// <summary>How long a node has had the entries of a copy; null also when it has none, or does not know the question.</summary>
+    /// <summary>Gets a replica's retention data. Also null if the node has no replica or runs an older build.</summary>
     ValueTask<CopyAges?> AgesAsync(NodeId node, AgesRequest request, CancellationToken cancellationToken);
 
-    /// <summary>The first entry that is as new as a time; null also when the node has no whole copy.</summary>
+    /// <summary>Finds the first record at or after a timestamp. Also null if the node has no complete replica.</summary>
     ValueTask<TimeAnswer?> FindTimeAsync(NodeId node, TimeRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Whether a replica still stands by the segment's leader.</summary>
+    /// <summary>Checks that a replica is not fenced against the segment's leader.</summary>
     ValueTask<bool?> StandAsync(NodeId node, StandRequest request, CancellationToken cancellationToken);
 
-    /// <summary>What a replica knows of the content of its copy; null also when it has none.</summary>
+    /// <summary>Gets a replica's statistics. Also null if the node has no replica.</summary>
     ValueTask<CopyContent?> DescribeAsync(NodeId node, ContentRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Asks for a replica's promise and length.</summary>
+    /// <summary>Fences a replica and gets its end offset.</summary>
     ValueTask<SealAnswer?> SealAsync(NodeId node, SealRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Completes a sealed copy; <paramref name="batches"/> must not change until the task has completed.</summary>
+    /// <summary>Appends missing records to a fenced replica. <paramref name="batches"/> must not change until the task completes.</summary>
     ValueTask<SealAnswer?> CompleteAsync(NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
 
-    /// <summary>Has a node make a copy of a sealed segment, for one turn.</summary>
+    /// <summary>Makes a node copy a sealed segment for one time slice.</summary>
     ValueTask<CopyAnswer?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken);
 }

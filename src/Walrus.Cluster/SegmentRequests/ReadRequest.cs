@@ -1,13 +1,10 @@
 namespace Walrus.Cluster;
 
-/// <summary>Asks a node for entries of its copy of a segment. Bytes: docs/formats/segment-requests.md.</summary>
-/// <param name="Segment">Which.</param>
-/// <param name="From">The first offset that is wanted.</param>
-/// <param name="Until">
-/// What the asker vouches for, exclusive: a sealed end, or the length that a sealed replica named to its coordinator. Null asks for what is committed, as far
-/// as the asked node knows.
-/// </param>
-/// <param name="BytesMax">About how much; the asked node gives no more than <see cref="Limits.SegmentPieceBytesMax"/> and one batch.</param>
+/// <summary>Reads records from a replica (docs/formats/segment-requests.md).</summary>
+/// <param name="Segment">The segment to read.</param>
+/// <param name="From">The first offset.</param>
+/// <param name="Until">A known sealed or fenced end offset, or null to read up to the high watermark.</param>
+/// <param name="BytesMax">The approximate size limit, capped at <see cref="Limits.SegmentPieceBytesMax"/>.</param>
 internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offset? Until, int BytesMax)
 {
     private const byte HasUntil = 1;
@@ -19,7 +16,7 @@ internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offs
         sizeof(long) + // until
         sizeof(int); // bytes
 
-    /// <summary>True for batches as they are stored, which may be compressed; else they come plain. To nodes of level 1 and above only.</summary>
+    /// <summary>Returns batches as stored, without decompressing them. Requires format level 1.</summary>
     public bool AreStored { get; init; }
 
     public byte[] Encode()
@@ -32,7 +29,6 @@ internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offs
         return bytes;
     }
 
-    /// <summary>Null when the bytes are no such request.</summary>
     public static ReadRequest? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, HasUntil | StoredFlag, out byte flags);

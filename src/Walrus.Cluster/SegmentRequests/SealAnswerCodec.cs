@@ -1,11 +1,10 @@
 namespace Walrus.Cluster;
 
-/// <summary>The bytes of a <see cref="SealAnswer"/>: docs/formats/segment-requests.md.</summary>
+/// <summary>Encodes a <see cref="SealAnswer"/> (docs/formats/segment-requests.md).</summary>
 internal static class SealAnswerCodec
 {
     public static byte[] Encode(SealAnswer answer) => SegmentWire.Answer((byte)answer.Fate, answer.End.Value, answer.Promised.Value);
 
-    /// <summary>Null when the bytes are no such answer.</summary>
     public static SealAnswer? TryDecode(ReadOnlySpan<byte> bytes) => SegmentWire.Read(
         bytes, (byte)SealFate.SealedAsLeft, static (ref reader, code) => new SealAnswer((SealFate)code, reader.Offset(), new SegmentEpoch(reader.Number())));
 }

@@ -2,7 +2,7 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Numbers of the requests about copies of segments: docs/formats/segment-requests.md.</summary>
+/// <summary>The message kinds of replica requests (docs/formats/segment-requests.md).</summary>
 internal static class SegmentMessages
 {
     /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="ReadRequest"/>.</summary>
@@ -14,10 +14,10 @@ internal static class SegmentMessages
     /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="SizeRequest"/>.</summary>
     public const ushort Size = 3;
 
-    /// <summary>On <see cref="ClusterChannels.Reading"/>: nothing; answered by <see cref="CopyReport"/>.</summary>
+    /// <summary>On <see cref="ClusterChannels.Reading"/>: an empty request for a <see cref="CopyReport"/>.</summary>
     public const ushort Report = 4;
 
-    /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="AgesRequest"/>. Nodes of the first build refuse it.</summary>
+    /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="AgesRequest"/>. Builds of format level 0 reject it.</summary>
     public const ushort Ages = 5;
 
     /// <summary>On <see cref="ClusterChannels.Reading"/>: <see cref="TimeRequest"/>.</summary>
@@ -38,9 +38,9 @@ internal static class SegmentMessages
     /// <summary>On <see cref="ClusterChannels.Sealing"/>: <see cref="ContentRequest"/>.</summary>
     public const ushort Content = 5;
 
-    /// <summary>The request cannot be read.</summary>
+    /// <summary>The request could not be decoded.</summary>
     public static RefusalCode Malformed => new(RefusalCode.ServicesFrom);
 
-    /// <summary>The store failed on it.</summary>
+    /// <summary>The request failed with a storage error.</summary>
     public static RefusalCode StoreFailed => new(RefusalCode.ServicesFrom + 1);
 }

@@ -2,25 +2,24 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Cluster;
 
-/// <summary>A part of a copy of a segment: record batches, lent until <see cref="Dispose"/>.</summary>
+/// <summary>Record batches read from a replica. Valid until <see cref="Dispose"/>.</summary>
 internal sealed class SegmentPiece(CopyHeader header, ReadOnlyMemory<byte> batches, IDisposable? owner) : IDisposable
 {
     private IDisposable? _owner = owner;
 
-    /// <summary>What the node said.</summary>
     public CopyHeader Header { get; } = header;
 
-    /// <summary>The batches as stored; none unless the fate is <see cref="CopyFate.Batches"/>. Not checked yet when they come from another node.</summary>
+    /// <summary>The batches, if the status is <see cref="CopyFate.Batches"/>. Remote batches are not validated yet.</summary>
     public ReadOnlyMemory<byte> Batches { get; } = batches;
 
-    /// <summary>Returns the memory.</summary>
+    /// <summary>Returns the buffer to its pool.</summary>
     public void Dispose()
     {
         _owner?.Dispose();
         _owner = null;
     }
 
-    /// <summary>Passes the memory on, after which <see cref="Dispose"/> returns nothing. Null when the memory is not pooled.</summary>
+    /// <summary>Transfers ownership of the buffer to the result. Returns null if it is not pooled.</summary>
     public PooledValues? Lend()
     {
         if (_owner is not { } owner)
@@ -32,10 +31,10 @@ internal sealed class SegmentPiece(CopyHeader header, ReadOnlyMemory<byte> batch
         return new PooledValues(owner, MemoryMarshal.TryGetArray(Batches, out ArraySegment<byte> part) ? part.Array!.Length : Batches.Length);
     }
 
-    /// <summary>What is wrong with a copy here, for people; null for copies of other nodes, which log it themselves.</summary>
+    /// <summary>The error message of a failed local read. Null for remote reads.</summary>
     public string? Problem { get; private init; }
 
-    /// <summary>A piece without batches.</summary>
+    /// <summary>Creates a result without batches.</summary>
     internal static SegmentPiece Without(CopyFate fate, ReplicaExtent? extent = null, string? problem = null) =>
         new(new CopyHeader(fate, extent?.Committed ?? Offset.Zero, extent?.End ?? Offset.Zero), ReadOnlyMemory<byte>.Empty, null) { Problem = problem };
 }

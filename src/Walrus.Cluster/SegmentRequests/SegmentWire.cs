@@ -1,23 +1,22 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The layout that all messages about copies of segments share (docs/formats/segment-requests.md): version, a code, two reserved bytes; in a request the
-/// segment; then numbers of eight bytes.
+/// The common layout of replica messages (docs/formats/segment-requests.md): version, code, two reserved bytes, the segment ID in requests,
+/// and 64-bit fields.
 /// </summary>
 internal static class SegmentWire
 {
-    /// <summary>Version, code, reserved.</summary>
+    /// <summary>The size of the version, code and reserved bytes.</summary>
     public const int HeaderBytes = sizeof(byte) + sizeof(byte) + sizeof(ushort);
 
-    /// <summary>The header and the segment.</summary>
+    /// <summary>The size of the header and the segment ID.</summary>
     public const int RequestBytes = HeaderBytes + ClusterFields.SegmentBytes;
 
     private const byte Version = 1;
 
-    /// <summary>Reads what follows the header of a message.</summary>
+    /// <summary>Decodes a message body.</summary>
     public delegate T Fields<out T>(ref SpanReader reader, byte code);
 
-    /// <summary>A whole request.</summary>
     public static byte[] Request(byte code, SegmentId segment, params ReadOnlySpan<long> numbers)
     {
         SpanWriter writer = Begin(code, RequestBytes + (numbers.Length * sizeof(long)), out byte[] bytes);
@@ -26,7 +25,6 @@ internal static class SegmentWire
         return bytes;
     }
 
-    /// <summary>A whole answer.</summary>
     public static byte[] Answer(byte code, params ReadOnlySpan<long> numbers)
     {
         SpanWriter writer = Begin(code, HeaderBytes + (numbers.Length * sizeof(long)), out byte[] bytes);
@@ -45,7 +43,9 @@ internal static class SegmentWire
         return writer;
     }
 
-    /// <summary>A reader after the header; it has failed when the header is of another version or its code is above <paramref name="codeMax"/>.</summary>
+    /// <summary>
+    /// Decodes the header and returns the reader, which is failed if the version is unknown or the code exceeds <paramref name="codeMax"/>.
+    /// </summary>
     public static SpanReader Open(ReadOnlySpan<byte> bytes, byte codeMax, out byte code)
     {
         SpanReader reader = new(bytes);
@@ -56,7 +56,7 @@ internal static class SegmentWire
         return reader;
     }
 
-    /// <summary>A whole message; null when <see cref="Open"/> or a field fails, or bytes are left over.</summary>
+    /// <summary>Decodes a message. Returns null if it is malformed or has trailing bytes.</summary>
     public static T? Read<T>(ReadOnlySpan<byte> bytes, byte codeMax, Fields<T> fields)
         where T : struct
     {

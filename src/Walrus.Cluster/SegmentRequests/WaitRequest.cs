@@ -1,15 +1,14 @@
 namespace Walrus.Cluster;
 
-/// <summary>Asks a node to answer when more of its copy is committed, or when its patience ends. Bytes: docs/formats/segment-requests.md.</summary>
-/// <param name="Segment">Which.</param>
-/// <param name="Seen">What the asker has: anything committed beyond ends the wait.</param>
-/// <param name="Patience">How long, in whole milliseconds, at most <see cref="Limits.SegmentWaitMax"/>.</param>
+/// <summary>
+/// Long-polls until a replica's high watermark exceeds <paramref name="Seen"/>. The timeout is at most <see cref="Limits.SegmentWaitMax"/>.
+/// </summary>
 internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, TimeSpan Patience)
 {
     private const int Bytes =
         SegmentWire.RequestBytes +
         sizeof(long) + // seen
-        sizeof(int); // patience
+        sizeof(int); // timeout in milliseconds
 
     public byte[] Encode()
     {
@@ -20,7 +19,6 @@ internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, Time
         return bytes;
     }
 
-    /// <summary>Null when the bytes are no such request.</summary>
     public static WaitRequest? TryDecode(ReadOnlySpan<byte> bytes) => SegmentWire.Read(bytes, 0, static (ref reader, _) =>
         new WaitRequest(reader.Segment(), reader.Offset(), TimeSpan.FromMilliseconds(reader.Int32((int)Limits.SegmentWaitMax.TotalMilliseconds))));
 }

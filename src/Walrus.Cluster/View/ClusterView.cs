@@ -1,10 +1,8 @@
 namespace Walrus.Cluster;
 
-/// <summary>The metadata as applied here, and which nodes answer.</summary>
-/// <param name="own">This node in its present life.</param>
-/// <param name="feed">The metadata.</param>
-/// <param name="liveness">Which nodes answer.</param>
-/// <param name="isFull">Whether a node's disk is full (<see cref="FullDisks.IsFull"/>). Null: no disk is.</param>
+/// <summary>
+/// Combines the local metadata, peer liveness and disk status. A null <paramref name="isFull"/> means that no disk is full.
+/// </summary>
 public sealed class ClusterView(NodeLife own, MetadataFeed feed, PeerLiveness liveness, Func<NodeLife, bool>? isFull = null) : IClusterView
 {
     /// <inheritdoc/>

@@ -5,14 +5,14 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Which nodes refuse entries because their disks are full. Each tells the others when that changes, when it has a new connection to one, and every
-/// <see cref="Limits.FullDiskNoticeInterval"/>, because a message may be lost. A node that was never full sends nothing. Others count a disk as full until it
-/// has had room for <see cref="Limits.FullDiskRest"/>: retention frees a little again and again, and each time a share of all segments would go there and back.
+/// Tracks which nodes have full disks. A node that has ever been full broadcasts its status on change, on connect and every
+/// <see cref="Limits.FullDiskNoticeInterval"/>. It reports full until it has had free space for <see cref="Limits.FullDiskRest"/>, so that
+/// leadership does not flap.
 /// </summary>
-/// <remarks>To be put together in this order: <see cref="RegisterWith"/> the services, make the network, <see cref="Join"/>, start the network.</remarks>
+/// <remarks>Call <see cref="RegisterWith"/> and <see cref="Join"/> before the network starts.</remarks>
 public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
 {
-    /// <summary>The payload is one byte: 1 when the sender's disk is full, or was lately, else 0.</summary>
+    /// <summary>The payload is one byte: 1 if the sender's disk is or recently was full, else 0.</summary>
     internal static readonly MessageKind Kind = new(1);
 
     private readonly LogEngine _engine;
@@ -24,7 +24,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     private volatile bool _hasBeenFull;
     private long _hasRoomSince;
 
-    /// <summary>Follows this node's store, and sends nothing before <see cref="RunAsync"/>.</summary>
+    /// <summary>Subscribes to the engine's disk status. Broadcasting starts with <see cref="RunAsync"/>.</summary>
     public FullDisks(LogEngine engine, NodeId own, TimeProvider time)
     {
         _engine = engine;
@@ -35,24 +35,20 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
         _hasBeenFull = engine.IsDiskFull;
     }
 
-    /// <summary>
-    /// A disk is full, or has room again, this node's or, as far as it knows, another's. Raised by a thread of the engine or of a link, which waits: take note
-    /// and return.
-    /// </summary>
+    /// <summary>Raised when any node's disk status changes. Handlers run on an engine or network thread and must not block.</summary>
     public event EventHandler? Changed;
 
-    /// <summary>Whether a node's disk is full, as far as this one knows. What it said in an earlier life does not count.</summary>
+    /// <summary>True if the node's disk is known to be full. Reports from older incarnations are ignored.</summary>
     public bool IsFull(NodeLife life) =>
         life.Node == _own ? _engine.IsDiskFull : Volatile.Read(ref _others).TryGetValue(life.Node, out Incarnation said) && said >= life.Incarnation;
 
-    /// <summary>Adds what this takes from other nodes to the services of a network that has not started.</summary>
+    /// <summary>Registers the notification handler. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services.OnMessage(ClusterChannels.Notices, Kind, this).Observe(this);
 
-    /// <summary>From here on others are told by <paramref name="network"/>. Once.</summary>
+    /// <summary>Attaches the network for broadcasts. Call once.</summary>
     public void Join(PeerNetwork network) => _network = network;
 
-    /// <summary>Tells the others until the token is cancelled.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Broadcasts the local disk status until cancelled.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => _loop.RunAsync(TellAsync, Limits.FailoverLookPause, cancellationToken);
 
     /// <inheritdoc/>
@@ -102,7 +98,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
             byte[] notice = [isFull ? (byte)1 : (byte)0];
             foreach (PeerLink link in network.Peers)
             {
-                _ = link.TrySend(ClusterChannels.Notices, Kind, notice); // Those that have no connection are told when they have one.
+                _ = link.TrySend(ClusterChannels.Notices, Kind, notice); // Disconnected peers are notified when they reconnect.
             }
         }
 

@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>Announces each new state of the metadata on this node. Thread-safe: the machine publishes, any thread reads or waits.</summary>
+/// <summary>Publishes each metadata version that this node applies. Thread-safe.</summary>
 public sealed class MetadataFeed : IMetadataListener
 {
     private readonly ChangeSignal _changed = new();
     private ClusterMetadata _state = ClusterMetadata.Empty;
 
-    /// <summary>The newest state that was applied here.</summary>
+    /// <summary>The latest locally applied metadata.</summary>
     public ClusterMetadata State => Volatile.Read(ref _state);
 
     /// <inheritdoc/>
@@ -20,7 +20,7 @@ public sealed class MetadataFeed : IMetadataListener
     /// <inheritdoc cref="IClusterView.ChangedAsync"/>
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken)
     {
-        // Taken before the look at the state, so that a change between the two completes it.
+        // Subscribe before reading the state, so that a concurrent change is not missed.
         Task changed = _changed.Next();
         return ReferenceEquals(State, seen) ? changed.WaitAsync(cancellationToken) : Task.CompletedTask;
     }

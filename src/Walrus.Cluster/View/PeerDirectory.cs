@@ -3,20 +3,16 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Keeps a node's links as the metadata has the nodes: a link to each that takes part, at its newest address, and none to removed ones. A removed node that
-/// still is a member of the metadata group is not gone yet: its vote may be needed to let it go, and it serves its clients to the end through the others. One
-/// caller at a time.
+/// Keeps the peer network's nodes and addresses in sync with the metadata. A removed node stays connected while it is a Raft member
+/// (<paramref name="isMember"/>), because its vote may be needed and it still serves clients. Not thread-safe.
 /// </summary>
-/// <param name="own">This node.</param>
-/// <param name="network">Its links.</param>
-/// <param name="isMember">Whether a node is a member of the metadata group.</param>
 public sealed class PeerDirectory(NodeId own, PeerNetwork network, Func<NodeId, bool> isMember)
 {
     private readonly Dictionary<NodeId, (PeerAddress Address, Incarnation Incarnation)> _known = [];
     private object? _seen;
     private FormatLevel _level;
 
-    /// <summary>A node's address from another source than the metadata, which has the last word as soon as it knows the node.</summary>
+    /// <summary>Adds a bootstrap address, which the metadata overrides once it contains the node.</summary>
     public void Add(NodeId node, PeerAddress address)
     {
         if (node != own)
@@ -26,7 +22,7 @@ public sealed class PeerDirectory(NodeId own, PeerNetwork network, Func<NodeId, 
         }
     }
 
-    /// <summary>Makes the links as <paramref name="state"/> says. Nodes that it does not know are left alone: it may be old.</summary>
+    /// <summary>Applies the metadata to the peer network. Keeps unknown peers, because the metadata may be stale.</summary>
     public void Reconcile(ClusterMetadata state)
     {
         if (state.Level != _level)
@@ -50,7 +46,8 @@ public sealed class PeerDirectory(NodeId own, PeerNetwork network, Func<NodeId, 
             }
             else
             {
-                _seen = node.Status == NodeStatus.Removed ? null : _seen; // The metadata does not tell when it is gone.
+                // Recheck next time, because leaving Raft does not change the metadata.
+                _seen = node.Status == NodeStatus.Removed ? null : _seen;
                 Set(node.Id, new PeerAddress(node.PeerAddress.Host, node.PeerAddress.Port), node.Incarnation);
             }
         }

@@ -3,18 +3,18 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Which nodes answer: those to which this node has an urgent link. One that was cut, or fell silent for as long as links bear it, is gone.</summary>
+/// <summary>Tracks which peers are reachable. A peer is live while its urgent lane is connected.</summary>
 public sealed class PeerLiveness : IPeerObserver
 {
     private ImmutableDictionary<NodeId, Incarnation> _live = ImmutableDictionary<NodeId, Incarnation>.Empty;
 
-    /// <summary>A node has come or gone. Raised by the link, which waits: take note and return.</summary>
+    /// <summary>Raised when a peer connects or disconnects. Handlers run on the network thread and must not block.</summary>
     public event EventHandler? Changed;
 
-    /// <summary>Whether a node answers.</summary>
+    /// <summary>True if the peer is connected.</summary>
     public bool IsLive(NodeId node) => Volatile.Read(ref _live).ContainsKey(node);
 
-    /// <summary>Whether a node answers, and has not started again since that life.</summary>
+    /// <summary>True if the peer is connected and has not restarted since this incarnation.</summary>
     public bool IsLive(NodeLife life) => Volatile.Read(ref _live).TryGetValue(life.Node, out Incarnation incarnation) && incarnation <= life.Incarnation;
 
     /// <inheritdoc/>

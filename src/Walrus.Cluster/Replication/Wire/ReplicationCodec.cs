@@ -3,12 +3,11 @@ using Walrus.Peers;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>
-/// The bytes of replication's messages, the mirror of docs/formats/replication.md. Static, without allocation; reading checks every field against its bounds,
-/// so what comes out can be computed with.
+/// Encodes and decodes replication messages (docs/formats/replication.md). Does not allocate, and range-checks every decoded field.
 /// </summary>
 internal static class ReplicationCodec
 {
-    /// <summary>Bytes in front of the batches.</summary>
+    /// <summary>The header size of an append message.</summary>
     public const int AppendBytes = SegmentBytes
         + sizeof(long) // epoch
         + sizeof(long) // attempt
@@ -16,45 +15,41 @@ internal static class ReplicationCodec
         + sizeof(long) // next
         + sizeof(long); // committed
 
-    /// <summary>Bytes of an answer.</summary>
     public const int AnswerBytes = SegmentBytes
         + sizeof(long) // epoch
         + sizeof(long) // attempt
         + sizeof(long) // durable
         + sizeof(long) // expected
-        + sizeof(long); // promised
+        + sizeof(long); // fenced epoch
 
     private const int SegmentBytes =
         sizeof(byte) // version
-        + sizeof(byte) // fate, 0 in a leader's message
+        + sizeof(byte) // status, 0 in an append
         + sizeof(ushort) // zero
         + sizeof(int) // partition
         + sizeof(long) // topic
         + sizeof(int) // segment
-        + sizeof(int); // bytes of batches, 0 in an answer
+        + sizeof(int); // batch bytes, 0 in a response
 
     private const byte Version = 1;
 
-    /// <summary>A leader's message; kind 1 of <see cref="ClusterChannels.Replication"/>.</summary>
+    /// <summary>The message kind of a leader's append.</summary>
     public static MessageKind AppendKind { get; } = new(1);
 
-    /// <summary>A follower's answer; kind 2.</summary>
+    /// <summary>The message kind of a follower's response.</summary>
     public static MessageKind AnswerKind { get; } = new(2);
 
-    /// <summary>Writes the part in front of the batches.</summary>
+    /// <summary>Encodes an append header.</summary>
     public static void Write(in AppendMessage message, Span<byte> into) =>
         Write(into, message.Segment, 0, message.BatchBytes, [message.Epoch.Value, message.Attempt, message.Base.Value, message.Next.Value, message.Committed.Value]);
 
-    /// <summary>Writes an answer.</summary>
     public static void Write(in AnswerMessage message, Span<byte> into)
     {
         FollowerAnswer answer = message.Answer;
         Write(into, message.Segment, (byte)answer.Fate, 0, [message.Epoch.Value, answer.Attempt, answer.Durable.Value, answer.Expected.Value, answer.Promised.Value]);
     }
 
-    /// <summary>
-    /// Reads a leader's message; false when it is none. The batches are what lies behind <see cref="AppendBytes"/>; they are not looked into.
-    /// </summary>
+    /// <summary>Decodes an append header. Does not validate the batches that follow it.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out AppendMessage message)
     {
         SpanReader from = new(bytes);
@@ -63,7 +58,7 @@ internal static class ReplicationCodec
         return !from.IsFailed && fate == 0 && batchBytes == from.Remaining && (batchBytes == 0 ? message.Next == message.Base : message.Next > message.Base);
     }
 
-    /// <summary>Reads an answer; false when it is none.</summary>
+    /// <summary>Returns false if the response is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out AnswerMessage message)
     {
         SpanReader from = new(bytes);
@@ -86,7 +81,7 @@ internal static class ReplicationCodec
         writer.Numbers(numbers);
     }
 
-    /// <summary>What both messages begin with.</summary>
+    /// <summary>Decodes the fields common to appends and responses.</summary>
     private static (SegmentId Segment, byte Fate, int BatchBytes, SegmentEpoch Epoch) ReadHead(ref SpanReader from)
     {
         from.Require(Version);
@@ -101,19 +96,12 @@ internal static class ReplicationCodec
     }
 }
 
-/// <summary>What a leader sends, in front of the batches (docs/formats/replication.md).</summary>
-/// <param name="Segment">Which segment.</param>
-/// <param name="Epoch">In which epoch it is written.</param>
-/// <param name="Attempt">To be echoed.</param>
-/// <param name="Base">The offset of the first entry.</param>
-/// <param name="Next">After the last one; <paramref name="Base"/> when there are no batches.</param>
-/// <param name="Committed">What is committed.</param>
-/// <param name="BatchBytes">Bytes of the batches.</param>
+/// <summary>
+/// The header of a leader's append (docs/formats/replication.md). It covers the offsets from <paramref name="Base"/> to
+/// <paramref name="Next"/> (exclusive), and carries the high watermark in <paramref name="Committed"/>.
+/// </summary>
 internal readonly record struct AppendMessage(
     SegmentId Segment, SegmentEpoch Epoch, long Attempt, Offset Base, Offset Next, Offset Committed, int BatchBytes);
 
-/// <summary>What a follower answers.</summary>
-/// <param name="Segment">Which segment.</param>
-/// <param name="Epoch">The epoch of the message that it answers.</param>
-/// <param name="Answer">The answer.</param>
+/// <summary>A follower's response, with the segment and leader epoch that it refers to.</summary>
 internal readonly record struct AnswerMessage(SegmentId Segment, SegmentEpoch Epoch, FollowerAnswer Answer);
