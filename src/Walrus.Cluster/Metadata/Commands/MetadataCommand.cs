@@ -1,12 +1,12 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A proposed change to the metadata. Each names the state that it expects, so that a retry is recognised as applied and a late rival is refused; see
-/// <see cref="MetadataResult"/>.
+/// A proposed metadata change. Commands carry the state that they expect, so that retries are recognized and conflicting proposals are
+/// rejected.
 /// </summary>
 public abstract record MetadataCommand;
 
-/// <summary>The first byte of an encoded command. Numbers are never used again for something else.</summary>
+/// <summary>The first byte of an encoded command. Values are never reused.</summary>
 internal enum CommandKind : byte
 {
     FoundCluster = 1,

@@ -3,54 +3,49 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Registers the identity and addresses of a starting node. A new one becomes <see cref="NodeStatus.Joining"/>, a known one keeps its status, unless its store
-/// was lost: then it is <see cref="NodeStatus.Joining"/> again. An incarnation below the registered one is refused, and so is the registered one with other
-/// particulars: addresses change with a new start only.
+/// Registers a starting node's identity and addresses. A new node, or an active node with a replaced disk, becomes
+/// <see cref="NodeStatus.Joining"/>. Any change requires a higher incarnation.
 /// </summary>
 public sealed record RegisterNode : MetadataCommand
 {
-    /// <summary>The cluster that it means to join; another one refuses.</summary>
+    /// <summary>The cluster to join. A mismatch is rejected.</summary>
     public required ClusterId Cluster { get; init; }
 
-    /// <summary>Its id, or <see cref="NodeId.None"/> to get the one of its store or a new one.</summary>
+    /// <summary>The node ID, or <see cref="NodeId.None"/> to look it up by store or assign a new one.</summary>
     public required NodeId Node { get; init; }
 
-    /// <summary>Its data directory. Another one than registered for the id is refused: two nodes have been given one id.</summary>
+    /// <summary>The ID of the data directory. A mismatch indicates a duplicate node ID and is rejected.</summary>
     public required StoreId Store { get; init; }
 
     /// <summary>
-    /// True when the proposer has established that the registered data directory is gone and this one takes its place. The incarnation must still be higher
-    /// than the registered one, which a refusal tells.
+    /// True if this data directory replaces the registered one, which is known to be lost. The incarnation must still increase; a rejection
+    /// reports the registered value.
     /// </summary>
     public bool ReplacesStore { get; init; }
 
-    /// <summary>Which start this is, from 1.</summary>
+    /// <summary>The node's start counter, from 1.</summary>
     public required Incarnation Incarnation { get; init; }
 
-    /// <summary>How people call it; see <see cref="NodeMetadata.IsName"/>.</summary>
+    /// <summary>The display name; see <see cref="NodeMetadata.IsName"/>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Where clients reach it.</summary>
+    /// <summary>The address advertised to clients.</summary>
     public required NodeAddress ClientAddress { get; init; }
 
-    /// <summary>Where other nodes reach it.</summary>
+    /// <summary>The address advertised to other nodes.</summary>
     public required NodeAddress PeerAddress { get; init; }
 }
 
-/// <summary>A joining node has caught up and may lead and hold segments.</summary>
-/// <param name="Life">The node; an older incarnation than the registered one is refused.</param>
+/// <summary>Makes a joining node that has caught up eligible for segments. A stale incarnation is rejected.</summary>
 public sealed record ActivateNode(NodeLife Life) : MetadataCommand;
 
-/// <summary>A node is to get nothing new and to hand on what it leads, or no longer so.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="IsDraining">False calls it off.</param>
+/// <summary>Starts or cancels draining a node. A draining node gets no new segments and transfers its leaderships.</summary>
 public sealed record DrainNode(NodeId Node, bool IsDraining) : MetadataCommand;
 
-/// <summary>A node leaves for ever.</summary>
-/// <param name="Node">The node. Its id is never taken back, so a retry needs to name nothing else.</param>
-/// <param name="IsForced">
-/// True removes it even though segments need it: they stay under-replicated until repair, or are lost where it had the only copy.
-/// </param>
+/// <summary>
+/// Permanently removes a node. <paramref name="IsForced"/> removes it even if it has replicas: those segments become under-replicated, or
+/// are lost if it had the only replica.
+/// </summary>
 public sealed record RemoveNode(NodeId Node, bool IsForced) : MetadataCommand;
 
 /// <summary>Replaces a node's named client listeners.</summary>

@@ -3,44 +3,37 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Makes a topic with a first segment in each partition. One that is there already is left as it is: already so when it has as many partitions,
-/// a refusal otherwise.
+/// Creates a topic with one open segment per partition. If the topic exists, succeeds without changes unless the partition count differs.
 /// </summary>
 public sealed record CreateTopic : MetadataCommand
 {
-    /// <summary>Its name; internal ones are for the platform, which clients are refused before they come here.</summary>
+    /// <summary>The topic name. The caller must keep clients from using reserved names.</summary>
     public required TopicName Name { get; init; }
 
-    /// <summary>
-    /// Random, chosen by the proposer: <see cref="TopicUuid.Of(Guid)"/>. None leaves it to the cluster's seed, and at the first level there is none.
-    /// </summary>
+    /// <summary>The random topic UUID. If none is given, it is derived from the cluster seed. Format level 0 has no UUIDs.</summary>
     public TopicUuid Uuid { get; init; }
 
-    /// <summary>Leader and replicas of the first segment of each partition, by number; their count is the number of partitions.</summary>
+    /// <summary>The leader and replicas of each partition's first segment.</summary>
     public required ImmutableArray<SegmentAssignment> Partitions { get; init; }
 
-    /// <summary>The first offset of each partition, by number, for a topic that goes on from another one; empty when all begin at 0.</summary>
+    /// <summary>Each partition's first offset, for a restored topic. Empty if all start at 0.</summary>
     public ImmutableArray<Offset> Starts { get; init; } = [];
 
-    /// <summary>True when the proposer did not ask for a number: a topic that is there is right with any.</summary>
+    /// <summary>True if an existing topic with any partition count satisfies the request.</summary>
     public bool AcceptsAnyCount { get; init; }
 
-    /// <summary>What it wants otherwise than the defaults.</summary>
+    /// <summary>The topic's overrides of the cluster defaults.</summary>
     public TopicConfiguration Configuration { get; init; } = TopicConfiguration.Default;
 }
 
-/// <summary>Appends partitions to a topic, unless another command has done so meanwhile.</summary>
-/// <param name="Topic">The topic.</param>
-/// <param name="Present">How many it has.</param>
-/// <param name="Partitions">Leader and replicas of the first segment of each new one; at least 1.</param>
+/// <summary>Adds partitions to a topic if its partition count is still <paramref name="Present"/>.</summary>
 public sealed record AddPartitions(TopicId Topic, int Present, ImmutableArray<SegmentAssignment> Partitions) : MetadataCommand;
 
-/// <summary>Changes what a topic wants otherwise than the defaults. Segments that are there keep their replicas.</summary>
-/// <param name="Topic">The topic.</param>
-/// <param name="Expected">The version that the proposer has seen; another present one refuses, unless the configuration is already so.</param>
-/// <param name="Configuration">The new one, whole.</param>
+/// <summary>
+/// Replaces a topic's configuration if its version is still <paramref name="Expected"/>. Idempotent. Does not itself change the replicas of
+/// existing segments.
+/// </summary>
 public sealed record ConfigureTopic(TopicId Topic, ConfigurationVersion Expected, TopicConfiguration Configuration) : MetadataCommand;
 
-/// <summary>Deletes a topic and everything in it. Internal topics are refused.</summary>
-/// <param name="Topic">Its id, so that a retry cannot hit a new topic of the same name.</param>
+/// <summary>Deletes a non-internal topic. It is identified by ID, so that a retry cannot delete a recreated topic.</summary>
 public sealed record DeleteTopic(TopicId Topic) : MetadataCommand;

@@ -3,7 +3,7 @@ using Walrus.Security;
 
 namespace Walrus.Cluster;
 
-/// <summary>Users and grants as bytes, in commands and snapshots.</summary>
+/// <summary>Encodes users and grants in commands and snapshots.</summary>
 internal static class AccessCodec
 {
     private const int ScramMechanismsMax = 2;
@@ -26,7 +26,6 @@ internal static class AccessCodec
 
     public static ChangeAccess ReadChangeAccess(this ref MetadataReader from) => new(from.Number(), from.List(Limits.AccessChangesMax, ReadChange));
 
-    /// <summary>A whole table.</summary>
     public static void Write(this MetadataWriter into, AccessTable table)
     {
         into.Byte((byte)((int)table.Mode | (table.Revocations.IsEmpty ? 0 : HasRevocations)));

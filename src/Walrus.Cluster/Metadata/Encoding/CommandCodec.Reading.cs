@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <content>Bytes to commands. A broken reader gives some command or null; the caller looks at the reader.</content>
+/// <content>Decoding. Results are meaningless if the reader has failed, which the caller checks.</content>
 public static partial class CommandCodec
 {
     private static MetadataCommand? Decode(CommandKind kind, byte version, ref MetadataReader from) => kind switch
@@ -61,7 +61,7 @@ public static partial class CommandCodec
             Configuration = from.ReadConfiguration(),
             Partitions = ReadAssignments(ref from),
         };
-        from.Require(version < Third || !create.Partitions.IsEmpty); // Without starts it is written in an older version.
+        from.Require(version < Third || !create.Partitions.IsEmpty); // Without start offsets, the canonical form is an older version.
         return version < Third ? create : create with { Starts = from.Items(create.Partitions.Length, static (ref from) => new Offset(from.Number())) };
     }
 
@@ -78,7 +78,8 @@ public static partial class CommandCodec
         complete = complete with { Holes = from.Number(), Facts = from.ReadFacts() };
         return version == Third
             ? complete with { Spare = new NodeId(from.Number()) }
-            : from.Checked(complete, complete is not { Holes: 0, Facts.IsUnknown: true }); // That is written in the first version.
+            // Without these fields, the canonical form is version 1.
+            : from.Checked(complete, complete is not { Holes: 0, Facts.IsUnknown: true });
     }
 
     private static AdvanceStarts ReadAdvance(ref MetadataReader from)

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <content>Commands to bytes: a row for each row of the table that reads them.</content>
+/// <content>Encoding, in the same order as the decoding table.</content>
 public static partial class CommandCodec
 {
     private static MetadataWriter Encode(MetadataCommand command, MetadataWriter into) => command switch

@@ -3,22 +3,21 @@ using System.Buffers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Commands as bytes: kind, version, body (docs/formats/metadata.md). Decoding is total: any bytes give a command or the refusal that every node
-/// answers with.
+/// Encodes metadata commands as kind, version and body (docs/formats/metadata.md). Decoding is deterministic and never throws.
 /// </summary>
 public static partial class CommandCodec
 {
     /// <summary>The first version of every kind.</summary>
     private const byte First = 1;
 
-    /// <summary>The version that began with level 1, where a kind has one.</summary>
+    /// <summary>Introduced with format level 1.</summary>
     private const byte Second = 2;
 
-    /// <summary>A later version that began with level 1.</summary>
+    /// <summary>Also introduced with format level 1.</summary>
     private const byte Third = 3;
 
     /// <summary>
-    /// The bytes to propose, in the oldest version that holds all of the command; <see cref="CommandLevels"/> knows whether the cluster may have it.
+    /// Encodes a command in the oldest version that can represent it. <see cref="CommandLevels"/> decides whether it may be proposed.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">A number is negative or above <see cref="Limits.MetadataNumberMax"/>.</exception>
     public static byte[] Encode(MetadataCommand command)
@@ -28,7 +27,7 @@ public static partial class CommandCodec
         return bytes.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads a command; <see cref="MetadataRefusal.None"/> when there is one, otherwise why there is none.</summary>
+    /// <summary>Decodes a command. Returns <see cref="MetadataRefusal.None"/> on success, or the error.</summary>
     public static MetadataRefusal Decode(ReadOnlySpan<byte> bytes, out MetadataCommand? command)
     {
         command = null;

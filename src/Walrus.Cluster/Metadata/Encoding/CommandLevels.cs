@@ -1,11 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>
-/// Says which commands a level allows: the one place that does. A command is written in the oldest version that holds all of it, so what it holds decides.
-/// </summary>
+/// <summary>Determines the format level that a command's content requires.</summary>
 public static class CommandLevels
 {
-    /// <summary>The level from which all nodes read <paramref name="command"/>.</summary>
+    /// <summary>Returns the lowest format level that supports the command.</summary>
     public static FormatLevel LevelOf(MetadataCommand command) => command switch
     {
         CreateSecret or ConfirmSecret or SetListeners => FormatLevel.Two,
@@ -18,8 +16,8 @@ public static class CommandLevels
     };
 
     /// <summary>
-    /// <paramref name="command"/> as a cluster at <paramref name="level"/> may have it: without facts that the level does not keep. Null when nothing is left
-    /// of it, or when it brings a level that this build does not know.
+    /// Downgrades a command to <paramref name="level"/> by dropping optional fields. Returns null if that is impossible, or if it activates
+    /// a level that this build does not support.
     /// </summary>
     public static MetadataCommand? Fit(MetadataCommand command, FormatLevel level) =>
         Brings(command) > FormatLevel.Newest ? null
@@ -27,7 +25,7 @@ public static class CommandLevels
         : WithoutInheritance(command) is { } older ? Fit(older, level)
         : WithoutFacts(command);
 
-    /// <summary>The level that <paramref name="command"/> puts in force; the first for one that does not.</summary>
+    /// <summary>Returns the format level that the command activates, or level 0.</summary>
     internal static FormatLevel Brings(MetadataCommand command) => command switch
     {
         FoundCluster found => found.Level,
@@ -35,14 +33,16 @@ public static class CommandLevels
         _ => FormatLevel.First,
     };
 
-    /// <summary>Whether an encoded command puts a level in force: builds of the first level would pass over it, so their logs have to end before it.</summary>
+    /// <summary>
+    /// True if the encoded command raises the format level. Level 0 builds would skip it, so it must be a Raft barrier entry.
+    /// </summary>
     public static bool IsBarrier(ReadOnlySpan<byte> command) =>
         command.Length > 1 && ((CommandKind)command[0] == CommandKind.RaiseLevel || ((CommandKind)command[0] == CommandKind.FoundCluster && command[1] > 1));
 
     private static bool Keeps(MetadataCommand command) =>
         (command is CreateTopic create && create.Configuration.Kept != KeptSettings.None) || (command is ConfigureTopic configure && configure.Configuration.Kept != KeptSettings.None);
 
-    /// <summary>Whether a topic has a name that builds of the first level do not read, or take for one of their own.</summary>
+    /// <summary>True if level 0 builds would reject the topic name or treat it as internal.</summary>
     private static bool HasNewName(MetadataCommand command) =>
         command is CreateTopic { Name: var name } && (!name.IsPlain || (name.IsInternal && !name.IsReserved));
 
@@ -56,7 +56,7 @@ public static class CommandLevels
         _ => null,
     };
 
-    /// <summary>A command of level 1 as the first level has it; null for one that has nothing to leave out, or cannot be without it.</summary>
+    /// <summary>Drops the optional level 1 fields. Returns null if there are none, or if the command needs level 1.</summary>
     private static MetadataCommand? WithoutFacts(MetadataCommand command) => command switch
     {
         CreateTopic { Starts.IsEmpty: true } create when create.Uuid != TopicUuid.None && !Keeps(create) && !HasNewName(create) => create with { Uuid = TopicUuid.None },

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Configurations in commands and snapshots. Ranges are for the machine to refuse; here only what cannot be written is broken.</summary>
+/// <summary>Encodes topic and cluster configurations. The state machine, not the codec, validates value ranges.</summary>
 internal static class ConfigurationCodec
 {
     private const byte HasReplicationFactor = 1;
@@ -23,7 +23,7 @@ internal static class ConfigurationCodec
         Retention = settings.Retention,
     });
 
-    /// <summary>Settings are a configuration in which nothing is left open.</summary>
+    /// <summary>Settings are encoded as a configuration with every field present.</summary>
     public static TopicSettings ReadSettings(this ref MetadataReader from)
     {
         TopicConfiguration all = from.ReadConfiguration();
@@ -84,7 +84,7 @@ internal static class ConfigurationCodec
     private static KeptSettings ReadKept(this ref MetadataReader from)
     {
         KeptSettings kept = KeptSettings.TryParse(from.Text(Limits.KeptSettingsCharsMax)) ?? KeptSettings.None;
-        return from.Checked(kept, kept != KeptSettings.None); // Where there is nothing, nothing is written.
+        return from.Checked(kept, kept != KeptSettings.None); // The canonical form omits empty settings.
     }
 
     private static void Write(this MetadataWriter into, RetentionBounds retention)
@@ -103,7 +103,7 @@ internal static class ConfigurationCodec
     private static TimeSpan ReadAge(this ref MetadataReader from)
     {
         long milliseconds = from.Number();
-        from.Require(milliseconds <= (long)Limits.RetentionAgeMax.TotalMilliseconds); // Beyond it a time span cannot be made of every number.
+        from.Require(milliseconds <= (long)Limits.RetentionAgeMax.TotalMilliseconds); // Prevents a TimeSpan overflow.
         return TimeSpan.FromMilliseconds(from.IsBroken ? 0 : milliseconds);
     }
 }

@@ -5,8 +5,8 @@ using System.Text.Unicode;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads what <see cref="MetadataWriter"/> writes. Never throws and never allocates more than the bytes that are there: the first thing that cannot be
-/// sets <see cref="IsBroken"/>, and from then on everything reads as zero.
+/// Decodes the output of <see cref="MetadataWriter"/>. Never throws, and limits allocations by the input size. The first error sets
+/// <see cref="IsBroken"/>, and later reads return zero.
 /// </summary>
 internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
 {
@@ -14,22 +14,21 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
 
     private SpanReader _from = new(bytes);
 
-    /// <summary>Reads one item of a list.</summary>
     public delegate T ItemReader<out T>(ref MetadataReader from);
 
-    /// <summary>True once something could not be read, or a caller found a value that cannot be.</summary>
+    /// <summary>True after a decoding or validation error.</summary>
     public readonly bool IsBroken => _from.IsFailed;
 
-    /// <summary>True when everything was read and nothing was wrong.</summary>
+    /// <summary>True if all input was consumed without errors.</summary>
     public readonly bool IsAtEnd => _from.IsComplete;
 
-    /// <summary>The caller found something that cannot be.</summary>
+    /// <summary>Marks the input as invalid.</summary>
     public void Break() => _from.Fail();
 
-    /// <summary>Breaks the reader unless what was read <paramref name="isSound"/>.</summary>
+    /// <summary>Marks the input as invalid unless the condition holds.</summary>
     public void Require(bool isSound) => _ = _from.Checked(isSound, isSound);
 
-    /// <summary><paramref name="value"/> as it is; breaks the reader unless it <paramref name="isSound"/>.</summary>
+    /// <summary>Like <see cref="Require"/>, and returns <paramref name="value"/>.</summary>
     public T Checked<T>(T value, bool isSound)
     {
         Require(isSound);
@@ -38,7 +37,6 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
 
     public byte Byte() => _from.Byte();
 
-    /// <summary>A byte up to <paramref name="max"/>.</summary>
     public byte Byte(byte max)
     {
         byte value = Byte();
@@ -47,7 +45,7 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
 
     public bool Flag() => Byte(1) == 1;
 
-    /// <summary>0 to <see cref="Limits.MetadataNumberMax"/>, in its shortest form.</summary>
+    /// <summary>Reads a minimally encoded varint of at most <see cref="Limits.MetadataNumberMax"/>.</summary>
     public long Number()
     {
         long value = 0;
@@ -65,31 +63,30 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
         return 0;
     }
 
-    /// <summary>See <see cref="MetadataWriter.Signed"/>.</summary>
+    /// <summary>Reads a zigzag-encoded varint.</summary>
     public long Signed()
     {
         long value = Number();
         return (value >> 1) ^ -(value & 1);
     }
 
-    /// <summary>A number up to <paramref name="max"/>.</summary>
     public int Number(int max)
     {
         long value = Number();
         return (int)_from.Checked(value, value <= max);
     }
 
-    /// <summary>How many items follow, each of at least one byte: more than there are bytes cannot be.</summary>
+    /// <summary>Reads an item count, which cannot exceed the remaining bytes.</summary>
     public int Count(int max)
     {
         int value = Number(max);
         return _from.Checked(value, value <= _from.Remaining);
     }
 
-    /// <summary>A count of up to <paramref name="max"/>, and as many items.</summary>
+    /// <summary>Reads a count-prefixed list of at most <paramref name="max"/> items.</summary>
     public ImmutableArray<T> List<T>(int max, ItemReader<T> read) => Items(Count(max), read);
 
-    /// <summary>So many items; fewer when the reader breaks.</summary>
+    /// <summary>Reads <paramref name="count"/> items, stopping at the first error.</summary>
     public ImmutableArray<T> Items<T>(int count, ItemReader<T> read)
     {
         ImmutableArray<T>.Builder items = ImmutableArray.CreateBuilder<T>(count);
@@ -103,10 +100,10 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
 
     public Guid Guid() => _from.Guid();
 
-    /// <summary>Any bytes, up to <paramref name="bytesMax"/> of them.</summary>
+    /// <summary>Reads length-prefixed bytes.</summary>
     public ReadOnlySpan<byte> Blob(int bytesMax) => _from.Bytes(Count(bytesMax));
 
-    /// <summary>What may be the name of a topic or a cursor: UTF-8 of up to <see cref="Limits.NameCharsMax"/> bytes.</summary>
+    /// <summary>Reads a UTF-8 name of at most <see cref="Limits.NameCharsMax"/> bytes.</summary>
     public string Name()
     {
         ReadOnlySpan<byte> name = Blob(Limits.NameCharsMax);
@@ -114,7 +111,7 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
         return IsBroken ? "" : Encoding.UTF8.GetString(name);
     }
 
-    /// <summary>ASCII of up to <paramref name="charsMax"/> characters.</summary>
+    /// <summary>Reads length-prefixed ASCII text.</summary>
     public string Text(int charsMax)
     {
         ReadOnlySpan<byte> text = Blob(charsMax);

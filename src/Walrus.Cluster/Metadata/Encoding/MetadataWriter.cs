@@ -3,15 +3,12 @@ using System.Text;
 
 namespace Walrus.Cluster;
 
-/// <summary>
-/// Writes the fields of docs/formats/metadata.md; each call returns the writer. Each value has one form only, so equal things give equal bytes.
-/// </summary>
+/// <summary>A fluent writer for the canonical field encoding of docs/formats/metadata.md. Equal values produce equal bytes.</summary>
 internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
 {
     private const int NumberBytesMax = 9;
     private const int GuidBytes = 16;
 
-    /// <summary>Writes one item of a list.</summary>
     public delegate MetadataWriter ItemWriter<in T>(MetadataWriter into, T item);
 
     public MetadataWriter Byte(byte value)
@@ -22,8 +19,8 @@ internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
 
     public MetadataWriter Flag(bool value) => Byte(value ? (byte)1 : (byte)0);
 
-    /// <summary>Seven bits a byte, lowest first, the top bit set in all bytes but the last.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">Negative or above <see cref="Limits.MetadataNumberMax"/>: no such number is in metadata.</exception>
+    /// <summary>Writes an unsigned LEB128 varint.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative or above <see cref="Limits.MetadataNumberMax"/>.</exception>
     public MetadataWriter Number(long value)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(value);
@@ -40,10 +37,10 @@ internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
         return Advance(length);
     }
 
-    /// <summary>Nothing for null: a flag before it has told whether it is there.</summary>
+    /// <summary>Writes a varint, or nothing for null. The caller encodes its presence separately.</summary>
     public MetadataWriter NumberIfAny(long? value) => value is { } number ? Number(number) : this;
 
-    /// <summary>A number that may be negative: 0, -1, 1, -2 and so on are written as 0, 1, 2, 3.</summary>
+    /// <summary>Writes a zigzag-encoded varint.</summary>
     public MetadataWriter Signed(long value) => Number((value << 1) ^ (value >> 63));
 
     public MetadataWriter Guid(Guid value)
@@ -52,7 +49,7 @@ internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
         return Advance(GuidBytes);
     }
 
-    /// <summary>Length and bytes.</summary>
+    /// <summary>Writes length-prefixed bytes.</summary>
     public MetadataWriter Blob(scoped ReadOnlySpan<byte> value)
     {
         Number(value.Length);
@@ -60,7 +57,7 @@ internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
         return Advance(value.Length);
     }
 
-    /// <summary>The name of a topic or a cursor: length and UTF-8 bytes.</summary>
+    /// <summary>Writes a length-prefixed UTF-8 name.</summary>
     public MetadataWriter Name(string value)
     {
         int length = Encoding.UTF8.GetByteCount(value);
@@ -68,13 +65,13 @@ internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
         return Advance(Encoding.UTF8.GetBytes(value, into.GetSpan(length)));
     }
 
-    /// <summary>Length and ASCII bytes. What is written here has been checked to be ASCII.</summary>
+    /// <summary>Writes length-prefixed text, which must be ASCII.</summary>
     public MetadataWriter Text(string value) => Blob(Encoding.ASCII.GetBytes(value));
 
-    /// <summary>The count, and the items.</summary>
+    /// <summary>Writes a count-prefixed list.</summary>
     public MetadataWriter List<T>(IEnumerable<T> items, ItemWriter<T> write) => Number(items.Count()).Items(items, write);
 
-    /// <summary>The items without a count.</summary>
+    /// <summary>Writes items without a count.</summary>
     public MetadataWriter Items<T>(IEnumerable<T> items, ItemWriter<T> write)
     {
         foreach (T item in items)

@@ -3,14 +3,14 @@ using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
-/// <summary>The parts that commands, answers and snapshots share; each writer stands beside its reader.</summary>
+/// <summary>Encodes the field types that commands, results and snapshots share.</summary>
 internal static class PartsCodec
 {
     public static MetadataWriter Write(this MetadataWriter into, NodeLife life) => into.Number(life.Node.Value).Number(life.Incarnation.Value);
 
     public static NodeLife ReadLife(this ref MetadataReader from) => new(new NodeId(from.Number()), new Incarnation(from.Number()));
 
-    /// <summary>A level above the first, which is told by a version that has none.</summary>
+    /// <summary>Reads a format level above 0. Level 0 is implied by encodings without this field.</summary>
     public static FormatLevel ReadLevel(this ref MetadataReader from)
     {
         FormatLevel level = new(from.Number(int.MaxValue));
@@ -62,7 +62,7 @@ internal static class PartsCodec
         return name;
     }
 
-    /// <summary>A sound one, and not none: where there is none, none is written.</summary>
+    /// <summary>Reads a valid, non-empty topic UUID.</summary>
     public static TopicUuid ReadTopicUuid(this ref MetadataReader from)
     {
         Guid value = from.Guid();
@@ -72,7 +72,7 @@ internal static class PartsCodec
 
     public static MetadataWriter Write(this MetadataWriter into, ReplicaSet replicas) => into.List(replicas.Nodes, static (into, node) => into.Number(node.Value));
 
-    /// <summary>Breaks the reader when nodes are out of order, twice, none or too many; the set is any then.</summary>
+    /// <summary>Reads a replica set. If it is invalid or unsorted, fails the reader and returns a placeholder.</summary>
     public static ReplicaSet ReadReplicas(this ref MetadataReader from)
     {
         ImmutableArray<NodeId> nodes = from.List(Limits.ReplicationFactorMax, static (ref from) => new NodeId(from.Number()));

@@ -2,20 +2,20 @@ using System.Buffers;
 
 namespace Walrus.Cluster;
 
-/// <summary>Answers as bytes, for a proposer on another node (docs/formats/metadata.md).</summary>
+/// <summary>Encodes command results for a proposer on another node (docs/formats/metadata.md).</summary>
 public static class ResultCodec
 {
-    /// <summary>The version of answers without segments, and of the first level.</summary>
+    /// <summary>Used at format level 0 and for results without segments.</summary>
     private const byte First = 1;
 
-    /// <summary>With segments as they are from level 1 on, which have a serial.</summary>
+    /// <summary>Used for results with segments from format level 1.</summary>
     private const byte Second = 2;
 
     private const byte HasSegment = 1;
     private const byte HasOpen = 2;
     private const byte AllSegments = 3;
 
-    /// <summary>The bytes of an answer.</summary>
+    /// <summary>Encodes a result.</summary>
     public static byte[] Encode(MetadataResult result)
     {
         ArrayBufferWriter<byte> bytes = new();
@@ -34,7 +34,7 @@ public static class ResultCodec
         return bytes.WrittenSpan.ToArray();
     }
 
-    /// <summary>The answer; null when the bytes are none, whatever they are.</summary>
+    /// <summary>Decodes a result. Returns null if it is malformed, and never throws.</summary>
     public static MetadataResult? Decode(ReadOnlySpan<byte> bytes)
     {
         MetadataReader from = new(bytes);

@@ -1,11 +1,11 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A segment in answers and snapshots of the first level. Its number and base are the reader's to know: in a chain they follow from what comes before.
+/// The segment encoding of format level 0. It omits the number and base offset, which the reader derives from the previous segment.
 /// </summary>
 internal static class SegmentCodec
 {
-    /// <summary>Stands in the byte of the status.</summary>
+    /// <summary>Shares a byte with the status.</summary>
     private const byte SequencedFlag = 0x80;
 
     public static MetadataWriter WriteSegment(this MetadataWriter into, SegmentMetadata segment)
@@ -22,7 +22,7 @@ internal static class SegmentCodec
         };
     }
 
-    /// <summary>Null when broken.</summary>
+    /// <summary>Returns null if the input is invalid.</summary>
     public static SegmentMetadata? ReadSegment(this ref MetadataReader from, SegmentNumber number, Offset start)
     {
         byte flags = from.Byte();

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// A segment from level 1 on, in answers and snapshots. In a chain it is told by how it differs from the segment before, which keeps a record to some 20 bytes.
-/// Its number and base are the reader's to know, as with <see cref="SegmentCodec"/>.
+/// The segment encoding from format level 1. Delta encoding against the previous segment keeps it to about 20 bytes. It omits the number
+/// and base offset.
 /// </summary>
 internal static class SegmentRecordCodec
 {
@@ -14,17 +14,14 @@ internal static class SegmentRecordCodec
     private const byte HasGap = 0x40;
     private const byte AllFlags = 0x7F;
 
-    /// <summary>Where a segment lies: a bit for each kind of place, whose particulars follow. No bit: where the segment before lies.</summary>
+    /// <summary>The location flag for "a replica set follows". Without it, the previous segment's replicas apply.</summary>
     private const byte OnNodes = 1;
 
     private const byte HasBytes = 1;
     private const byte HasTimes = 2;
     private const byte AllFacts = 3;
 
-    /// <summary>Writes the record.</summary>
-    /// <param name="into">Takes the record.</param>
-    /// <param name="segment">The segment.</param>
-    /// <param name="before">The one before it, when the reader knows that; null otherwise.</param>
+    /// <summary>Encodes a segment relative to its predecessor <paramref name="before"/>, if the reader will have it.</summary>
     public static void WriteRecord(this MetadataWriter into, SegmentMetadata segment, SegmentMetadata? before)
     {
         long? gap = GapOf(segment, before) is > 0 and var offsets ? offsets : null;
@@ -64,7 +61,7 @@ internal static class SegmentRecordCodec
         }
     }
 
-    /// <summary>Null when broken.</summary>
+    /// <summary>Returns null if the input is invalid.</summary>
     public static SegmentMetadata? ReadRecord(this ref MetadataReader from, SegmentNumber number, Offset start, SegmentMetadata? before)
     {
         byte flags = from.Byte();
@@ -82,7 +79,7 @@ internal static class SegmentRecordCodec
         long holes = (flags & HasHoles) != 0 ? from.Number() : 0;
         SegmentFacts facts = (flags & HasFacts) != 0 ? from.ReadFacts(LastOf(before)) : SegmentFacts.Unknown;
 
-        // Each state has one form: what is told apart must differ.
+        // Enforce the canonical form: an optional field must differ from its default.
         bool isSound = (flags & ~AllFlags) == 0 && status <= SegmentStatus.Sealed && places <= OnNodes
             && (flags & HasLeaderEpoch) != 0 == (leaderEpoch != usual)
             && (flags & HasGap) != 0 == (gap > 0) && (gap == 0 || before is not null)
@@ -109,7 +106,7 @@ internal static class SegmentRecordCodec
         };
     }
 
-    /// <summary>Facts, of which something is known or not. The times are told from <paramref name="near"/> on.</summary>
+    /// <summary>Optional segment statistics. Times are encoded relative to <paramref name="near"/>.</summary>
     public static MetadataWriter Write(this MetadataWriter into, SegmentFacts facts, EntryTimestamp near = default)
     {
         into.Byte((byte)((facts.Bytes is null ? 0 : HasBytes) | (facts.Times is null ? 0 : HasTimes)));
@@ -140,10 +137,10 @@ internal static class SegmentRecordCodec
         return from.IsBroken ? SegmentFacts.Unknown : facts;
     }
 
-    /// <summary>Offsets between the segment and the one before: there are some only when a failover found less than was given up already.</summary>
+    /// <summary>The offset gap after the previous segment. Nonzero only if a failover sealed it below the log start offset.</summary>
     private static long GapOf(SegmentMetadata segment, SegmentMetadata? before) => before is null ? 0 : segment.Base - before.SealedEnd!.Value;
 
-    /// <summary>One leader after another; that of a chain's first segment is its number.</summary>
+    /// <summary>The default leader epoch: the previous epoch plus one, or the segment number for the first segment.</summary>
     private static LeaderEpoch UsualEpoch(SegmentNumber number, SegmentMetadata? before) => before?.LeaderEpoch.Next ?? new LeaderEpoch(number.Value);
 
     private static EntryTimestamp LastOf(SegmentMetadata? segment) => segment?.Facts.Times?.Last ?? default;

@@ -3,7 +3,7 @@ using Walrus.Security;
 
 namespace Walrus.Cluster;
 
-/// <content>Bytes to a state.</content>
+/// <content>Decoding.</content>
 public static partial class SnapshotCodec
 {
     private static bool ReadMagic(ref MetadataReader from) => (from.Byte() | (from.Byte() << 8) | (from.Byte() << 16) | (from.Byte() << 24)) == Magic;
@@ -49,13 +49,13 @@ public static partial class SnapshotCodec
             Nodes = nodes.ToImmutableSortedDictionary(static node => node.Id, static node => node),
             Topics = topics.ToImmutableSortedDictionary(static topic => topic.Id, static topic => topic),
 
-            // Of two topics with one name the later is listed; the invariants then find the earlier.
+            // The invariant check detects duplicate names.
             TopicIds = state.TopicIds.SetItems(topics.Select(static topic => KeyValuePair.Create(topic.Name, topic.Id))),
             SegmentCount = topics.Sum(topic => topic.Partitions.Sum(partition => (long)partition.Segments.Count)),
         };
     }
 
-    /// <summary>At the first level written only when ids were given out.</summary>
+    /// <summary>Format level 0 writes this field only after producer IDs were reserved.</summary>
     private static ProducerId ReadNextProducer(ref MetadataReader from)
     {
         ProducerId next = new(from.Number());
@@ -103,7 +103,7 @@ public static partial class SnapshotCodec
         Partitions = from.List(Limits.TopicPartitionsMax, (ref from) => ReadPartition(version, ref from, sets)),
     };
 
-    /// <summary>Numbers and bases follow from the first; a segment that is not sealed can only be the last.</summary>
+    /// <summary>Derives each segment's number and base offset from its predecessor. Only the last segment may be unsealed.</summary>
     private static PartitionMetadata ReadPartition(byte version, ref MetadataReader from, Dictionary<ReplicaSet, ReplicaSet> sets)
     {
         SegmentNumber number = from.ReadSegmentNumber();
@@ -114,7 +114,7 @@ public static partial class SnapshotCodec
         List<SegmentMetadata> segments = new(count);
         while (segments.Count < count && (version == First ? from.ReadSegment(number, start) : from.ReadRecord(number, start, segments.LastOrDefault())) is { } segment)
         {
-            // One object for equal sets: chains of thousands of segments have a handful of sets between them.
+            // Intern replica sets, because thousands of segments share a few.
             _ = sets.TryAdd(segment.Replicas, segment.Replicas);
             segments.Add(segment with { Replicas = sets[segment.Replicas] });
             from.Require(segment.IsSealed == (segments.Count < count));

@@ -3,22 +3,22 @@ using Walrus.Security;
 
 namespace Walrus.Cluster;
 
-/// <summary>The whole state as bytes (docs/formats/metadata.md). Equal states give equal bytes, on every node.</summary>
+/// <summary>The deterministic snapshot encoding of the cluster metadata (docs/formats/metadata.md).</summary>
 public static partial class SnapshotCodec
 {
-    /// <summary>"WMDS".</summary>
+    /// <summary>The ASCII bytes "WMDS".</summary>
     internal const int Magic = 0x5344_4D57;
 
-    /// <summary>The version of the first level.</summary>
+    /// <summary>The snapshot version of format level 0.</summary>
     private const byte First = 1;
 
-    /// <summary>The version of level 1. From it on the level follows the version, whatever a later one changes behind it.</summary>
+    /// <summary>The snapshot version from format level 1. In all later versions, the level must directly follow the version byte.</summary>
     private const byte Second = 2;
 
-    /// <summary>A node's status and store number are one number, which is the status alone for a node that has never lost its store.</summary>
+    /// <summary>A node's status and store generation share one number: status + generation * 4.</summary>
     private const long StatusPlaces = 4;
 
-    /// <summary>Writes <paramref name="state"/>.</summary>
+    /// <summary>Encodes a snapshot.</summary>
     public static void Write(ClusterMetadata state, IBufferWriter<byte> into)
     {
         MetadataWriter writer = new(into);
@@ -57,13 +57,13 @@ public static partial class SnapshotCodec
         writer.List(state.Nodes.Values, (into, node) => Write(into, node, state.Level));
         writer.List(state.Topics.Values, (into, topic) => Write(into, topic, isFirst));
 
-        // Behind everything else, and only once there are users or grants.
+        // An optional trailer, present only if the access table is not empty.
         if (!isFirst && state.Access != AccessTable.Empty)
         {
             writer.Write(state.Access);
         }
 
-        // At the first level behind everything else, and only once there is something to say: so a snapshot without it is what it always was.
+        // An optional trailer at level 0, which keeps older snapshots valid.
         if (isFirst && state.NextProducer > ClusterMetadata.Empty.NextProducer)
         {
             writer.Number(state.NextProducer.Value);
@@ -71,8 +71,7 @@ public static partial class SnapshotCodec
     }
 
     /// <summary>
-    /// Reads a state. Null when the bytes are no snapshot of a known version, or one of a state that cannot be
-    /// (<see cref="MetadataInvariants"/>): such a state is never taken on.
+    /// Decodes a snapshot. Returns null if it is malformed, has an unknown version or violates <see cref="MetadataInvariants"/>.
     /// </summary>
     public static ClusterMetadata? Read(ReadOnlySpan<byte> bytes)
     {
@@ -81,7 +80,7 @@ public static partial class SnapshotCodec
         return state is not null && from.IsAtEnd && MetadataInvariants.Check(state).IsEmpty ? state : null;
     }
 
-    /// <summary>The level of the state in a snapshot, also of one whose version this code does not know; the first when the bytes are none.</summary>
+    /// <summary>Reads a snapshot's format level, even for an unknown version. Returns level 0 for invalid input.</summary>
     internal static FormatLevel LevelOf(ReadOnlySpan<byte> bytes)
     {
         MetadataReader from = new(bytes);

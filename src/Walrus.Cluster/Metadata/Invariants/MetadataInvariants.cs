@@ -4,12 +4,12 @@ using Walrus.Security;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What holds in every state of the metadata, by the names that the explorer and the specification use. The machine keeps them by how it is built;
-/// tests check them after every command, and a snapshot that breaks one is not taken on.
+/// The metadata invariants, named as in the specification. Tests check them after every command, and a snapshot that violates one is
+/// rejected.
 /// </summary>
 public static class MetadataInvariants
 {
-    /// <summary>What is broken in <paramref name="state"/>, a sentence each that begins with the invariant's name; empty when all is well.</summary>
+    /// <summary>Returns one message per violation, starting with the invariant's name.</summary>
     public static ImmutableArray<string> Check(ClusterMetadata state)
     {
         ImmutableArray<string>.Builder found = ImmutableArray.CreateBuilder<string>();
@@ -137,12 +137,12 @@ public static class MetadataInvariants
         }
     }
 
-    /// <summary>At the first level nothing is known of a segment that its encoding there does not hold.</summary>
+    /// <summary>True if the segment has exactly the fields that the format level can store.</summary>
     private static bool IsOfLevel(ClusterMetadata state, SegmentMetadata segment) => state.Level == FormatLevel.First
         ? segment.Serial == SegmentSerial.None && segment.LeaderEpoch.Value == segment.Number.Value && segment.Holes == 0 && segment.Facts.IsUnknown
         : segment.Serial >= SegmentSerial.First && segment.Serial < state.NextSerial;
 
-    /// <summary>Single writer: a segment that may get entries has one leader, which is one of its replicas.</summary>
+    /// <summary>Validates a segment's numbers and node references. An unsealed segment's leader must be one of its replicas.</summary>
     private static bool IsKnown(ClusterMetadata state, SegmentMetadata segment) =>
         segment.Number.Value >= 1 && segment.Epoch.Value >= 1 && segment.SealedLength >= 0
         && segment.LeaderEpoch >= LeaderEpoch.First && segment.Facts.IsValid && (segment.Holes == 0 || (segment.Holes > 0 && segment.Holes < segment.SealedLength))

@@ -1,43 +1,40 @@
 namespace Walrus.Cluster;
 
-/// <summary>How this part of a node changes what the cluster has agreed on. Behind it is Raft, wherever its leader is; the node joins the two.</summary>
+/// <summary>Proposes metadata changes through Raft.</summary>
 public interface IMetadataProposer
 {
     /// <summary>
-    /// Proposes a command through the Raft leader, and waits until it is committed and applied <b>here</b>, so that <see cref="IClusterView.State"/> shows it;
-    /// finds a new leader by itself for as long as <paramref name="cancellationToken"/> lasts, which is the only bound of the wait. What ends as
-    /// <see cref="ProposalFate.Unknown"/> is not repeated: commands name what they expect, so the caller may propose again after a look at the state.
+    /// Proposes a command and waits until it is applied <b>locally</b>. Follows Raft leader changes until cancelled, and has no other
+    /// timeout. Does not retry after <see cref="ProposalFate.Unknown"/>; the caller may check the state and propose again.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled: the command may still be applied.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled. The command may still be applied.</exception>
     ValueTask<ProposalOutcome> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken);
 }
 
-/// <summary>What became of a proposal.</summary>
+/// <summary>The status of a metadata proposal.</summary>
 public enum ProposalFate
 {
-    /// <summary>It was committed, and the machine answered; which may be a refusal.</summary>
+    /// <summary>Committed. The state machine may still have rejected the command.</summary>
     Applied = 0,
 
-    /// <summary>
-    /// It had no effect and never will: this node stops, the command is too large, or the cluster's level does not allow it, which the result says then.
-    /// </summary>
+    /// <summary>Never committed: the node is stopping, the command is too large, or the format level is too low.</summary>
     Rejected = 1,
 
-    /// <summary>It may or may not be applied, now or later.</summary>
+    /// <summary>The command may or may not be applied.</summary>
     Unknown = 2,
 }
 
-/// <summary>The end of a proposal.</summary>
-/// <param name="Fate">How it ended.</param>
-/// <param name="Result">What the machine answered; null unless applied, or refused by this node for the cluster's level.</param>
+/// <summary>
+/// The result of a proposal. <paramref name="Result"/> is null unless the command was applied or the format level is too low.
+/// </summary>
 public readonly record struct ProposalOutcome(ProposalFate Fate, MetadataResult? Result)
 {
-    /// <summary>The cluster may not hold what the command brings before its level is raised.</summary>
+    /// <summary>The command requires a higher format level.</summary>
     public static ProposalOutcome LevelTooLow { get; } = new(ProposalFate.Rejected, MetadataResult.Refuse(MetadataRefusal.LevelTooLow));
 
-    /// <summary>True when what the command asks for holds.</summary>
+    /// <summary>True if the command was applied, now or earlier.</summary>
     public bool IsSuccess => Result is { IsSuccess: true };
 
-    /// <summary>Why it did not succeed, for a log.</summary>
+    /// <summary>Describes the failure for a log message.</summary>
     public string Describe() => Result is null ? Fate.ToString() : RefusalTexts.Describe(Result);
 }

@@ -1,74 +1,71 @@
 namespace Walrus.Cluster;
 
-/// <summary>Why a command changed nothing. Numbers are part of the format.</summary>
+/// <summary>The reason why a metadata command was rejected. The values are part of the wire format.</summary>
 public enum MetadataRefusal
 {
-    /// <summary>It was not refused.</summary>
+    /// <summary>The command succeeded.</summary>
     None = 0,
 
-    /// <summary>The bytes are no command.</summary>
+    /// <summary>The command could not be decoded.</summary>
     Malformed = 1,
 
-    /// <summary>A kind of command that this version does not know.</summary>
+    /// <summary>The command type is not supported.</summary>
     UnknownCommand = 2,
 
-    /// <summary>A version of a known kind that this version does not know.</summary>
+    /// <summary>The command version is not supported.</summary>
     UnknownCommandVersion = 3,
 
-    /// <summary>The cluster has no id yet.</summary>
+    /// <summary>The cluster is not bootstrapped yet.</summary>
     NotFounded = 4,
 
-    /// <summary>The cluster has another id.</summary>
+    /// <summary>The cluster ID does not match.</summary>
     WrongCluster = 5,
 
     /// <summary>A configuration with a value outside its range.</summary>
     InvalidConfiguration = 6,
 
-    /// <summary>The configuration was changed meanwhile; <see cref="MetadataResult.Version"/> is the present one.</summary>
+    /// <summary>The configuration changed concurrently. <see cref="MetadataResult.Version"/> is its current version.</summary>
     ConfigurationChanged = 7,
 
     /// <summary>A name, address, id, incarnation or offset outside its range.</summary>
     InvalidValue = 8,
 
-    /// <summary>
-    /// The cluster may not hold this before its level is raised. Said to the proposer on its own node, and never to another one: the first level's builds do
-    /// not know this refusal.
-    /// </summary>
+    /// <summary>The command requires a higher format level. Never sent to peers, because level 0 builds do not know this value.</summary>
     LevelTooLow = 9,
 
-    /// <summary>Users and grants were changed meanwhile: <see cref="MetadataResult.Count"/> is their version.</summary>
+    /// <summary>Users or grants changed concurrently. <see cref="MetadataResult.Count"/> is their current version.</summary>
     AccessChanged = 10,
 
-    /// <summary>Clients have to log in, and no administrator would be left.</summary>
+    /// <summary>Authentication is required, and no administrator would remain.</summary>
     NoAdministrator = 11,
 
-    /// <summary>The cluster has as many users or grants as it takes.</summary>
+    /// <summary>The user or grant limit is reached.</summary>
     TooManyGrants = 12,
 
     /// <summary>No such node; <see cref="MetadataResult.Node"/> names it.</summary>
     UnknownNode = 16,
 
-    /// <summary>The node was removed, and its id is not taken back.</summary>
+    /// <summary>The node was removed. Its ID cannot be reused.</summary>
     NodeRemoved = 17,
 
     /// <summary>The node has not caught up yet.</summary>
     NodeNotActive = 18,
 
     /// <summary>
-    /// A newer start of the node is registered, or the same one with other particulars; <see cref="MetadataResult.Node"/> has its incarnation.
+    /// The incarnation is stale, or is registered with different details. <see cref="MetadataResult.Node"/> has the registered incarnation.
     /// </summary>
     StaleIncarnation = 19,
 
     /// <summary>Another data directory is registered under this id: two nodes have been given one id, or a node lost its directory.</summary>
     NodeIdTaken = 20,
 
-    /// <summary>As many nodes as there may be.</summary>
+    /// <summary>The node limit is reached.</summary>
     TooManyNodes = 21,
 
-    /// <summary>Segments need the node; <see cref="MetadataResult.Count"/> says how many.</summary>
+    /// <summary>The node still has replicas of <see cref="MetadataResult.Count"/> segments.</summary>
     NodeInUse = 22,
 
-    /// <summary>No other node takes part.</summary>
+    /// <summary>The last active node cannot be removed.</summary>
     LastNode = 23,
 
     /// <summary>No such topic.</summary>
@@ -80,13 +77,13 @@ public enum MetadataRefusal
     /// <summary>No partitions, or more than <see cref="Limits.TopicPartitionsMax"/>.</summary>
     InvalidPartitionCount = 34,
 
-    /// <summary>As many topics as there may be.</summary>
+    /// <summary>The topic limit is reached.</summary>
     TooManyTopics = 35,
 
-    /// <summary>As many segments as there may be: trim or delete first.</summary>
+    /// <summary>The segment limit is reached.</summary>
     TooManySegments = 36,
 
-    /// <summary>The platform's own topics stay.</summary>
+    /// <summary>The operation is not allowed on internal topics.</summary>
     InternalTopic = 37,
 
     /// <summary>The topic has no such partition.</summary>
@@ -95,12 +92,10 @@ public enum MetadataRefusal
     /// <summary>The partition has no such segment yet.</summary>
     UnknownSegment = 48,
 
-    /// <summary>The segment was given up.</summary>
+    /// <summary>The segment was trimmed.</summary>
     SegmentTrimmed = 49,
 
-    /// <summary>
-    /// The segment is sealed, otherwise than asked; <see cref="MetadataResult.Segment"/> says how, <see cref="MetadataResult.Open"/> what follows.
-    /// </summary>
+    /// <summary>The segment is already sealed; see <see cref="MetadataResult.Segment"/> and <see cref="MetadataResult.Open"/>.</summary>
     SegmentSealed = 50,
 
     /// <summary>The segment is not sealed.</summary>
@@ -112,18 +107,18 @@ public enum MetadataRefusal
     /// <summary>Only the leader may seal its open segment.</summary>
     NotTheLeader = 53,
 
-    /// <summary>Only the coordinator may complete what it began.</summary>
+    /// <summary>Only the coordinator that started a seal may complete it.</summary>
     NotTheCoordinator = 54,
 
-    /// <summary>The end lies before the segment's base.</summary>
+    /// <summary>The end offset is below the segment's base offset.</summary>
     EndBeforeBase = 55,
 
     /// <summary>The leader is not among the replicas.</summary>
     LeaderNotReplica = 56,
 
-    /// <summary>Other nodes hold the segment than was expected: <see cref="MetadataResult.Segment"/>.</summary>
+    /// <summary>The replica set changed concurrently; see <see cref="MetadataResult.Segment"/>.</summary>
     ReplicasChanged = 57,
 
-    /// <summary>None of the nodes that hold the segment would stay.</summary>
+    /// <summary>The new replica set contains none of the current replicas.</summary>
     ReplicasDisjoint = 58,
 }

@@ -1,47 +1,45 @@
 namespace Walrus.Cluster;
 
-/// <summary>What became of a command.</summary>
+/// <summary>The outcome of applying a metadata command.</summary>
 public enum MetadataOutcome
 {
-    /// <summary>It was applied.</summary>
+    /// <summary>The command was applied.</summary>
     Done = 0,
 
-    /// <summary>What it asks for holds already: a retry, or a rival that asked for the same. A success.</summary>
+    /// <summary>Success without a change, because the requested state already exists.</summary>
     AlreadyApplied = 1,
 
-    /// <summary>Nothing changed; <see cref="MetadataResult.Refusal"/> says why.</summary>
+    /// <summary>The command was rejected; see <see cref="MetadataResult.Refusal"/>.</summary>
     Refused = 2,
 }
 
-/// <summary>
-/// The answer to a command, the same on every node. Beside the outcome it holds what the proposer needs to go on; what does not apply is empty.
-/// </summary>
+/// <summary>The deterministic result of a metadata command. Properties that do not apply have default values.</summary>
 public sealed record MetadataResult(MetadataOutcome Outcome)
 {
-    /// <summary>Why nothing changed.</summary>
+    /// <summary>The reason for a rejection.</summary>
     public MetadataRefusal Refusal { get; init; }
 
-    /// <summary>The topic that was named, made or found.</summary>
+    /// <summary>The topic that the command created or addressed.</summary>
     public TopicId Topic { get; init; }
 
-    /// <summary>The node that was registered, or that the refusal is about, in its registered incarnation.</summary>
+    /// <summary>The affected node, with its registered incarnation.</summary>
     public NodeLife Node { get; init; }
 
-    /// <summary>The configuration's version as it is now.</summary>
+    /// <summary>The current configuration version.</summary>
     public ConfigurationVersion Version { get; init; }
 
-    /// <summary>The named segment as it is now.</summary>
+    /// <summary>The current metadata of the addressed segment.</summary>
     public SegmentMetadata? Segment { get; init; }
 
-    /// <summary>The partition's last segment as it is now, for commands that seal.</summary>
+    /// <summary>The partition's current last segment, for seal commands.</summary>
     public SegmentMetadata? Open { get; init; }
 
-    /// <summary>A number that belongs to the refusal: partitions that a topic has, segments that need a node.</summary>
+    /// <summary>A command-specific number, such as a partition count or the first reserved producer ID.</summary>
     public long Count { get; init; }
 
-    /// <summary>True when what was asked for holds now.</summary>
+    /// <summary>True unless the command was rejected.</summary>
     public bool IsSuccess => Outcome != MetadataOutcome.Refused;
 
-    /// <summary>A refusal, with the node that it is about if there is one.</summary>
+    /// <summary>Creates a rejection.</summary>
     internal static MetadataResult Refuse(MetadataRefusal refusal, NodeLife node = default) => new(MetadataOutcome.Refused) { Refusal = refusal, Node = node };
 }

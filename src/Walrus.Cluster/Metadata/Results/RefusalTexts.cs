@@ -1,9 +1,9 @@
 namespace Walrus.Cluster;
 
-/// <summary>What people are told about a refusal.</summary>
+/// <summary>User-facing messages for rejected metadata commands.</summary>
 public static class RefusalTexts
 {
-    /// <summary>One sentence without a full stop, for a log or the end of an error. Empty for a success.</summary>
+    /// <summary>Returns the error message, without a final period, or an empty string on success.</summary>
     public static string Describe(MetadataResult result) => result.Refusal switch
     {
         MetadataRefusal.None => "",

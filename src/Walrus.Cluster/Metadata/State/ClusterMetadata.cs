@@ -5,8 +5,8 @@ using Walrus.Security;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// What the cluster has agreed on, after one command. Never changes, so readers on any thread keep it as long as they like; the next command makes
-/// another one that shares whatever it left alone.
+/// An immutable version of the cluster metadata, safe to share between threads. Each command produces a new version that shares unchanged
+/// parts.
 /// </summary>
 public sealed record ClusterMetadata
 {
@@ -14,24 +14,22 @@ public sealed record ClusterMetadata
     {
     }
 
-    /// <summary>Before the first command.</summary>
+    /// <summary>The state before the first command.</summary>
     public static ClusterMetadata Empty { get; } = new();
 
-    /// <summary>The last command included.</summary>
+    /// <summary>The Raft index of the last applied command.</summary>
     public MetadataVersion Version { get; init; }
 
-    /// <summary>Which cluster this is; <see cref="ClusterId.None"/> until it is founded, and until then every other command is refused.</summary>
+    /// <summary>The cluster ID. <see cref="ClusterId.None"/> before bootstrap, when all other commands are rejected.</summary>
     public ClusterId Cluster { get; init; }
 
-    /// <summary>What the cluster may hold. Never goes back.</summary>
+    /// <summary>The active format level. Never decreases.</summary>
     public FormatLevel Level { get; init; }
 
-    /// <summary>
-    /// A random number that came with the level: from it all nodes work out the same ids for what was made without one. Zero at the first level.
-    /// </summary>
+    /// <summary>A random seed from which all nodes derive the same topic UUIDs and first producer ID. Zero at format level 0.</summary>
     public Guid Seed { get; init; }
 
-    /// <summary>What holds for the whole cluster.</summary>
+    /// <summary>The cluster-wide configuration.</summary>
     public ClusterConfiguration Configuration { get; init; } = ClusterConfiguration.Default;
 
     /// <summary>Counts the changes of <see cref="Configuration"/>.</summary>
@@ -49,19 +47,19 @@ public sealed record ClusterMetadata
     /// <summary>The id of the next topic.</summary>
     public TopicId NextTopic { get; init; } = TopicId.First;
 
-    /// <summary>The serial of the next segment; none at the first level, which gives none.</summary>
+    /// <summary>The serial for the next segment. None at format level 0.</summary>
     public SegmentSerial NextSerial { get; init; }
 
-    /// <summary>The id of the next node that brings none: above every id that was ever registered.</summary>
+    /// <summary>The next automatically assigned node ID, above every ID ever registered.</summary>
     public NodeId NextNode { get; init; } = new(1);
 
-    /// <summary>Tracked from level 2.</summary>
+    /// <summary>The initial leader epochs for recreated topics. Tracked from format level 2.</summary>
     public FirstEpochs FirstEpochs { get; init; } = FirstEpochs.Initial;
 
     /// <summary>The next unused producer id.</summary>
     public ProducerId NextProducer { get; init; } = new(1);
 
-    /// <summary>Which clients are served, and what each may do.</summary>
+    /// <summary>The users, grants and access mode.</summary>
     public AccessTable Access { get; init; } = AccessTable.Empty;
 
     /// <summary>The key with which peers prove their membership. Created once, at level 2.</summary>
@@ -72,7 +70,7 @@ public sealed record ClusterMetadata
         ? null
         : new PeerAuthentication(Secret, !Nodes.Values.Any(static node => node.LacksSecret && node.Status != NodeStatus.Removed));
 
-    /// <summary>Segments of all topics together.</summary>
+    /// <summary>The total number of segments in all topics.</summary>
     public long SegmentCount { get; init; }
 
     /// <summary>The topic of that name, or null.</summary>
@@ -88,8 +86,8 @@ public sealed record ClusterMetadata
     public NodeMetadata? FindNode(NodeId id) => Nodes.GetValueOrDefault(id);
 
     /// <summary>
-    /// What holds for <paramref name="topic"/>. Internal topics have <see cref="Limits.ReplicationFactorDefault"/> copies at least: all others rest on them,
-    /// also those that have more than the cluster's default.
+    /// Returns a topic's effective settings. Internal topics get at least the replication factor
+    /// <see cref="Limits.ReplicationFactorDefault"/>, because all other topics depend on them.
     /// </summary>
     public TopicSettings SettingsOf(TopicMetadata topic)
     {
@@ -109,13 +107,11 @@ public sealed record ClusterMetadata
         }
     }
 
-    /// <summary>This state with <paramref name="topic"/> in place of what had its id.</summary>
     internal ClusterMetadata With(TopicMetadata topic) => this with { Topics = Topics.SetItem(topic.Id, topic) };
 
-    /// <summary>This state with <paramref name="node"/> in place of what had its id.</summary>
     internal ClusterMetadata With(NodeMetadata node) => this with { Nodes = Nodes.SetItem(node.Id, node) };
 
-    /// <summary>This state with <paramref name="partition"/> in place of what had its id, and its segments counted.</summary>
+    /// <summary>Replaces a partition and updates <see cref="SegmentCount"/>.</summary>
     internal ClusterMetadata With(PartitionId id, PartitionMetadata partition)
     {
         TopicMetadata topic = Topics[id.Topic];

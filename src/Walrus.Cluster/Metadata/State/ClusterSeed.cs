@@ -3,25 +3,23 @@ using System.Security.Cryptography;
 
 namespace Walrus.Cluster;
 
-/// <summary>Random numbers that every node works out alike from the one that a command brought (<see cref="ClusterMetadata.Seed"/>).</summary>
+/// <summary>Derives pseudo-random IDs deterministically from <see cref="ClusterMetadata.Seed"/>.</summary>
 internal static class ClusterSeed
 {
     private const int GuidBytes = 16;
 
-    /// <summary>Stands in place of a topic's id, which is never 0.</summary>
+    /// <summary>The derivation key for producer IDs. No topic has ID 0.</summary>
     private const long ForProducers = 0;
 
-    /// <summary>
-    /// Producer ids begin between this and twice this: far above those that clusters of the first level gave out, and as many are left above.
-    /// </summary>
+    /// <summary>The first producer ID lies between this value and twice it, far above the IDs of format level 0.</summary>
     private const long ProducersFrom = 1L << 58;
 
-    /// <summary>The id of a topic that was made without one.</summary>
+    /// <summary>Derives the UUID of a topic that was created without one.</summary>
     public static TopicUuid UuidOf(Guid seed, TopicId topic) => TopicUuid.Of(new Guid(Draw(seed, topic.Value), bigEndian: true));
 
     /// <summary>
-    /// The first producer id of a cluster. A client may outlive its cluster and go on with its id in the next one: were both to begin at 1, entries of one
-    /// producer would be taken for repeats of the other's.
+    /// Derives the first producer ID. It is random so that a client that outlives its cluster does not collide with a new cluster's
+    /// producer and get falsely deduplicated.
     /// </summary>
     public static ProducerId FirstProducer(Guid seed) => new(ProducersFrom | (BinaryPrimitives.ReadInt64BigEndian(Draw(seed, ForProducers)) & (ProducersFrom - 1)));
 

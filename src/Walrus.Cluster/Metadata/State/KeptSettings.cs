@@ -32,7 +32,7 @@ public sealed record KeptSettings
     /// <summary>Nothing is set.</summary>
     public static KeptSettings None { get; } = new("", FrozenDictionary<string, string>.Empty);
 
-    /// <summary>A line for each: name, <c>=</c>, value; in the order of names. It is what is stored.</summary>
+    /// <summary>The stored form: one <c>name=value</c> line per setting, sorted by name.</summary>
     public string Text { get; }
 
     /// <summary>True if the cleanup policy lacks <c>delete</c>, so that retention does not apply.</summary>
@@ -44,10 +44,12 @@ public sealed record KeptSettings
     /// <summary>The value of <see cref="MaxMessageBytes"/>, or null if the topic does not set it.</summary>
     public int? MessageBytesMax { get; }
 
-    /// <summary>The names.</summary>
+    /// <summary>The names of the stored settings.</summary>
     public IEnumerable<string> Names => _values.Keys;
 
-    /// <summary>These settings; null when a name or value cannot be kept, or they are longer than <see cref="Limits.KeptSettingsCharsMax"/> together.</summary>
+    /// <summary>
+    /// Creates the settings. Returns null if a name or value is invalid, or the total exceeds <see cref="Limits.KeptSettingsCharsMax"/>.
+    /// </summary>
     public static KeptSettings? TryCreate(IEnumerable<KeyValuePair<string, string>> values)
     {
         SortedDictionary<string, string> sorted = new(StringComparer.Ordinal);
@@ -77,7 +79,7 @@ public sealed record KeptSettings
         return TryCreate(value is null ? others : others.Append(KeyValuePair.Create(name, value)));
     }
 
-    /// <summary>A value; null when it is not set.</summary>
+    /// <summary>Returns a setting's value, or null if it is not set.</summary>
     public string? Find(string name) => _values.GetValueOrDefault(name);
 
     /// <inheritdoc/>

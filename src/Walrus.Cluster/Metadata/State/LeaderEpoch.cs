@@ -3,14 +3,14 @@ using System.Globalization;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Counts a partition's leaders as Kafka's clients see them (KIP-320): never goes back along the chain. At the first level it is the segment's number.
+/// The partition leader epoch that Kafka clients see (KIP-320). Never decreases. At format level 0, it equals the segment number.
 /// </summary>
 public readonly record struct LeaderEpoch(int Value) : IComparable<LeaderEpoch>
 {
-    /// <summary>That of a partition's first segment.</summary>
+    /// <summary>The initial leader epoch.</summary>
     public static LeaderEpoch First => new(1);
 
-    /// <summary>That of the next leader.</summary>
+    /// <summary>The following leader epoch.</summary>
     public LeaderEpoch Next => new(Value + 1);
 
     /// <inheritdoc cref="CompareTo"/>
@@ -25,9 +25,9 @@ public readonly record struct LeaderEpoch(int Value) : IComparable<LeaderEpoch>
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(LeaderEpoch left, LeaderEpoch right) => left.Value >= right.Value;
 
-    /// <summary>Older before newer.</summary>
+    /// <summary>Compares epochs numerically.</summary>
     public int CompareTo(LeaderEpoch other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Formats the epoch as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

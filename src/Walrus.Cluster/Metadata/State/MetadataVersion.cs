@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// How new a state of the metadata is: the log index of the last command that it includes, 0 before the first. The log holds entries that are no commands, so a
-/// state may be as new as a later index: to wait for an index, ask the log how far it is applied.
+/// The Raft index of the last applied metadata command, or 0. Not every Raft entry is a command, so wait on Raft's applied index and not on
+/// this value.
 /// </summary>
 public readonly record struct MetadataVersion(long Value) : IComparable<MetadataVersion>
 {
@@ -20,9 +20,9 @@ public readonly record struct MetadataVersion(long Value) : IComparable<Metadata
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(MetadataVersion left, MetadataVersion right) => left.Value >= right.Value;
 
-    /// <summary>Older before newer.</summary>
+    /// <summary>Compares versions numerically.</summary>
     public int CompareTo(MetadataVersion other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Formats the version as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

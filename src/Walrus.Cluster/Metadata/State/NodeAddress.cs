@@ -3,15 +3,15 @@ using System.Globalization;
 
 namespace Walrus.Cluster;
 
-/// <summary>Where others reach a port of a node: a host name or an IP address without brackets, and a port. Not looked up here.</summary>
+/// <summary>An advertised, unresolved host and port. IPv6 addresses have no brackets.</summary>
 public readonly record struct NodeAddress
 {
     private const int PortMax = 65_535;
 
     private readonly string? _host;
 
-    /// <summary>Wraps what the caller knows to be valid.</summary>
-    /// <exception cref="ArgumentException">See <see cref="TryCreate"/>.</exception>
+    /// <summary>Creates an address.</summary>
+    /// <exception cref="ArgumentException">The host or port is invalid; see <see cref="TryCreate"/>.</exception>
     public NodeAddress(string host, int port)
     {
         if (!IsValid(host, port))
@@ -26,7 +26,7 @@ public readonly record struct NodeAddress
     /// <summary>The host name or IP address; empty only for <c>default</c>.</summary>
     public string Host => _host ?? "";
 
-    /// <summary>1 to 65535.</summary>
+    /// <summary>The TCP port, 1 to 65535.</summary>
     public int Port { get; }
 
     /// <summary>

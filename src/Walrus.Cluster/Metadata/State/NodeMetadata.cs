@@ -1,48 +1,48 @@
 namespace Walrus.Cluster;
 
-/// <summary>What the cluster has decided about a node. Whether it answers at the moment is not metadata.</summary>
+/// <summary>A node's administrative status, independent of whether it is reachable.</summary>
 public enum NodeStatus
 {
-    /// <summary>Registered; gets neither leadership nor replicas before it has caught up and says so.</summary>
+    /// <summary>Registered, but not eligible for segments until it has caught up.</summary>
     Joining = 0,
 
-    /// <summary>Takes part.</summary>
+    /// <summary>An active member, eligible to lead and replicate segments.</summary>
     Alive = 1,
 
-    /// <summary>Serves what it has, gets nothing new, and hands on what it leads.</summary>
+    /// <summary>Still serving, but gets no new segments and transfers its leaderships.</summary>
     Draining = 2,
 
-    /// <summary>Gone for ever: its id is refused. Old segments may still name it.</summary>
+    /// <summary>Permanently removed. Old segments may still reference the node.</summary>
     Removed = 3,
 }
 
 /// <summary>A node of the cluster.</summary>
 public sealed record NodeMetadata
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The node ID.</summary>
     public required NodeId Id { get; init; }
 
-    /// <summary>Its data directory.</summary>
+    /// <summary>The ID of the node's data directory.</summary>
     public required StoreId Store { get; init; }
 
-    /// <summary>
-    /// Which of the stores that it has had <see cref="Store"/> is, from 0: one more each time that one was lost and an empty one took its place.
-    /// </summary>
+    /// <summary>The store generation. Starts at 0 and increases with each disk replacement.</summary>
     public long StoreNumber { get; init; }
 
-    /// <summary>Its newest registered start.</summary>
+    /// <summary>The latest registered incarnation.</summary>
     public required Incarnation Incarnation { get; init; }
 
-    /// <summary>What was decided about it.</summary>
+    /// <summary>The administrative status.</summary>
     public required NodeStatus Status { get; init; }
 
-    /// <summary>How people call it: 1 to <see cref="Limits.NodeNameCharsMax"/> printable ASCII characters without spaces. Need not be unique.</summary>
+    /// <summary>
+    /// The display name: 1 to <see cref="Limits.NodeNameCharsMax"/> printable ASCII characters without spaces. Need not be unique.
+    /// </summary>
     public required string Name { get; init; }
 
-    /// <summary>Where clients reach it.</summary>
+    /// <summary>The address advertised to clients.</summary>
     public required NodeAddress ClientAddress { get; init; }
 
-    /// <summary>Where other nodes reach it.</summary>
+    /// <summary>The address advertised to other nodes.</summary>
     public required NodeAddress PeerAddress { get; init; }
 
     /// <summary>Its client listeners other than <see cref="ClientAddress"/>. Stored from level 2.</summary>
@@ -51,16 +51,16 @@ public sealed record NodeMetadata
     /// <summary>True if the node is older than the cluster secret and has not confirmed yet that it stored it.</summary>
     public bool LacksSecret { get; init; }
 
-    /// <summary>The node as it is since its newest start.</summary>
+    /// <summary>The node ID with its latest incarnation.</summary>
     public NodeLife Life => new(Id, Incarnation);
 
-    /// <summary>True for what <see cref="Name"/> may be.</summary>
+    /// <summary>True if the text is a valid node name.</summary>
     public static bool IsName(string name) =>
         name.Length is > 0 and <= Limits.NodeNameCharsMax && !name.AsSpan().ContainsAnyExceptInRange('!', '~');
 }
 
 /// <summary>
-/// A node from one start to the next: what leads a segment, and what coordinates a seal. A restarted node is another life and inherits neither.
+/// One run of a node, between two restarts. Leadership and seal coordination belong to an incarnation and are not inherited by the next.
 /// </summary>
 public readonly record struct NodeLife(NodeId Node, Incarnation Incarnation)
 {
@@ -70,15 +70,13 @@ public readonly record struct NodeLife(NodeId Node, Incarnation Incarnation)
     /// <summary>True for <see cref="None"/>.</summary>
     public bool IsNone => Node.IsNone;
 
-    /// <summary>Node and incarnation with a dot between them.</summary>
+    /// <summary>Formats the value as <c>node.incarnation</c>.</summary>
     public override string ToString() => $"{Node}.{Incarnation}";
 }
 
-/// <summary>
-/// Names a node's data directory: made once, when the directory is. Tells a restarted node from another one that was given its id by mistake.
-/// </summary>
+/// <summary>The unique ID of a data directory. Distinguishes a restarted node from another node with a duplicate node ID.</summary>
 public readonly record struct StoreId(Guid Value)
 {
-    /// <summary>Hexadecimal digits with hyphens.</summary>
+    /// <summary>Formats the ID as a hyphenated GUID.</summary>
     public override string ToString() => Value.ToString("D");
 }

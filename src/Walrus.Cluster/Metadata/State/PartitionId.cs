@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>A partition of a cluster. Never means another one later, because topic ids are not used again.</summary>
+/// <summary>Identifies a partition in the cluster. Never reused, because topic IDs are not.</summary>
 public readonly record struct PartitionId(TopicId Topic, PartitionNumber Number) : IComparable<PartitionId>
 {
     /// <inheritdoc cref="CompareTo"/>
@@ -15,9 +15,9 @@ public readonly record struct PartitionId(TopicId Topic, PartitionNumber Number)
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(PartitionId left, PartitionId right) => left.CompareTo(right) >= 0;
 
-    /// <summary>By topic, then by number: the order that everything deterministic goes through partitions in.</summary>
+    /// <summary>Compares by topic ID, then by partition number.</summary>
     public int CompareTo(PartitionId other) => (Topic, Number).CompareTo((other.Topic, other.Number));
 
-    /// <summary>Topic and number with a slash between them.</summary>
+    /// <summary>Formats the ID as <c>topic/partition</c>.</summary>
     public override string ToString() => $"{Topic}/{Number}";
 }

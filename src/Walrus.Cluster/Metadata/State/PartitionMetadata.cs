@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>A partition: a chain of sealed segments and, last, the one that is not sealed. Never empty.</summary>
+/// <summary>A partition: zero or more sealed segments followed by exactly one unsealed segment.</summary>
 public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
 {
     /// <summary>The oldest segment that has not been trimmed.</summary>
@@ -11,13 +11,10 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// <summary>The one segment that is open or sealing.</summary>
     public SegmentMetadata Last => Segments[^1];
 
-    /// <summary>
-    /// How far behind the base of <see cref="First"/> the partition begins: 0 unless a segment is given up in part, or is still there for
-    /// <see cref="Witness"/>'s sake.
-    /// </summary>
+    /// <summary>The distance from the first segment's base offset to the log start offset.</summary>
     public long Trimmed { get; init; }
 
-    /// <summary>The first offset that the cluster still has. Never goes back.</summary>
+    /// <summary>The log start offset. Never decreases.</summary>
     public Offset Start => First.Base + Trimmed;
 
     /// <summary>The segment of that number; null when it is trimmed or not there yet.</summary>
@@ -28,13 +25,13 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     }
 
     /// <summary>
-    /// The last sealed segment with idempotent writes: the leader of the next one asks its replicas for the producer state. Null when there is none.
+    /// The last sealed segment with idempotent writes, from which a new leader recovers producer state. Null if there is none.
     /// </summary>
     internal SegmentMetadata? Witness => Segments.FindLast(static segment => segment is { IsSealed: true, IsSequenced: true });
 
     /// <summary>
-    /// This partition when everything below <paramref name="start"/> is given up, which must not lie below <see cref="Start"/>. Sealed segments that end there
-    /// or before go as a whole; but the <see cref="Witness"/> stays until the last segment is marked, and so has kept what it knew.
+    /// Advances the log start offset and drops the sealed segments below it. Keeps the <see cref="Witness"/> until the last segment has its
+    /// own producer snapshot.
     /// </summary>
     internal PartitionMetadata From(Offset start)
     {
@@ -48,16 +45,15 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
         return this with { Segments = Segments.RemoveRange(0, going), Trimmed = start - Segments[going].Base };
     }
 
-    /// <summary>This partition without segments that are given up and were kept for something that is over.</summary>
+    /// <summary>Drops segments below the log start offset that are no longer needed.</summary>
     internal PartitionMetadata Tidied() => Trimmed > 0 ? From(Start) : this;
 
-    /// <summary>This partition with <paramref name="segment"/> in place of what had its number.</summary>
     internal PartitionMetadata With(SegmentMetadata segment) => this with { Segments = Segments.SetItem(segment.Number.Value - First.Number.Value, segment) };
 
     /// <summary>
-    /// Detects truncation (as in KIP-320) for a consumer that reached <paramref name="place"/> while <paramref name="newest"/> was the last segment: the end of
-    /// the entries below it that still exist; null when all do, and when that segment is not known. A segment ends before entries that were already read when
-    /// its only copy was lost; new entries then reuse their offsets.
+    /// Detects log truncation (as in KIP-320) for a consumer that reached offset <paramref name="place"/> while <paramref name="newest"/>
+    /// was the last segment. Returns the offset to rewind to, or null. Truncation occurs when a segment's only replica loses records, whose
+    /// offsets are then reused.
     /// </summary>
     public Offset? CutBelow(Offset place, SegmentNumber newest)
     {
@@ -66,8 +62,7 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     }
 
     /// <summary>
-    /// The segment that holds <paramref name="offset"/>, or will: everything from the last segment's base on is the last one's. Null below
-    /// <see cref="Start"/>. Empty segments hold nothing.
+    /// Returns the segment that contains <paramref name="offset"/>, the last segment for future offsets, or null below <see cref="Start"/>.
     /// </summary>
     public SegmentMetadata? At(Offset offset)
     {
@@ -76,7 +71,7 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
             return null;
         }
 
-        // The last segment whose base is not beyond the offset: of several with one base all but the last are empty.
+        // Find the last segment whose base is at most the offset, which skips empty segments.
         int low = 0;
         int high = Segments.Count - 1;
         while (low < high)

@@ -2,32 +2,34 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>The nodes that hold a segment: 1 to <see cref="Limits.ReplicationFactorMax"/> different ones, sorted by id. Equal sets are equal values.</summary>
+/// <summary>A segment's 1 to <see cref="Limits.ReplicationFactorMax"/> replica nodes. Compared by value.</summary>
 public sealed class ReplicaSet : IEquatable<ReplicaSet>
 {
     private ReplicaSet(ImmutableArray<NodeId> nodes) => Nodes = nodes;
 
-    /// <summary>The nodes, ascending.</summary>
+    /// <summary>The nodes, sorted by ID.</summary>
     public ImmutableArray<NodeId> Nodes { get; }
 
-    /// <summary>How many copies there are to be: N of the quorums.</summary>
+    /// <summary>The number of replicas, N.</summary>
     public int Count => Nodes.Length;
 
     /// <summary>Replicas that must hold an entry durably before it is acknowledged under <see cref="AckPolicy.Quorum"/>: ⌊N/2⌋+1.</summary>
     public int AckQuorum => (Count / 2) + 1;
 
-    /// <summary>Replicas whose lengths must be known to seal: N less the ack quorum plus 1, so that any seal quorum meets any ack quorum.</summary>
+    /// <summary>
+    /// The number of replicas that a failover must fence: N - <see cref="AckQuorum"/> + 1, so that it overlaps every ack quorum.
+    /// </summary>
     public int SealQuorum => Count - AckQuorum + 1;
 
-    /// <summary>A set of these nodes in whatever order. Null when there are none or too many, one is named twice, or an id is not positive.</summary>
+    /// <summary>Creates a set. Returns null if it is empty or too large, or has a duplicate or non-positive ID.</summary>
     public static ReplicaSet? TryCreate(IEnumerable<NodeId> nodes) => TryOfSorted([.. nodes.Take(Limits.ReplicationFactorMax + 1).Order()]);
 
-    /// <summary>A set of these nodes.</summary>
-    /// <exception cref="ArgumentException">See <see cref="TryCreate"/>.</exception>
+    /// <summary>Creates a set.</summary>
+    /// <exception cref="ArgumentException">The nodes are invalid; see <see cref="TryCreate"/>.</exception>
     public static ReplicaSet Of(params ReadOnlySpan<NodeId> nodes) =>
         TryCreate(nodes.ToArray()) ?? throw new ArgumentException($"1 to {Limits.ReplicationFactorMax} different nodes with positive ids.", nameof(nodes));
 
-    /// <summary>True when <paramref name="node"/> holds a copy.</summary>
+    /// <summary>True if <paramref name="node"/> is a replica.</summary>
     public bool Contains(NodeId node) => Nodes.BinarySearch(node) >= 0;
 
     /// <summary>True when some node is in both sets.</summary>
@@ -42,7 +44,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     /// <inheritdoc/>
     public override int GetHashCode() => Nodes.Aggregate(0, HashCode.Combine);
 
-    /// <summary>The ids in braces.</summary>
+    /// <summary>Formats the set as <c>{1 2 3}</c>.</summary>
     public override string ToString() => $"{{{string.Join(' ', Nodes)}}}";
 
     /// <summary>As <see cref="TryCreate"/>, and null also when the nodes are out of order.</summary>

@@ -1,17 +1,14 @@
 namespace Walrus.Cluster;
 
-/// <summary>
-/// What is known of a segment's content when it is sealed, beside where it ends. What is not known is null, never 0: so it is of segments that were sealed at
-/// the first level.
-/// </summary>
+/// <summary>Optional statistics of a sealed segment. Unknown values are null, as for all segments sealed at format level 0.</summary>
 public readonly record struct SegmentFacts
 {
-    // One more than the value, so that nothing known is all zeros; there may be millions.
+    // Stored as value + 1, with 0 for unknown. This is smaller than nullable fields, and there can be millions.
     private readonly long _bytes;
     private readonly long _first;
     private readonly long _last;
 
-    /// <summary>Facts of which each may be unknown.</summary>
+    /// <summary>Creates the statistics. Null means unknown.</summary>
     public SegmentFacts(long? bytes, SegmentTimes? times)
     {
         _bytes = bytes + 1 ?? 0;
@@ -19,21 +16,21 @@ public readonly record struct SegmentFacts
         _last = times?.Last.UnixMilliseconds + 1 ?? 0;
     }
 
-    /// <summary>Nothing is known.</summary>
+    /// <summary>No statistics.</summary>
     public static SegmentFacts Unknown => default;
 
-    /// <summary>What a copy takes.</summary>
+    /// <summary>The size of one replica in bytes.</summary>
     public long? Bytes => _bytes == 0 ? null : _bytes - 1;
 
-    /// <summary>When its first and its last entry came.</summary>
+    /// <summary>The arrival times of the first and last record.</summary>
     public SegmentTimes? Times => _last == 0 ? null : new SegmentTimes(new EntryTimestamp(_first - 1), new EntryTimestamp(_last - 1));
 
-    /// <summary>True when there is nothing in it.</summary>
+    /// <summary>True if no statistic is known.</summary>
     public bool IsUnknown => this == Unknown;
 
-    /// <summary>False when something is outside its range.</summary>
+    /// <summary>True if all values are in range.</summary>
     public bool IsValid => _bytes is >= 0 and <= Limits.MetadataNumberMax && _first >= 0 && _first <= _last && _last <= Limits.MetadataNumberMax && _first == 0 == (_last == 0);
 }
 
-/// <summary>When a segment's first and last entry came, by the middle one of its replicas' clocks. The first is not later than the last.</summary>
+/// <summary>The arrival times of a segment's first and last record, as the median of its replicas' clocks.</summary>
 public readonly record struct SegmentTimes(EntryTimestamp First, EntryTimestamp Last);

@@ -1,37 +1,37 @@
 namespace Walrus.Cluster;
 
-/// <summary>How far a segment's life is. Goes one way only.</summary>
+/// <summary>The lifecycle state of a segment.</summary>
 public enum SegmentStatus
 {
-    /// <summary>Its leader appends.</summary>
+    /// <summary>The leader accepts appends.</summary>
     Open = 0,
 
-    /// <summary>A coordinator is finding out where it ends; appends are refused.</summary>
+    /// <summary>A failover is determining the end offset. Appends are rejected.</summary>
     Sealing = 1,
 
-    /// <summary>Its length is fixed for ever.</summary>
+    /// <summary>The end offset is final.</summary>
     Sealed = 2,
 }
 
-/// <summary>A segment: one leader life writes it, one set of replicas holds it while it is written.</summary>
+/// <summary>A contiguous offset range of a partition, written by one leader incarnation to one replica set.</summary>
 public sealed record SegmentMetadata
 {
-    /// <summary>Its place in the chain.</summary>
+    /// <summary>The segment's sequence number within its partition.</summary>
     public required SegmentNumber Number { get; init; }
 
-    /// <summary>Its own id, whatever its place; none at the first level.</summary>
+    /// <summary>The cluster-wide unique segment ID. None at format level 0.</summary>
     public SegmentSerial Serial { get; init; }
 
-    /// <summary>Its leader's, as Kafka's clients see it.</summary>
+    /// <summary>The leader epoch that Kafka clients see.</summary>
     public required LeaderEpoch LeaderEpoch { get; init; }
 
-    /// <summary>The epoch in which it is written, being sealed, or was sealed: the highest that this segment has had.</summary>
+    /// <summary>The segment's latest fencing epoch.</summary>
     public required SegmentEpoch Epoch { get; init; }
 
-    /// <summary>Its only writer. Never changes.</summary>
+    /// <summary>The only node incarnation that may append to the segment.</summary>
     public required NodeLife Leader { get; init; }
 
-    /// <summary>Where it lies: the nodes that hold it. Fixed until it is sealed; the seal may add a spare, and then repair may change it.</summary>
+    /// <summary>The replica nodes. Fixed while the segment is open; sealing may add a spare, and repair may then change them.</summary>
     public required ReplicaSet Replicas { get; init; }
 
     /// <summary>Open, sealing or sealed.</summary>
@@ -40,30 +40,28 @@ public sealed record SegmentMetadata
     /// <summary>The offset of its first entry.</summary>
     public required Offset Base { get; init; }
 
-    /// <summary>How many offsets it spans, once sealed; 0 before. Its last one has an entry.</summary>
+    /// <summary>The number of offsets in a sealed segment, or 0 if unsealed. The last offset always has a record.</summary>
     public long SealedLength { get; init; }
 
-    /// <summary>Offsets among these that have no entry, and never will.</summary>
+    /// <summary>The number of offsets in the segment that have no record.</summary>
     public long Holes { get; init; }
 
-    /// <summary>What else is known of its content, once sealed.</summary>
+    /// <summary>The statistics recorded when the segment was sealed.</summary>
     public SegmentFacts Facts { get; init; }
 
     /// <summary>The coordinator of the seal while sealing; otherwise none.</summary>
     public NodeLife Coordinator { get; init; }
 
-    /// <summary>
-    /// Whether it may hold entries of producers whose retries are recognised: its leader says so before it takes the first. Never taken back.
-    /// </summary>
+    /// <summary>True if the segment may contain idempotent batches. Set before the first one, and never cleared.</summary>
     public bool IsSequenced { get; init; }
 
     /// <summary>True once the length is fixed.</summary>
     public bool IsSealed => Status == SegmentStatus.Sealed;
 
-    /// <summary>The offset after its last entry, or null while that is not fixed.</summary>
+    /// <summary>The end offset (exclusive), or null until the segment is sealed.</summary>
     public Offset? SealedEnd => IsSealed ? Base + SealedLength : null;
 
-    /// <summary>How many entries it holds, once sealed; 0 before.</summary>
+    /// <summary>The record count of a sealed segment, or 0 if unsealed.</summary>
     public long SealedEntries => SealedLength - Holes;
 }
 

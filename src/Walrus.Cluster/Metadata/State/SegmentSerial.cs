@@ -2,19 +2,16 @@ using System.Globalization;
 
 namespace Walrus.Cluster;
 
-/// <summary>
-/// A segment's own id in its cluster, from 1, in the order in which segments were opened; never given again, whatever becomes of the segment's place in a
-/// chain.
-/// </summary>
+/// <summary>A cluster-wide segment ID, assigned from 1 in the order of opening and never reused.</summary>
 public readonly record struct SegmentSerial(long Value) : IComparable<SegmentSerial>
 {
-    /// <summary>None: segments of the first level have none.</summary>
+    /// <summary>No serial, as at format level 0.</summary>
     public static SegmentSerial None => default;
 
-    /// <summary>The first of a cluster.</summary>
+    /// <summary>The first serial in a cluster.</summary>
     public static SegmentSerial First => new(1);
 
-    /// <summary>The serial that is next when <paramref name="count"/> more were given; none when none are given.</summary>
+    /// <summary>Advances the serial by <paramref name="count"/>. <see cref="None"/> stays unchanged.</summary>
     public SegmentSerial After(int count) => this == None ? None : new SegmentSerial(Value + count);
 
     /// <inheritdoc cref="CompareTo"/>
@@ -29,9 +26,9 @@ public readonly record struct SegmentSerial(long Value) : IComparable<SegmentSer
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(SegmentSerial left, SegmentSerial right) => left.Value >= right.Value;
 
-    /// <summary>Older before newer.</summary>
+    /// <summary>Compares serials numerically.</summary>
     public int CompareTo(SegmentSerial other) => Value.CompareTo(other.Value);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Formats the serial as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -2,22 +2,24 @@ using System.Globalization;
 
 namespace Walrus.Cluster;
 
-/// <summary>What a topic wants otherwise than the cluster's <see cref="ClusterConfiguration.TopicDefaults"/>; null follows the default as it changes.</summary>
+/// <summary>
+/// A topic's overrides of <see cref="ClusterConfiguration.TopicDefaults"/>. A null property inherits the current default.
+/// </summary>
 public sealed record TopicConfiguration
 {
-    /// <summary>Follows the defaults in everything.</summary>
+    /// <summary>No overrides.</summary>
     public static TopicConfiguration Default { get; } = new();
 
-    /// <summary>Copies of each new segment, 1 to <see cref="Limits.ReplicationFactorMax"/>; fewer while there are fewer nodes.</summary>
+    /// <summary>The replicas per new segment, 1 to <see cref="Limits.ReplicationFactorMax"/>. Capped at the number of nodes.</summary>
     public int? ReplicationFactor { get; init; }
 
     /// <summary>When appends are acknowledged.</summary>
     public AckPolicy? Acks { get; init; }
 
-    /// <summary>Entries from which a segment is rolled over. At least 1.</summary>
+    /// <summary>The record count at which a segment rolls over. At least 1.</summary>
     public long? SegmentEntriesMax { get; init; }
 
-    /// <summary>Bytes from which a segment is rolled over. At least 1.</summary>
+    /// <summary>The size in bytes at which a segment rolls over. At least 1.</summary>
     public long? SegmentBytesMax { get; init; }
 
     /// <summary>The retention limits. Null if the topic sets neither.</summary>
@@ -29,13 +31,13 @@ public sealed record TopicConfiguration
     /// </summary>
     public RetentionLimits InheritedRetention { get; init; }
 
-    /// <summary>Settings that clients of other protocols have given it.</summary>
+    /// <summary>Additional Kafka topic settings.</summary>
     public KeptSettings Kept { get; init; } = KeptSettings.None;
 
-    /// <summary>False when something is outside its range.</summary>
+    /// <summary>True if all values are in range.</summary>
     public bool IsValid => OverDefaults(TopicSettings.Default).IsValid;
 
-    /// <summary>What holds for a topic with this configuration.</summary>
+    /// <summary>Returns the effective settings.</summary>
     public TopicSettings OverDefaults(TopicSettings defaults) => new(
         ReplicationFactor ?? defaults.ReplicationFactor,
         Acks ?? defaults.Acks,
@@ -73,7 +75,7 @@ public sealed record TopicConfiguration
 [Flags]
 public enum RetentionLimits
 {
-    /// <summary>Neither.</summary>
+    /// <summary>No limit is selected.</summary>
     None = 0,
 
     /// <summary>Kafka's <c>retention.ms</c>.</summary>
@@ -86,25 +88,25 @@ public enum RetentionLimits
 /// <summary>When an append to a topic is acknowledged.</summary>
 public enum AckPolicy
 {
-    /// <summary>Once the leader has taken it in.</summary>
+    /// <summary>When the leader has accepted the append (acks=0).</summary>
     None = 0,
 
-    /// <summary>Once it is durable on the leader.</summary>
+    /// <summary>When the append is durable on the leader (acks=1).</summary>
     Leader = 1,
 
-    /// <summary>Once it is durable on an ack quorum of the segment's replicas.</summary>
+    /// <summary>When the append is durable on a majority of the replicas (acks=all).</summary>
     Quorum = 2,
 }
 
-/// <summary>What a partition keeps, in whole sealed segments. Bounds that are set hold together; none set keeps everything.</summary>
-/// <param name="AgeMax">Segments go when their youngest entry is older. Whole milliseconds, 1 ms to <see cref="Limits.RetentionAgeMax"/>.</param>
-/// <param name="BytesMax">The oldest segments go while the partition has more. At least 1.</param>
+/// <summary>A partition's retention limits. Records are deleted when either is exceeded; null means unlimited.</summary>
+/// <param name="AgeMax">The retention time, from 1 ms to <see cref="Limits.RetentionAgeMax"/>.</param>
+/// <param name="BytesMax">The retention size. At least 1.</param>
 public sealed record RetentionBounds(TimeSpan? AgeMax, long? BytesMax)
 {
-    /// <summary>Everything stays.</summary>
+    /// <summary>Unlimited retention.</summary>
     public static RetentionBounds Keep { get; } = new(null, null);
 
-    /// <summary>False when a bound is outside its range.</summary>
+    /// <summary>True if both limits are in range.</summary>
     public bool IsValid =>
         (AgeMax is not { } age || (age >= TimeSpan.FromMilliseconds(1) && age <= Limits.RetentionAgeMax))
         && BytesMax is null or (> 0 and <= Limits.MetadataNumberMax);
@@ -114,35 +116,34 @@ public sealed record RetentionBounds(TimeSpan? AgeMax, long? BytesMax)
         AgeMax < (other.AgeMax ?? TimeSpan.MaxValue) || BytesMax < (other.BytesMax ?? long.MaxValue);
 }
 
-/// <summary>Counts the changes of a configuration, from 1: a change names the version that it is based on.</summary>
+/// <summary>A configuration's version, from 1, for optimistic concurrency control.</summary>
 public readonly record struct ConfigurationVersion(long Value)
 {
-    /// <summary>A configuration that has not changed yet.</summary>
+    /// <summary>The initial version.</summary>
     public static ConfigurationVersion First => new(1);
 
     /// <summary>The version after one more change.</summary>
     public ConfigurationVersion Next => new(Value + 1);
 
-    /// <summary>The plain decimal number.</summary>
+    /// <summary>Formats the version as a decimal number.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>What holds for the whole cluster.</summary>
-/// <param name="TopicDefaults">What topics follow where they say nothing.</param>
+/// <summary>The cluster-wide configuration: the default settings for topics.</summary>
 public sealed record ClusterConfiguration(TopicSettings TopicDefaults)
 {
-    /// <summary>What a new cluster starts with.</summary>
+    /// <summary>The configuration of a new cluster.</summary>
     public static ClusterConfiguration Default { get; } = new(TopicSettings.Default);
 }
 
-/// <summary>What holds for a topic. See <see cref="TopicConfiguration"/> for the meaning and range of each.</summary>
+/// <summary>A topic's effective settings. <see cref="TopicConfiguration"/> describes each of them.</summary>
 public sealed record TopicSettings(int ReplicationFactor, AckPolicy Acks, long SegmentEntriesMax, long SegmentBytesMax, RetentionBounds Retention)
 {
-    /// <summary>What a new cluster starts with.</summary>
+    /// <summary>The topic defaults of a new cluster.</summary>
     public static TopicSettings Default { get; } =
         new(Limits.ReplicationFactorDefault, AckPolicy.Quorum, Limits.SegmentEntriesDefault, Limits.SegmentBytesDefault, RetentionBounds.Keep);
 
-    /// <summary>False when something is outside its range.</summary>
+    /// <summary>True if all values are in range.</summary>
     public bool IsValid =>
         ReplicationFactor is > 0 and <= Limits.ReplicationFactorMax
         && Acks is AckPolicy.None or AckPolicy.Leader or AckPolicy.Quorum

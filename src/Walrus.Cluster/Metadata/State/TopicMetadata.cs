@@ -2,30 +2,30 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>A topic.</summary>
+/// <summary>A topic's identity, configuration and partitions.</summary>
 public sealed record TopicMetadata
 {
-    /// <summary>Its id in this cluster.</summary>
+    /// <summary>The numeric ID within this cluster.</summary>
     public required TopicId Id { get; init; }
 
-    /// <summary>Its id among the topics of all clusters; none at the first level.</summary>
+    /// <summary>The globally unique topic ID. None at format level 0.</summary>
     public TopicUuid Uuid { get; init; }
 
-    /// <summary>Its name, unique among the topics that are there.</summary>
+    /// <summary>The name, unique among existing topics.</summary>
     public required TopicName Name { get; init; }
 
-    /// <summary>What it wants otherwise than the cluster's defaults.</summary>
+    /// <summary>The topic's overrides of the cluster defaults.</summary>
     public required TopicConfiguration Configuration { get; init; }
 
     /// <summary>Counts the changes of <see cref="Configuration"/>.</summary>
     public required ConfigurationVersion ConfigurationVersion { get; init; }
 
-    /// <summary>Its partitions by number, 1 to <see cref="Limits.TopicPartitionsMax"/>; there may come more.</summary>
+    /// <summary>The partitions, indexed by number.</summary>
     public required ImmutableArray<PartitionMetadata> Partitions { get; init; }
 
     /// <summary>
-    /// True for topics of the platform itself, such as <c>__walrus_cursors</c>: clients do not see them. Other names with two strokes may be those of Kafka's
-    /// tools.
+    /// True for the broker's own topics, such as <c>__walrus_cursors</c>, which clients cannot see. Kafka tools may use other names that
+    /// start with two underscores.
     /// </summary>
     public bool IsInternal => Name.IsReserved;
 
@@ -33,6 +33,6 @@ public sealed record TopicMetadata
     public PartitionMetadata? Find(PartitionNumber number) =>
         number.Value >= 0 && number.Value < Partitions.Length ? Partitions[number.Value] : null;
 
-    /// <summary>The id of one of its partitions.</summary>
+    /// <summary>Returns the ID of a partition of this topic.</summary>
     public PartitionId PartitionId(int number) => new(Id, new PartitionNumber(number));
 }

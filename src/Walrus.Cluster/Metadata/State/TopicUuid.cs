@@ -2,22 +2,19 @@ using System.Buffers.Text;
 
 namespace Walrus.Cluster;
 
-/// <summary>
-/// Names a topic among those of all clusters: random, made with it, and never another's. Kafka's clients go by it (KIP-516), and take a topic of another
-/// cluster for the same one when both have one id.
-/// </summary>
+/// <summary>The random, globally unique topic ID that Kafka clients use to identify a topic (KIP-516).</summary>
 public readonly record struct TopicUuid
 {
     private TopicUuid(Guid value) => Value = value;
 
-    /// <summary>None: topics of the first level have none.</summary>
+    /// <summary>No UUID, as at format level 0.</summary>
     public static TopicUuid None => default;
 
-    /// <summary>The number; the bytes go as they are written out.</summary>
+    /// <summary>The UUID, serialized in big-endian order.</summary>
     public Guid Value { get; }
 
     /// <summary>
-    /// An id out of a random number. Two bits of it are fixed: so it is none of those that Kafka reserves (0 and 1), and its text does not begin with a hyphen.
+    /// Creates a topic UUID from a random GUID. Fixes two bits to avoid Kafka's reserved IDs and a leading hyphen in the text form.
     /// </summary>
     public static TopicUuid Of(Guid random)
     {
@@ -26,6 +23,6 @@ public readonly record struct TopicUuid
         return new TopicUuid(new Guid(bytes, bigEndian: true));
     }
 
-    /// <summary>As Kafka writes it: base64 for URLs, 22 characters.</summary>
+    /// <summary>Formats the UUID like Kafka: 22 characters of URL-safe Base64.</summary>
     public override string ToString() => Base64Url.EncodeToString(Value.ToByteArray(bigEndian: true));
 }

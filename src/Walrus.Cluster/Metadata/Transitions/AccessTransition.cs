@@ -2,7 +2,7 @@ using Walrus.Security;
 
 namespace Walrus.Cluster;
 
-/// <summary>Users and grants change as <see cref="AccessChanges"/> decides.</summary>
+/// <summary>Applies <see cref="ChangeAccess"/> commands using <see cref="AccessChanges"/>.</summary>
 internal static class AccessTransition
 {
     public static MetadataTransition Change(ClusterMetadata state, ChangeAccess command)

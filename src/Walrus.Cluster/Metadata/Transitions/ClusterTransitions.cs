@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Commands about the cluster as a whole.</summary>
+/// <summary>Applies cluster bootstrap and configuration commands.</summary>
 internal static class ClusterTransitions
 {
     public static MetadataTransition Found(ClusterMetadata state, FoundCluster command)

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>The cluster may hold more, and what is there gets what it lacks.</summary>
+/// <summary>Raises the format level and migrates the existing metadata.</summary>
 internal static class LevelTransition
 {
     public static MetadataTransition Raise(ClusterMetadata state, RaiseLevel command)
@@ -18,8 +18,7 @@ internal static class LevelTransition
         (state.Level < FormatLevel.One ? AssignIds(state, seed) : state) with { Level = level };
 
     /// <summary>
-    /// From level 1 on topics have an id among those of all clusters, and segments one of their own: those that are there get them in order. What else their
-    /// records lack stays unknown. Producer ids go on at a random place, above all that were given out.
+    /// The level 1 migration: assigns topic UUIDs and segment serials, and moves the next producer ID to a random higher value.
     /// </summary>
     private static ClusterMetadata AssignIds(ClusterMetadata state, Guid seed)
     {

@@ -2,15 +2,13 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>
-/// The metadata machine as a function: a state and a command give a state, an answer and events. No command, whatever it holds, throws.
-/// </summary>
+/// <summary>The pure transition function of the metadata state machine. Invalid commands are rejected and never throw.</summary>
 public static class MetadataRules
 {
-    /// <summary>Applies <paramref name="command"/>. Leaves the version alone, which belongs to the log.</summary>
+    /// <summary>Applies a command. The caller sets the metadata version.</summary>
     public static MetadataTransition Apply(ClusterMetadata state, MetadataCommand command) => Apply(state, command, MetadataBounds.Default);
 
-    /// <summary>As above, with bounds that a test can reach.</summary>
+    /// <summary>Applies a command with custom limits, for tests.</summary>
     internal static MetadataTransition Apply(ClusterMetadata state, MetadataCommand command, MetadataBounds bounds)
     {
         if (command is FoundCluster found)
@@ -20,7 +18,7 @@ public static class MetadataRules
 
         if (CommandLevels.LevelOf(command) > state.Level)
         {
-            return MetadataTransition.Refused(state, MetadataRefusal.UnknownCommand); // As the nodes answer that know nothing newer.
+            return MetadataTransition.Refused(state, MetadataRefusal.UnknownCommand); // Must match the result on older builds.
         }
 
         return state.Cluster == ClusterId.None ? MetadataTransition.Refused(state, MetadataRefusal.NotFounded) : command switch
@@ -72,10 +70,7 @@ public static class MetadataRules
     }
 }
 
-/// <summary>What a command made of a state.</summary>
-/// <param name="State">The state after it; the same object as before, but for its version, when nothing changed.</param>
-/// <param name="Result">The answer for the proposer.</param>
-/// <param name="Events">What happened, in order.</param>
+/// <summary>The effect of a command: the new state, the result for the proposer, and the events in order.</summary>
 public sealed record MetadataTransition(ClusterMetadata State, MetadataResult Result, ImmutableArray<MetadataEvent> Events)
 {
     internal static MetadataTransition Done(ClusterMetadata state, MetadataResult result, params ReadOnlySpan<MetadataEvent> events) =>
@@ -86,7 +81,7 @@ public sealed record MetadataTransition(ClusterMetadata State, MetadataResult Re
     internal static MetadataTransition Refused(ClusterMetadata state, MetadataRefusal refusal, NodeLife node = default) => Unchanged(state, MetadataResult.Refuse(refusal, node));
 }
 
-/// <summary>The bounds of the whole state that a test cannot reach in reasonable time. All nodes have the default: otherwise they would disagree.</summary>
+/// <summary>Metadata size limits, adjustable for tests. All nodes must use the same values, or their states diverge.</summary>
 internal sealed record MetadataBounds(int Topics, int Nodes, int SegmentsForRollover, int Segments)
 {
     public static MetadataBounds Default { get; } =

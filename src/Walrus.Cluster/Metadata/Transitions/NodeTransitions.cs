@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>What is decided about nodes that are registered.</summary>
+/// <summary>Applies status and listener changes to registered nodes.</summary>
 internal static class NodeTransitions
 {
     public static MetadataTransition Activate(ClusterMetadata state, ActivateNode command)
@@ -70,13 +70,10 @@ internal static class NodeTransitions
         MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Node = node.Life });
 }
 
-/// <summary>What the cluster needs a node for.</summary>
+/// <summary>Determines whether a node can be removed safely.</summary>
 public static class NodeUse
 {
-    /// <summary>
-    /// Segments that <paramref name="node"/> holds, open ones that it leads included: they must go elsewhere before it can. Having led a sealed segment
-    /// is no use. Walks all segments, so it is for rare questions.
-    /// </summary>
+    /// <summary>Counts the segments with a replica on <paramref name="node"/>. Scans all segments, so avoid it on hot paths.</summary>
     public static long Count(ClusterMetadata state, NodeId node) =>
         state.Partitions().Sum(item => item.Partition.Segments.LongCount(segment => segment.Replicas.Contains(node)));
 }

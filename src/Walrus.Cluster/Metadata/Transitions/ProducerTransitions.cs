@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>What the cluster agrees on for producers whose retries are recognised.</summary>
+/// <summary>Applies the commands for idempotent producers.</summary>
 internal static class ProducerTransitions
 {
     public static MetadataTransition Reserve(ClusterMetadata state, ReserveProducers command)
@@ -34,7 +34,7 @@ internal static class ProducerTransitions
         }
 
         SegmentMetadata marked = segment with { IsSequenced = true };
-        PartitionMetadata after = partition.With(marked).Tidied(); // Earlier segments are no longer asked for producer state.
+        PartitionMetadata after = partition.With(marked).Tidied(); // Earlier segments are no longer needed for producer recovery.
         return new MetadataTransition(
             state.With(command.Partition, after),
             new MetadataResult(MetadataOutcome.Done) { Segment = marked },

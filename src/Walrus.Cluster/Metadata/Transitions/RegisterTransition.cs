@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Registration: which store may be which node, and from which incarnation.</summary>
+/// <summary>Applies node registrations, validating the store ID and incarnation.</summary>
 internal static class RegisterTransition
 {
     public static MetadataTransition Register(ClusterMetadata state, RegisterNode command, MetadataBounds bounds)
@@ -52,7 +52,7 @@ internal static class RegisterTransition
             return MetadataTransition.Refused(state, refusal, known.Life);
         }
 
-        // Without what it held it takes part only when it has caught up again; one that drains goes on draining.
+        // After a disk replacement, an active node must catch up again. A draining node keeps draining.
         NodeStatus status = hasNewStore && known.Status == NodeStatus.Alive ? NodeStatus.Joining : known.Status;
         NodeMetadata node = Describe(known.Id, status, hasNewStore ? known.StoreNumber + 1 : known.StoreNumber, command) with
         {

@@ -69,8 +69,8 @@ internal static class SealTransitions
     }
 
     /// <summary>
-    /// Of a segment with one copy only: what was acknowledged was on that one, which has promised that it has never had anything. The incarnation that led it
-    /// has ended, so there is no leader left to fence.
+    /// Reopens an empty single-replica segment. This is safe because its only replica confirmed that it never had a record, and the old
+    /// leader incarnation has ended.
     /// </summary>
     public static MetadataTransition Continue(ClusterMetadata state, ContinueSegment command, PartitionMetadata partition, SegmentMetadata segment)
     {
@@ -109,8 +109,8 @@ internal static class SealTransitions
     }
 
     /// <summary>
-    /// Whether a segment that never held anything may go on with <paramref name="leader"/>: a later life of the node that led it and alone holds it. Not when
-    /// producers may have been promised something of it.
+    /// True if an empty segment may be reopened: it has one replica and no idempotent writes, and <paramref name="leader"/> is a newer
+    /// incarnation of its leader.
     /// </summary>
     public static bool MayContinue(SegmentMetadata segment, NodeLife leader) =>
         segment.Replicas.Count == 1 && leader.Node == segment.Leader.Node && leader.Incarnation > segment.Leader.Incarnation && !segment.IsSequenced
@@ -131,7 +131,7 @@ internal static class SealTransitions
             : MetadataRefusal.None;
     }
 
-    /// <summary>The replicas of the sealed segment; null when the spare is one already, or there would be too many.</summary>
+    /// <summary>Returns the replica set including the spare, or null if that set is invalid.</summary>
     private static ReplicaSet? Holders(SegmentMetadata segment, CompleteSeal command) =>
         command.Spare is { } spare ? ReplicaSet.TryCreate([.. segment.Replicas.Nodes, spare]) : segment.Replicas;
 
@@ -154,14 +154,14 @@ internal static class SealTransitions
             Epoch = segment.Epoch.Next,
             Leader = command.Next.Leader,
 
-            // The old object where it says the same: most chains have one set, and a thousand segments then share it.
+            // Share the instance if the set is unchanged, to save memory.
             Replicas = command.Next.Replicas.Equals(segment.Replicas) ? segment.Replicas : command.Next.Replicas,
 
-            // A failover may have found less than was given up already: offsets that were given up are never given again.
+            // A failover can end below the log start offset. Trimmed offsets must not be reused.
             Base = Offset.Max(command.End, partition.Start),
         };
         PartitionMetadata rolled = partition with { Segments = partition.Segments.SetItem(partition.Segments.Count - 1, done).Add(opened) };
-        PartitionMetadata left = rolled.Tidied(); // What was given up of it may be all there is.
+        PartitionMetadata left = rolled.Tidied(); // The sealed segment may lie entirely below the log start offset.
         return new MetadataTransition(
             state.With(command.Partition, left) with { NextSerial = state.NextSerial.After(1) },
             Answer(MetadataOutcome.Done, done, opened),

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>What may still happen to sealed segments: other nodes hold them, or they are given up.</summary>
+/// <summary>Applies replica changes and trims to sealed segments.</summary>
 internal static class SegmentTransitions
 {
     public static MetadataTransition SetReplicas(ClusterMetadata state, SetReplicas command, PartitionMetadata partition, SegmentMetadata segment)

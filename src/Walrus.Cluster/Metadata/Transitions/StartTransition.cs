@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>Partitions begin later.</summary>
+/// <summary>Advances log start offsets.</summary>
 internal static class StartTransition
 {
     public static MetadataTransition Advance(ClusterMetadata state, AdvanceStarts command)
@@ -32,7 +32,7 @@ internal static class StartTransition
                 events.ToImmutable());
     }
 
-    /// <summary>The event for the segments that went as a whole; nothing when none did.</summary>
+    /// <summary>Returns a <see cref="SegmentsTrimmed"/> event if whole segments were removed.</summary>
     public static ImmutableArray<MetadataEvent> Gone(PartitionId id, PartitionMetadata before, PartitionMetadata after) => after.First.Number == before.First.Number
         ? []
         : [new SegmentsTrimmed(id, before.First.Number, new SegmentNumber(after.First.Number.Value - 1), after.Start)];
@@ -41,7 +41,7 @@ internal static class StartTransition
         && starts.All(static start => start.Start.Value <= Limits.MetadataNumberMax)
         && starts.AscendBy(static start => start.Partition);
 
-    /// <summary>All partitions of a topic at once: each change of one copies the list of them.</summary>
+    /// <summary>Updates a topic's partitions together, so that the array is copied once.</summary>
     private static (TopicMetadata Topic, int Moved) Advance(TopicMetadata topic, IEnumerable<PartitionStart> starts, ImmutableArray<MetadataEvent>.Builder events)
     {
         ImmutableArray<PartitionMetadata>.Builder partitions = topic.Partitions.ToBuilder();

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>Commands about topics as a whole.</summary>
+/// <summary>Creates, deletes, configures and expands topics.</summary>
 internal static class TopicTransitions
 {
     public static MetadataTransition Create(ClusterMetadata state, CreateTopic command, MetadataBounds bounds)
@@ -25,7 +25,7 @@ internal static class TopicTransitions
     {
         if (state.FindTopic(command.Topic) is not { } topic)
         {
-            // An id that was given out and is not there any more was deleted before.
+            // An assigned ID that no longer exists belongs to a deleted topic.
             bool wasThere = command.Topic >= TopicId.First && command.Topic < state.NextTopic;
             return wasThere
                 ? MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Topic = command.Topic })
@@ -109,8 +109,7 @@ internal static class TopicTransitions
         : assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
 
     /// <summary>
-    /// A restored topic skips as many ids as the last three bytes of its random id say. Readers and receipts of the old cluster name topics by this number, and
-    /// must not take the restored one for theirs.
+    /// A restored topic skips a random number of IDs, so that readers and receipts from the old cluster do not match it by accident.
     /// </summary>
     private static TopicId IdOf(ClusterMetadata state, CreateTopic command) => command.Starts.IsEmpty
         ? state.NextTopic
