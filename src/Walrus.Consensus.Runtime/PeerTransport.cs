@@ -35,7 +35,7 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
     {
         if (network.Options.FrameBytesMax < Limits.MessageBytesMax)
         {
-            throw new ArgumentException($"Raft's messages need frames of {Limits.MessageBytesMax} bytes; these have {network.Options.FrameBytesMax}.", nameof(network));
+            throw new ArgumentException($"Raft's messages need frames of {Limits.MessageBytesMax} bytes, but FrameBytesMax is {network.Options.FrameBytesMax}.", nameof(network));
         }
 
         Volatile.Write(ref _host, host);

@@ -7,20 +7,20 @@ public sealed partial class RaftNode
     public void Tick()
     {
         Enter();
-        _parts.Standing.Tick();
+        _parts.TermAndRole.Tick();
         if (_leadership is { } leadership)
         {
             leadership.Tick();
-            if (_parts.Standing.IsQuorumCheckDue)
+            if (_parts.TermAndRole.IsQuorumCheckDue)
             {
-                _parts.Standing.RestartElectionTimer();
+                _parts.TermAndRole.RestartElectionTimer();
                 if (!leadership.TakeQuorumCheck())
                 {
                     Follow(Term, NodeId.None);
                 }
             }
         }
-        else if (_parts.Standing.IsElectionDue)
+        else if (_parts.TermAndRole.IsElectionDue)
         {
             StartElection();
         }

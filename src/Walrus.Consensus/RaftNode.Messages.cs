@@ -77,7 +77,7 @@ public sealed partial class RaftNode
 
         if (Leader == message.From)
         {
-            _parts.Standing.RestartElectionTimer();
+            _parts.TermAndRole.RestartElectionTimer();
         }
         else
         {
@@ -110,7 +110,7 @@ public sealed partial class RaftNode
 
     private void StartElection()
     {
-        _parts.Standing.RestartElectionTimer();
+        _parts.TermAndRole.RestartElectionTimer();
         if (MayStand)
         {
             Conclude(_candidacy.AskBeforeElection());
@@ -129,14 +129,14 @@ public sealed partial class RaftNode
         }
         else if (state == ElectionState.Won)
         {
-            _parts.Standing.Lead();
+            _parts.TermAndRole.Lead();
             _leadership = new Leadership(_parts);
         }
     }
 
     private void Follow(Term term, NodeId leader)
     {
-        _parts.Standing.Follow(term, leader);
+        _parts.TermAndRole.Follow(term, leader);
         _leadership?.Reads.Refuse(_endedReads);
         _leadership = null;
     }

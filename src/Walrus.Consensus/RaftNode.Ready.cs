@@ -45,7 +45,7 @@ public sealed partial class RaftNode
     public void Advance()
     {
         Enter();
-        Invariant.Holds(_isReadyOut, "only a Ready that is out ends");
+        Invariant.Holds(_isReadyOut, "Advance follows TryTakeReady");
         _isReadyOut = false;
         _persisted = _ready.HardState ?? _persisted;
         _told = _ready.SoftState ?? _told;

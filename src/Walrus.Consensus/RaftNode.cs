@@ -32,9 +32,9 @@ public sealed partial class RaftNode
         // A crash can persist entries but not their term. No vote was sent in that term, so the node starts in it without a vote.
         HardState hard = restored.HardState;
         bool isBehindLog = raftLog.Last.Term > hard.Term;
-        Standing standing = isBehindLog
-            ? new Standing(options, rules, jitter, raftLog.Last.Term, NodeId.None)
-            : new Standing(options, rules, jitter, hard.Term, hard.Vote);
+        TermAndRole standing = isBehindLog
+            ? new TermAndRole(options, rules, jitter, raftLog.Last.Term, NodeId.None)
+            : new TermAndRole(options, rules, jitter, hard.Term, hard.Vote);
         _parts = new NodeContext(options, rules, standing, raftLog);
         _candidacy = new Candidacy(_parts);
         _voting = new Voting(_parts);
@@ -47,13 +47,13 @@ public sealed partial class RaftNode
     public NodeId Id => _parts.Id;
 
     /// <summary>The current term.</summary>
-    public Term Term => _parts.Standing.Term;
+    public Term Term => _parts.TermAndRole.Term;
 
     /// <summary>The current role.</summary>
-    public Role Role => _parts.Standing.Role;
+    public Role Role => _parts.TermAndRole.Role;
 
     /// <summary>The leader, if known.</summary>
-    public NodeId Leader => _parts.Standing.Leader;
+    public NodeId Leader => _parts.TermAndRole.Leader;
 
     /// <summary>The latest membership in the log, committed or not.</summary>
     public MemberSet Members => _parts.Members;
@@ -68,7 +68,7 @@ public sealed partial class RaftNode
     public LogIndex Applied => _parts.Log.Applied;
 
     /// <summary>This node's vote in <see cref="Term"/>.</summary>
-    internal NodeId Vote => _parts.Standing.Vote;
+    internal NodeId Vote => _parts.TermAndRole.Vote;
 
     /// <summary>Exposed for tests and the simulator's checks.</summary>
     internal RaftLog Log => _parts.Log;
@@ -107,7 +107,7 @@ public sealed partial class RaftNode
     {
         if (_isInside)
         {
-            throw new BrokenInvariantException("This node has stopped: an earlier call failed, or is still under way.");
+            throw new BrokenInvariantException("This node has stopped: an earlier call failed, or is still running.");
         }
 
         _isInside = true;

@@ -58,7 +58,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         {
             if (_isStarted || _stopping is not null)
             {
-                throw new InvalidOperationException("A network starts once.");
+                throw new InvalidOperationException("The peer network was already started or stopped.");
             }
 
             _isStarted = true;

@@ -32,11 +32,11 @@ internal sealed class SegmentRuns(int runsMax, TimeSpan rest, TimeProvider time)
     /// Runs <paramref name="loop"/> until cancelled, then stops and awaits all jobs. An exception in the loop is passed to
     /// <paramref name="died"/> and rethrown.
     /// </summary>
-    public async Task RunAsync(TriggeredLoop loop, Func<CancellationToken, ValueTask> look, Action<Exception> died, CancellationToken cancellationToken)
+    public async Task RunAsync(TriggeredLoop loop, Func<CancellationToken, ValueTask> iteration, Action<Exception> died, CancellationToken cancellationToken)
     {
         try
         {
-            await loop.RunAsync(look, Limits.FailoverLookPause, cancellationToken).ReportingDefectsAsync(died, cancellationToken);
+            await loop.RunAsync(iteration, Limits.FailoverLookPause, cancellationToken).ReportingDefectsAsync(died, cancellationToken);
         }
         finally
         {

@@ -13,8 +13,8 @@ internal sealed class TriggeredLoop(TimeSpan interval, TimeProvider time)
     /// <summary>Requests an iteration. Thread-safe and non-blocking.</summary>
     public void Trigger() => _triggers.Writer.TryWrite(true);
 
-    /// <summary>Calls <paramref name="look"/> repeatedly, at least <paramref name="pause"/> apart, until cancelled.</summary>
-    public async Task RunAsync(Func<CancellationToken, ValueTask> look, TimeSpan pause, CancellationToken cancellationToken)
+    /// <summary>Calls <paramref name="iteration"/> repeatedly, at least <paramref name="pause"/> apart, until cancelled.</summary>
+    public async Task RunAsync(Func<CancellationToken, ValueTask> iteration, TimeSpan pause, CancellationToken cancellationToken)
     {
         TimeSpan armed = Interval;
         using ITimer timer = time.CreateTimer(_ => Trigger(), null, armed, armed);
@@ -28,7 +28,7 @@ internal sealed class TriggeredLoop(TimeSpan interval, TimeProvider time)
                 await Task.Delay(early, time, cancellationToken);
             }
 
-            await look(cancellationToken);
+            await iteration(cancellationToken);
             looked = time.GetTimestamp();
             if (Interval != armed)
             {

@@ -5,18 +5,18 @@ namespace Walrus.Cluster;
 internal static class Waits
 {
     /// <summary>Waits until the condition holds, rechecking it whenever <paramref name="signal"/> is raised.</summary>
-    public static async Task UntilAsync(this ChangeSignal signal, Func<bool> isSo, CancellationToken cancellationToken)
+    public static async Task UntilAsync(this ChangeSignal signal, Func<bool> condition, CancellationToken cancellationToken)
     {
-        for (Task changed = signal.Next(); !isSo(); changed = signal.Next())
+        for (Task changed = signal.Next(); !condition(); changed = signal.Next())
         {
             await changed.WaitAsync(cancellationToken);
         }
     }
 
     /// <summary>Runs <paramref name="wait"/> with a timeout and returns false if it expires. Cancellation by the caller throws.</summary>
-    public static async Task<bool> WithinAsync(this TimeProvider time, TimeSpan patience, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
+    public static async Task<bool> WithinAsync(this TimeProvider time, TimeSpan timeout, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource over = new(patience, time);
+        using CancellationTokenSource over = new(timeout, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, cancellationToken);
         try
         {

@@ -152,7 +152,7 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
             isServed = TryServe(owned, segment, state);
             if (isServed)
             {
-                _log.Owns(segment.Partition, segment.Number, handedOn is null ? "read from the log" : "remembered");
+                _log.Owns(segment.Partition, segment.Number, handedOn is null ? "read from the log" : "kept in memory");
             }
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -204,7 +204,7 @@ public sealed class PartitionOwners<TState, TOwner>(TopicName topic, Coordinatio
             ProposalOutcome outcome = default;
             TrimSegments trim = new(owned.Partition, through);
             bool isAnswered = await parts.Time.WithinAsync(Limits.CursorTrimMax, async bound => outcome = await parts.Proposer.ProposeAsync(trim, bound), _stopping.Token);
-            problem = !isAnswered ? "no answer in time" : outcome.IsSuccess ? null : outcome.Describe();
+            problem = !isAnswered ? "the request timed out" : outcome.IsSuccess ? null : outcome.Describe();
         }
         catch (Exception e)
         {

@@ -61,15 +61,15 @@ internal sealed class CursorHost : IAsyncDisposable
     }
 
     /// <summary>Returns the local coordinator. If there is none, fails the request and returns null.</summary>
-    private CursorOwnership? FindOwner<TQuestion, TAnswer>(OwnerTurn<TQuestion, TAnswer> turn)
-        where TQuestion : IOwnerQuestion
-        where TAnswer : IOwnerAnswer<TAnswer>
+    private CursorOwnership? FindOwner<TRequest, TResponse>(OwnerTurn<TRequest, TResponse> turn)
+        where TRequest : IOwnerQuestion
+        where TResponse : IOwnerAnswer<TResponse>
     {
         ClusterMetadata state = _parts.View.State;
         if (!turn.Question.IsKnownIn(state))
         {
             // A topic ID at or above NextTopic was just created and has not reached the local metadata.
-            turn.Complete(turn.Question.Topic < state.NextTopic ? TAnswer.Gone : TAnswer.Unmoved($"the {TQuestion.Noun}'s owner does not know the topic yet"));
+            turn.Complete(turn.Question.Topic < state.NextTopic ? TResponse.Gone : TResponse.Unmoved($"the {TRequest.Noun}'s coordinator does not know the topic yet"));
             return null;
         }
 
@@ -77,7 +77,7 @@ internal sealed class CursorHost : IAsyncDisposable
         CursorOwnership? ownership = shares == 0 ? null : _owners.Find(turn.Question.ShareOf(shares));
         if (ownership is null)
         {
-            turn.Complete(TAnswer.Unmoved($"node {_parts.View.Own.Node} does not own the {TQuestion.Noun}, or has not loaded it yet"));
+            turn.Complete(TResponse.Unmoved($"node {_parts.View.Own.Node} does not own the {TRequest.Noun}, or has not loaded it yet"));
         }
 
         return ownership;

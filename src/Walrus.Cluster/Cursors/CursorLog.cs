@@ -28,7 +28,7 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
 
     public void GroupDied(GroupKey group, Exception cause) => LogGroupDied(logger, node, group, cause);
 
-    [LoggerMessage(EventId = 2302, Level = LogLevel.Warning, Message = "Node {Node} reloads the cursors of {Partition} in segment {Segment}: a move ended as {Reason}")]
+    [LoggerMessage(EventId = 2302, Level = LogLevel.Warning, Message = "Node {Node} reloads the cursors of {Partition} in segment {Segment}: a position update failed with {Reason}")]
     private static partial void LogBroken(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string reason);
 
     [LoggerMessage(EventId = 2303, Level = LogLevel.Error, Message = "Node {Node}: serving cursor {Cursor} failed")]
@@ -37,7 +37,7 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
     [LoggerMessage(EventId = 2306, Level = LogLevel.Error, Message = "Node {Node}: cannot decode {What} from node {From} ({Count} so far)")]
     private static partial void LogMalformed(ILogger logger, NodeId node, string what, NodeId from, long count);
 
-    [LoggerMessage(EventId = 2307, Level = LogLevel.Error, Message = "Node {Node}: a call to a cursor failed")]
+    [LoggerMessage(EventId = 2307, Level = LogLevel.Error, Message = "Node {Node}: a cursor request failed")]
     private static partial void LogCallDied(ILogger logger, NodeId node, Exception cause);
 
     [LoggerMessage(EventId = 2308, Level = LogLevel.Error, Message = "Node {Node}: serving consumer group {Group} failed")]

@@ -67,13 +67,13 @@ internal sealed class SharedCursors : IAsyncDisposable
             {
                 CursorQuestion next = new(CursorVerb.Next, new CursorKey(topic.PartitionId((first + i) % partitions), name));
                 CursorCall call = new(_route, next, CancellationToken.None) { StartedAt = began };
-                if (await call.TryAsync(call.AnswerTime(_route.Time)) is { } obstacle)
+                if (await call.TryAsync(call.AnswerTime(_route.Time)) is { } retryReason)
                 {
-                    problem = obstacle.Reason;
+                    problem = retryReason.Reason;
                 }
-                else if (await call.End is { Fate: not CursorFate.Empty } answer)
+                else if (await call.End is { Fate: not CursorFate.Empty } response)
                 {
-                    return answer;
+                    return response;
                 }
             }
 
@@ -86,6 +86,6 @@ internal sealed class SharedCursors : IAsyncDisposable
         }
     }
 
-    private ValueTask<CursorAnswer> CallAsync(CursorQuestion question, CancellationToken cancellationToken) =>
-        new CursorCall(_route, question, cancellationToken).RunAsync(_gates, question.Key);
+    private ValueTask<CursorAnswer> CallAsync(CursorQuestion request, CancellationToken cancellationToken) =>
+        new CursorCall(_route, request, cancellationToken).RunAsync(_gates, request.Key);
 }

@@ -21,7 +21,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     private readonly ConcurrentDictionary<SegmentId, bool> _lackRoom = new();
 
     /// <summary>The failovers completed since the last summary.</summary>
-    private readonly ConcurrentQueue<(NodeId Leader, SealReason Reason, NodeId Heir)> _taken = new();
+    private readonly ConcurrentQueue<(NodeId Leader, SealReason Reason, NodeId Successor)> _taken = new();
 
     /// <summary>The nodes already logged as unreachable.</summary>
     private readonly HashSet<NodeId> _silent = [];
@@ -31,22 +31,22 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     /// </summary>
     public void Rest(IEnumerable<NodeId> silent)
     {
-        foreach (IGrouping<(NodeId, SealReason), NodeId> taken in _taken.GroupBy(static item => (item.Leader, item.Reason), static item => item.Heir))
+        foreach (IGrouping<(NodeId, SealReason), NodeId> taken in _taken.GroupBy(static item => (item.Leader, item.Reason), static item => item.Successor))
         {
             (NodeId leader, SealReason reason) = taken.Key;
-            List<NodeId> heirs = [.. taken];
-            string goOn = $"{(heirs.Count == 1 ? "its segment continues" : $"its {heirs.Count} segments continue")} on {PeopleNames.ListOf(heirs)}";
+            List<NodeId> successors = [.. taken];
+            string continuation = $"{(successors.Count == 1 ? "its segment continues" : $"its {successors.Count} segments continue")} on {PeopleNames.ListOf(heirs)}";
             switch (reason)
             {
                 case SealReason.LeaderSilent:
                     _ = _silent.Add(leader);
-                    LogSilent(log, leader, goOn);
+                    LogSilent(log, leader, continuation);
                     break;
                 case SealReason.LeaderRestarted:
-                    LogRestarted(log, leader, goOn);
+                    LogRestarted(log, leader, continuation);
                     break;
                 default:
-                    LogTaken(log, leader, reason, goOn);
+                    LogTaken(log, leader, reason, continuation);
                     break;
             }
         }
@@ -140,7 +140,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         _ => "unfinished",
     };
 
-    private void Take(SegmentToSeal wanted, NodeLife heir) => _taken.Enqueue((wanted.Segment.Leader.Node, wanted.Reason, heir.Node));
+    private void Take(SegmentToSeal wanted, NodeLife successor) => _taken.Enqueue((wanted.Segment.Leader.Node, wanted.Reason, successor.Node));
 
     [LoggerMessage(2210, LogLevel.Debug, "Sealing segment {Segment}, epoch {Epoch}, led by {Leader}: {Reason}")]
     private static partial void LogBegan(ILogger logger, SegmentId segment, SegmentEpoch epoch, NodeLife leader, SealReason reason);
@@ -155,10 +155,10 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(2213, LogLevel.Debug, "The metadata rejected the end of segment {Segment} in epoch {Epoch}: {Reason}")]
     private static partial void LogNotCompleted(ILogger logger, SegmentId segment, SegmentEpoch epoch, string reason);
 
-    [LoggerMessage(2214, LogLevel.Warning, "Sealing segment {Segment} ({Reason}) has taken {Took} and starts over: too few replicas answer or can vouch for their copies")]
+    [LoggerMessage(2214, LogLevel.Warning, "Sealing segment {Segment} ({Reason}) has taken {Took} and starts over: too few replicas are reachable and known to be complete")]
     private static partial void LogTooLong(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
-    [LoggerMessage(2215, LogLevel.Debug, "Gave up sealing segment {Segment} in epoch {Epoch}: {Reason}")]
+    [LoggerMessage(2215, LogLevel.Debug, "Aborted sealing segment {Segment} in epoch {Epoch}: {Reason}")]
     public partial void GivenUp(SegmentId segment, SegmentEpoch epoch, string reason);
 
     [LoggerMessage(2216, LogLevel.Debug, "Copied segment {Segment} from {From} to {Next}, node {Source} to node {Target}")]
@@ -173,25 +173,25 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(2220, LogLevel.Error, "Unexpected exception while sealing segment {Segment}; retrying")]
     public partial void Failed(SegmentId segment, Exception exception);
 
-    [LoggerMessage(2221, LogLevel.Error, "Too few replicas of segment {Segment} can vouch for what they have, and no other node is left to ask: it ends at {End}, like the longest copy that is left. Acknowledged entries beyond it are lost")]
+    [LoggerMessage(2221, LogLevel.Error, "Too few replicas of segment {Segment} are known to be complete, and no others remain. It is sealed at offset {End}, the end of the longest replica. Any acknowledged records after that offset are lost")]
     public partial void Doubtful(SegmentId segment, Offset end);
 
-    [LoggerMessage(2222, LogLevel.Warning, "Segment {Segment} cannot be sealed, and its partition takes no entries, until there is room on the disk of node {Node}, whose copy has to be completed: trim or delete topics, or enlarge the volume")]
+    [LoggerMessage(2222, LogLevel.Warning, "Segment {Segment} cannot be sealed, and its partition rejects writes, until node {Node} has disk space to complete its replica: trim or delete topics, or enlarge the volume")]
     private static partial void LogLacksRoom(ILogger logger, SegmentId segment, NodeId node);
 
-    [LoggerMessage(2228, LogLevel.Warning, "Too few replicas of segment {Segment} answer to keep it safely; it is copied to node {Node} before its partition goes on")]
+    [LoggerMessage(2228, LogLevel.Warning, "Too few replicas of segment {Segment} are reachable; copying it to node {Node} before its partition accepts writes again")]
     public partial void SpareAdded(SegmentId segment, NodeId node);
 
-    [LoggerMessage(2224, LogLevel.Warning, "Node {Node} does not answer; {What}")]
+    [LoggerMessage(2224, LogLevel.Warning, "Node {Node} is unreachable; {What}")]
     private static partial void LogSilent(ILogger logger, NodeId node, string what);
 
-    [LoggerMessage(2225, LogLevel.Information, "Node {Node} has started again; {What}")]
+    [LoggerMessage(2225, LogLevel.Information, "Node {Node} restarted; {What}")]
     private static partial void LogRestarted(ILogger logger, NodeId node, string what);
 
     [LoggerMessage(2226, LogLevel.Information, "The segments that node {Node} led were sealed ({Reason}); {What}")]
     private static partial void LogTaken(ILogger logger, NodeId node, SealReason reason, string what);
 
-    [LoggerMessage(2227, LogLevel.Information, "Node {Node} answers again")]
+    [LoggerMessage(2227, LogLevel.Information, "Node {Node} is reachable again")]
     private static partial void LogAnswers(ILogger logger, NodeId node);
 
     [LoggerMessage(2223, LogLevel.Debug, "Segment {Segment} has never had an entry and stays open under its restarted node ({Reason}), after {Took}")]

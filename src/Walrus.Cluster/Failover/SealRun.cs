@@ -126,28 +126,28 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
 
     /// <summary>Performs one request and queues its response for the seal coordinator.</summary>
     private async Task PerformAsync(
-        SealEffect effect, SegmentId segment, SegmentEpoch epoch, ChannelWriter<Action<SealCoordinator, TimeSpan>> answers, CancellationToken cancellationToken)
+        SealEffect effect, SegmentId segment, SegmentEpoch epoch, ChannelWriter<Action<SealCoordinator, TimeSpan>> responses, CancellationToken cancellationToken)
     {
         try
         {
-            Action<SealCoordinator, TimeSpan> answer = effect switch
+            Action<SealCoordinator, TimeSpan> response = effect switch
             {
                 AskSeal ask => await AskAsync(ask.Replica, new SealRequest(segment, epoch), cancellationToken),
                 CopyPart part => await CopyAsync(part, segment, epoch, cancellationToken),
                 _ => throw new InvalidOperationException($"{effect.GetType().Name} is not an effect that can be performed."),
             };
-            answers.TryWrite(answer);
+            responses.TryWrite(response);
         }
         catch (Exception defect) when (defect is not OperationCanceledException)
         {
-            answers.TryComplete(defect);
+            responses.TryComplete(defect);
         }
     }
 
     private async ValueTask<Action<SealCoordinator, TimeSpan>> AskAsync(NodeId node, SealRequest request, CancellationToken cancellationToken)
     {
-        SealAnswer? answer = await peers.SealAsync(node, request, cancellationToken);
-        return (to, now) => to.Sealed(node, answer, now);
+        SealAnswer? response = await peers.SealAsync(node, request, cancellationToken);
+        return (to, now) => to.Sealed(node, response, now);
     }
 
     private async ValueTask<Action<SealCoordinator, TimeSpan>> CopyAsync(CopyPart part, SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
@@ -165,14 +165,14 @@ internal sealed class SealRun(IClusterView view, IMetadataProposer proposer, ISe
             return (to, now) => to.SourceFailed(part, isLost: true, now);
         }
 
-        SealAnswer? answer = await peers.CompleteAsync(part.Target, new CompleteHeader(segment, epoch, part.From), piece.Batches, cancellationToken);
-        if (answer is null && view.IsFull(part.Target))
+        SealAnswer? response = await peers.CompleteAsync(part.Target, new CompleteHeader(segment, epoch, part.From), piece.Batches, cancellationToken);
+        if (response is null && view.IsFull(part.Target))
         {
             log.LacksRoom(segment, part.Target);
         }
 
         log.Copied(segment, part, range.Next);
-        return (to, now) => to.Copied(part, answer, now);
+        return (to, now) => to.Copied(part, response, now);
     }
 
     /// <summary>

@@ -50,7 +50,7 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
         ClusterMetadata? state = SnapshotCodec.Read(snapshot);
         if (state is null || state.Version.Value > index)
         {
-            throw new MetadataSnapshotException($"The snapshot of the metadata at log index {index}, {snapshot.Length} bytes, cannot be read or contradicts itself.");
+            throw new MetadataSnapshotException($"The snapshot of the metadata at log index {index}, {snapshot.Length} bytes, is malformed or inconsistent.");
         }
 
         // The version may be below the index, because not every Raft entry is a command.

@@ -153,8 +153,8 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
 
         SegmentMetadata? last = partition.Witness;
-        TimeSpan patience = Limits.ProducerAskPatience * Math.Min(round + 1, Limits.ProducerAsksGrowing);
-        ProducerTable? table = last is null ? new ProducerTable() : await FindOutAsync(state, leader.Segment, last, patience, stop);
+        TimeSpan timeout = Limits.ProducerAskPatience * Math.Min(round + 1, Limits.ProducerAsksGrowing);
+        ProducerTable? table = last is null ? new ProducerTable() : await FindOutAsync(state, leader.Segment, last, timeout, stop);
         if (table is null)
         {
             if (round == 0)
@@ -165,7 +165,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             return false;
         }
 
-        bool isKept = await KeepAsync(leader.Lease, ProducerTableCodec.Encode(table, state.Level, ProducerClock.Now(_time)), patience, stop);
+        bool isKept = await KeepAsync(leader.Lease, ProducerTableCodec.Encode(table, state.Level, ProducerClock.Now(_time)), timeout, stop);
         if (!isKept || await MarkAsync(leader, stop) is not { IsSuccess: true })
         {
             return false;
@@ -189,7 +189,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     /// Assembles the producer state at the end of <paramref name="last"/>, locally or else from all peers. Returns null if it is still
     /// incomplete.
     /// </summary>
-    private async Task<ProducerTable?> FindOutAsync(ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan patience, CancellationToken stop)
+    private async Task<ProducerTable?> FindOutAsync(ClusterMetadata state, SegmentId segment, SegmentMetadata last, TimeSpan timeout, CancellationToken stop)
     {
         ProducerAsk ask = new(new SegmentId(segment.Partition, last.Number), last.SealedEnd!.Value) { Level = state.Level };
         ProducerTable table = new();
@@ -203,15 +203,15 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
 
         NodeId[] others = [.. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && node.Id != _view.Own.Node).Select(node => node.Id)];
-        List<Task<ProducerAnswer?>> asking = [.. others.Select(node => AskAsync(node, ask, patience, stop))];
+        List<Task<ProducerAnswer?>> asking = [.. others.Select(node => AskAsync(node, ask, timeout, stop))];
         int answered = 0;
         while (asking.Count > 0 && known != ProducerKnowledge.All)
         {
             Task<ProducerAnswer?> done = await Task.WhenAny(asking);
             _ = asking.Remove(done);
-            ProducerAnswer? answer = await done;
-            answered += answer is null ? 0 : 1;
-            known |= Take(table, answer);
+            ProducerAnswer? response = await done;
+            answered += response is null ? 0 : 1;
+            known |= Take(table, response);
         }
 
         if (known == ProducerKnowledge.Batches && answered == others.Length)
@@ -224,9 +224,9 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         return known == ProducerKnowledge.All ? table : null;
     }
 
-    private static ProducerKnowledge Take(ProducerTable table, ProducerAnswer? answer)
+    private static ProducerKnowledge Take(ProducerTable table, ProducerAnswer? response)
     {
-        if (answer is not { } given)
+        if (response is not { } given)
         {
             return ProducerKnowledge.None;
         }
@@ -236,12 +236,12 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     }
 
     /// <summary>Awaits a local operation. Returns null on a storage failure.</summary>
-    private async Task<T?> HereAsync<T>(Task<T> answer)
+    private async Task<T?> HereAsync<T>(Task<T> response)
         where T : struct
     {
         try
         {
-            return await answer;
+            return await response;
         }
         catch (StorageException failure)
         {
@@ -250,18 +250,18 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
     }
 
-    private async Task<ProducerAnswer?> AskAsync(NodeId node, ProducerAsk ask, TimeSpan patience, CancellationToken stop)
+    private async Task<ProducerAnswer?> AskAsync(NodeId node, ProducerAsk ask, TimeSpan timeout, CancellationToken stop)
     {
-        using NodeAnswer answer = await _calls.AskAsync(
-            node, ClusterChannels.Appends, ProducerService.Ask, new PeerPayload(ask.Encode()), patience, stop);
-        return answer.Fate == NodeAnswerFate.Answered && ProducerAnswer.TryDecode(answer.Payload.Span, ProducerClock.ElapsedOf(_time), out ProducerAnswer read) ? read : null;
+        using NodeAnswer response = await _calls.AskAsync(
+            node, ClusterChannels.Appends, ProducerService.Ask, new PeerPayload(ask.Encode()), timeout, stop);
+        return response.Fate == NodeAnswerFate.Answered && ProducerAnswer.TryDecode(response.Payload.Span, ProducerClock.ElapsedOf(_time), out ProducerAnswer read) ? read : null;
     }
 
     /// <summary>Stores the producer snapshot on an ack quorum of the replicas.</summary>
-    private async Task<bool> KeepAsync(Lease lease, byte[] table, TimeSpan patience, CancellationToken stop)
+    private async Task<bool> KeepAsync(Lease lease, byte[] table, TimeSpan timeout, CancellationToken stop)
     {
         SegmentId segment = new(lease.Partition, lease.Segment);
-        List<Task<bool?>> keeping = [.. lease.Replicas.Nodes.Select(node => node == _view.Own.Node ? HereAsync(_service.KeepAsync(segment, table, stop)) : KeepThereAsync(node, segment, table, patience, stop))];
+        List<Task<bool?>> keeping = [.. lease.Replicas.Nodes.Select(node => node == _view.Own.Node ? HereAsync(_service.KeepAsync(segment, table, stop)) : KeepThereAsync(node, segment, table, timeout, stop))];
         int kept = 0;
         while (keeping.Count > 0 && kept < lease.Replicas.AckQuorum)
         {
@@ -273,10 +273,10 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         return kept >= lease.Replicas.AckQuorum;
     }
 
-    private async Task<bool?> KeepThereAsync(NodeId node, SegmentId segment, byte[] table, TimeSpan patience, CancellationToken stop)
+    private async Task<bool?> KeepThereAsync(NodeId node, SegmentId segment, byte[] table, TimeSpan timeout, CancellationToken stop)
     {
-        using NodeAnswer answer = await _calls.AskAsync(
-            node, ClusterChannels.Appends, ProducerService.Keep, new PeerPayload(new ProducerKeep(segment).Encode(), table), patience, stop);
-        return answer.Fate == NodeAnswerFate.Answered && answer.Payload.Span is [1];
+        using NodeAnswer response = await _calls.AskAsync(
+            node, ClusterChannels.Appends, ProducerService.Keep, new PeerPayload(new ProducerKeep(segment).Encode(), table), timeout, stop);
+        return response.Fate == NodeAnswerFate.Answered && response.Payload.Span is [1];
     }
 }

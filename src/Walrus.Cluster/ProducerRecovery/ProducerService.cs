@@ -37,7 +37,7 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
                 return PeerReply.Answer(new[] { (byte)(isKept ? 1 : 0) });
             }
 
-            return PeerReply.Refuse(Malformed, "the request about producers cannot be read");
+            return PeerReply.Refuse(Malformed, "the producer state request is malformed");
         }
         catch (StorageException failure)
         {
@@ -53,10 +53,10 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
         while (true)
         {
             (SegmentNumber Segment, ProducerTable Table)? kept = store.Find(ask.Segment.Partition);
-            ProducerAnswer answer = await AnswerAsync(ask, kept, cancellationToken);
+            ProducerAnswer response = await AnswerAsync(ask, kept, cancellationToken);
             if (store.FindSegment(ask.Segment.Partition) == kept?.Segment)
             {
-                return answer;
+                return response;
             }
 
             // A newer snapshot was stored concurrently and may have evicted the replica's producer index. Retry.

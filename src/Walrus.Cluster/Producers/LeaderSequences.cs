@@ -9,7 +9,7 @@ namespace Walrus.Cluster.Producers;
 internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, ProducerMeter meter, TimeProvider time)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<(ProducerStamp Stamp, int Count), Task<AppendOutcome>> _underWay = [];
+    private readonly Dictionary<(ProducerStamp Stamp, int Count), Task<AppendOutcome>> _inFlight = [];
 
     /// <summary>
     /// Producers with a failed batch and others still in flight. Their next sequence number is unknown until all have finished.
@@ -29,7 +29,7 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
         own = null;
         lock (_gate)
         {
-            if (_underWay.TryGetValue((stamp, count), out end))
+            if (_inFlight.TryGetValue((stamp, count), out end))
             {
                 // Checked before the table, which does not know commit status and forgets in-flight batches after a failure.
                 return new SequenceDecision(SequenceVerdict.UnderWay);
@@ -61,7 +61,7 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
                 }
 
                 own = new TaskCompletionSource<AppendOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
-                _underWay[(stamp, count)] = own.Task;
+                _inFlight[(stamp, count)] = own.Task;
             }
 
             return decision;
@@ -93,7 +93,7 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
     {
         lock (_gate)
         {
-            _ = _underWay.Remove((stamp, count));
+            _ = _inFlight.Remove((stamp, count));
             if (_unsettled.Count > 0 && !IsUnderWay(stamp.Id))
             {
                 _ = _unsettled.Remove(stamp.Id);
@@ -103,5 +103,5 @@ internal sealed class LeaderSequences(ProducerTable table, CopyProducers copy, P
         own.SetResult(outcome);
     }
 
-    private bool IsUnderWay(ProducerId producer) => _underWay.Keys.Any(batch => batch.Stamp.Id == producer);
+    private bool IsUnderWay(ProducerId producer) => _inFlight.Keys.Any(batch => batch.Stamp.Id == producer);
 }

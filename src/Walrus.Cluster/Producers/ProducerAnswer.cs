@@ -24,15 +24,15 @@ internal readonly record struct ProducerAnswer(ProducerKnowledge Knowledge, Prod
     public byte[] Encode(FormatLevel level, ProducerClock now) => [Version, (byte)Knowledge, .. ProducerTableCodec.Encode(Table, level, now)];
 
     /// <summary>Returns false if the response is malformed.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, TimeSpan now, out ProducerAnswer answer)
+    public static bool TryDecode(ReadOnlySpan<byte> bytes, TimeSpan now, out ProducerAnswer response)
     {
-        answer = default;
+        response = default;
         if (bytes.Length < 2 || bytes[0] != Version || bytes[1] > (byte)ProducerKnowledge.All || ProducerTableCodec.Decode(bytes[2..], now) is not { } table)
         {
             return false;
         }
 
-        answer = new ProducerAnswer((ProducerKnowledge)bytes[1], table);
+        response = new ProducerAnswer((ProducerKnowledge)bytes[1], table);
         return true;
     }
 }

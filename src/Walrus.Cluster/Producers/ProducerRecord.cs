@@ -7,7 +7,7 @@ namespace Walrus.Cluster.Producers;
 internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int runs = 1)
 {
     private readonly List<SequenceRun> _runs = new(runs);
-    private List<(SequenceNumber First, int Count)>? _underWay;
+    private List<(SequenceNumber First, int Count)>? _inFlight;
 
     public ProducerEpoch Epoch { get; private set; } = epoch;
 
@@ -24,7 +24,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     public IReadOnlyList<SequenceRun> Runs => _runs;
 
     /// <summary>True if the producer has in-flight batches.</summary>
-    public bool IsUnderWay => _underWay is { Count: > 0 };
+    public bool IsUnderWay => _inFlight is { Count: > 0 };
 
     /// <summary>Starts a new epoch and clears the sequence history.</summary>
     public void Begin(ProducerEpoch epoch)
@@ -32,18 +32,18 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         Epoch = epoch;
         Next = SequenceNumber.First;
         _runs.Clear();
-        _underWay?.Clear();
+        _inFlight?.Clear();
     }
 
     /// <summary>Marks the next batch as in flight.</summary>
     public void Start(SequenceNumber first, int count)
     {
-        (_underWay ??= new List<(SequenceNumber First, int Count)>(1)).Add((first, count));
+        (_inFlight ??= new List<(SequenceNumber First, int Count)>(1)).Add((first, count));
         Next = first + count;
     }
 
     /// <summary>True if exactly this batch is in flight.</summary>
-    public bool IsOnItsWay(SequenceNumber first, int count) => _underWay?.Contains((first, count)) == true;
+    public bool IsOnItsWay(SequenceNumber first, int count) => _inFlight?.Contains((first, count)) == true;
 
     /// <summary>Returns the offset of a stored batch, or null if it is unknown.</summary>
     public Offset? Find(SequenceNumber first, int count)
@@ -89,7 +89,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
             Begin(epoch);
         }
 
-        bool wasUnderWay = _underWay?.Remove((run.First, run.Count)) == true;
+        bool wasInFlight = _inFlight?.Remove((run.First, run.Count)) == true;
         for (int index = _runs.Count - 1; index >= 0 && _runs[index].End >= run.Offset; index--)
         {
             if (_runs[index].TryJoin(run, out SequenceRun joined))
@@ -115,7 +115,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
             _runs.RemoveAt(0);
         }
 
-        if (!wasUnderWay && !IsUnderWay)
+        if (!wasInFlight && !IsUnderWay)
         {
             Next = _runs[^1].Next;
         }
@@ -126,10 +126,10 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     /// </summary>
     public void Fail(SequenceNumber first, int count)
     {
-        int place = _underWay?.IndexOf((first, count)) ?? -1;
+        int place = _inFlight?.IndexOf((first, count)) ?? -1;
         if (place >= 0)
         {
-            _underWay!.RemoveRange(place, _underWay.Count - place);
+            _inFlight!.RemoveRange(place, _inFlight.Count - place);
             Next = first;
         }
     }

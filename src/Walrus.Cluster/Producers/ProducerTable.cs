@@ -10,7 +10,7 @@ internal sealed class ProducerTable
     private const int MeltingMax = 2;
 
     private readonly Dictionary<ProducerId, ProducerRecord> _producers = [];
-    private readonly LinkedList<ProducerId> _bySilence = [];
+    private readonly LinkedList<ProducerId> _byLastSeen = [];
 
     public ProducerTable()
     {
@@ -44,8 +44,8 @@ internal sealed class ProducerTable
         ProducerRecord? record = _producers.GetValueOrDefault(stamp.Id);
         if (record is null || stamp.Epoch > record.Epoch)
         {
-            bool goesOn = record is null && takesUnknown;
-            if (stamp.First != SequenceNumber.First && !goesOn)
+            bool acceptsAnySequence = record is null && takesUnknown;
+            if (stamp.First != SequenceNumber.First && !acceptsAnySequence)
             {
                 return record is null
                     ? new SequenceDecision(SequenceVerdict.UnknownProducer)
@@ -133,14 +133,14 @@ internal sealed class ProducerTable
         SortBySilence();
         while (_producers.Count > Limits.ProducersPerPartitionMax)
         {
-            Forget(_bySilence.First!);
+            Forget(_byLastSeen.First!);
             Displaced++;
         }
     }
 
     private ProducerRecord Add(ProducerId id, ProducerRecord record)
     {
-        record.Place = _bySilence.AddLast(id);
+        record.Place = _byLastSeen.AddLast(id);
         _producers.Add(id, record);
         return record;
     }
@@ -149,10 +149,10 @@ internal sealed class ProducerTable
     private void Heard(ProducerRecord record, TimeSpan now)
     {
         record.Seen = now > record.Seen ? now : record.Seen;
-        if (record.Place != _bySilence.Last)
+        if (record.Place != _byLastSeen.Last)
         {
-            _bySilence.Remove(record.Place!);
-            _bySilence.AddLast(record.Place!);
+            _byLastSeen.Remove(record.Place!);
+            _byLastSeen.AddLast(record.Place!);
         }
     }
 
@@ -160,10 +160,10 @@ internal sealed class ProducerTable
     {
         (ProducerRecord Record, ProducerId Id)[] all = [.. _producers.Select(static pair => (pair.Value, pair.Key))];
         Array.Sort(all, static (left, right) => left.Record.Seen != right.Record.Seen ? left.Record.Seen.CompareTo(right.Record.Seen) : left.Id.CompareTo(right.Id));
-        _bySilence.Clear();
+        _byLastSeen.Clear();
         foreach ((ProducerRecord record, ProducerId _) in all)
         {
-            _bySilence.AddLast(record.Place!);
+            _byLastSeen.AddLast(record.Place!);
         }
     }
 
@@ -172,7 +172,7 @@ internal sealed class ProducerTable
     {
         for (int gone = 0; gone < MeltingMax && _producers.Count > Limits.ProducersKeptSilentMax; gone++)
         {
-            LinkedListNode<ProducerId>? oldest = _bySilence.First;
+            LinkedListNode<ProducerId>? oldest = _byLastSeen.First;
             while (oldest is not null && _producers[oldest.Value].IsUnderWay)
             {
                 oldest = oldest.Next; // Never evict a producer with an in-flight batch.
@@ -197,7 +197,7 @@ internal sealed class ProducerTable
     private void Forget(LinkedListNode<ProducerId> producer)
     {
         _ = _producers.Remove(producer.Value);
-        _bySilence.Remove(producer);
+        _byLastSeen.Remove(producer);
     }
 }
 

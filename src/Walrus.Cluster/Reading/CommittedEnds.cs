@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 /// <summary>Queries a partition's high watermark from its local or remote leader.</summary>
 internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
-    private readonly LeaderTail _word = new(view, peers, time);
+    private readonly LeaderTail _leadership = new(view, peers, time);
 
     /// <summary>Segments whose last query timed out. Keyed by metadata instance, so a changed segment drops out.</summary>
     private readonly ConditionalWeakTable<SegmentMetadata, SegmentMetadata> _silent = [];
@@ -15,7 +15,7 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     /// cannot be confirmed.
     /// </summary>
     public ValueTask<bool> IsLedAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        view.State.FindPartition(partition)?.Last is { } last && _word.IsLed(last) ? _word.HoldsAsync(partition, last, cancellationToken) : new ValueTask<bool>(false);
+        view.State.FindPartition(partition)?.Last is { } last && _leadership.IsLed(last) ? _leadership.HoldsAsync(partition, last, cancellationToken) : new ValueTask<bool>(false);
 
     /// <summary>
     /// Returns the confirmed leader's high watermark, or zero for a nonexistent partition. Returns null after
@@ -29,8 +29,8 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<(Offset Committed, Offset LogEnd)?> FindEndsAsync(PartitionId partition, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource patience = new(Limits.EndWaitMax, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using CancellationTokenSource timeout = new(Limits.EndWaitMax, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         SegmentMetadata? first = null;
         try
         {
@@ -54,7 +54,7 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
                     return null;
                 }
 
-                await _word.ChangeOrPauseAsync(state, either.Token);
+                await _leadership.ChangeOrPauseAsync(state, either.Token);
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -72,7 +72,7 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
             return (sealedEnd, sealedEnd);
         }
 
-        if (!_word.IsLed(segment) || !view.IsLive(segment.Leader.Node))
+        if (!_leadership.IsLed(segment) || !view.IsLive(segment.Leader.Node))
         {
             return null;
         }
@@ -80,7 +80,7 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
         // A read beyond the end returns only the replica's offsets.
         ReadRequest beyond = new(new SegmentId(partition, segment.Number), new Offset(Limits.MetadataNumberMax), null, 1);
         using SegmentPiece? piece = await peers.ReadAsync(segment.Leader.Node, beyond, cancellationToken);
-        return piece?.Header.Fate == CopyFate.AtEnd && await _word.HoldsAsync(partition, segment, cancellationToken)
+        return piece?.Header.Fate == CopyFate.AtEnd && await _leadership.HoldsAsync(partition, segment, cancellationToken)
             ? (piece.Header.Committed, piece.Header.End)
             : null;
     }

@@ -3,7 +3,7 @@ namespace Walrus.Cluster;
 /// <summary>Waits for new committed records by watching the local replica, long-polling the leader and watching the metadata.</summary>
 internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, TimeProvider time)
 {
-    private readonly TailLongPolls _questions = new(peers);
+    private readonly TailLongPolls _longPolls = new(peers);
 
     /// <summary>See <see cref="IPartitionReader.WaitAsync"/>.</summary>
     public async ValueTask UntilAsync(PartitionId partition, Offset from, CancellationToken cancellationToken)
@@ -69,7 +69,7 @@ internal sealed class CommittedWait(IClusterView view, ISegmentPeers peers, ISeg
     /// <summary>Long-polls the leader. Delays if it reports no new records, to avoid spinning.</summary>
     private async Task AskLeaderAsync(NodeId leader, WaitRequest request, CancellationToken cancellationToken)
     {
-        bool hasMore = view.IsLive(leader) && leader != view.Own.Node && await _questions.AskAsync(leader, request).WaitAsync(cancellationToken);
+        bool hasMore = view.IsLive(leader) && leader != view.Own.Node && await _longPolls.AskAsync(leader, request).WaitAsync(cancellationToken);
         if (!hasMore)
         {
             await Task.Delay(Limits.SegmentWaitRetry, time, cancellationToken);

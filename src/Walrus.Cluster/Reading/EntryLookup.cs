@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 public sealed class EntryLookup(IPartitionReader reader)
 {
     private readonly Lock _gate = new();
-    private readonly List<Coming> _coming = [];
+    private readonly List<PendingRead> _pendingReads = [];
     private readonly RecentEntries _recent = new();
 
     /// <summary>
@@ -26,7 +26,7 @@ public sealed class EntryLookup(IPartitionReader reader)
     /// <summary>Reads a record, first waiting for a nearby in-flight read that may include it. This coalesces pipelined lookups.</summary>
     private async ValueTask<EntryRead> ReadAsync(SegmentId segment, Offset at, CancellationToken cancellationToken)
     {
-        Coming own = new(segment, at);
+        PendingRead own = new(segment, at);
         while (Join(own) is { } near)
         {
             EntryRead before = await near.End.Task.WaitAsync(cancellationToken);
@@ -57,7 +57,7 @@ public sealed class EntryLookup(IPartitionReader reader)
         {
             lock (_gate)
             {
-                _ = _coming.Remove(own);
+                _ = _pendingReads.Remove(own);
             }
 
             own.End.SetResult(read);
@@ -65,21 +65,21 @@ public sealed class EntryLookup(IPartitionReader reader)
     }
 
     /// <summary>Returns a nearby in-flight read, or registers <paramref name="own"/> and returns null.</summary>
-    private Coming? Join(Coming own)
+    private PendingRead? Join(PendingRead own)
     {
         lock (_gate)
         {
-            Coming? near = _coming.Find(other => other.Segment == own.Segment && own.At >= other.At && own.At - other.At < Limits.ClientReadAheadEntriesMax);
+            PendingRead? near = _pendingReads.Find(other => other.Segment == own.Segment && own.At >= other.At && own.At - other.At < Limits.ClientReadAheadEntriesMax);
             if (near is null)
             {
-                _coming.Add(own);
+                _pendingReads.Add(own);
             }
 
             return near;
         }
     }
 
-    private async ValueTask<EntryRead> ReadAloneAsync(Coming own, CancellationToken cancellationToken)
+    private async ValueTask<EntryRead> ReadAloneAsync(PendingRead own, CancellationToken cancellationToken)
     {
         PartitionRead read = await reader.ReadSegmentAsync(own.Segment, own.At, Limits.EntryLookupReadBytes, cancellationToken);
         if (read.Fate != ReadFate.Entries)
@@ -92,7 +92,7 @@ public sealed class EntryLookup(IPartitionReader reader)
     }
 
     /// <summary>An in-flight read.</summary>
-    private sealed record Coming(SegmentId Segment, Offset At)
+    private sealed record PendingRead(SegmentId Segment, Offset At)
     {
         /// <summary>The read's result. AtEnd if it was cancelled.</summary>
         public TaskCompletionSource<EntryRead> End { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -9,7 +9,7 @@ namespace Walrus.Cluster;
 internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time) : IPartitionReader
 {
     private readonly CommittedWait _wait = new(view, peers, replicas, time);
-    private readonly LeaderTail _word = new(view, peers, time);
+    private readonly LeaderTail _leadership = new(view, peers, time);
     private uint _turn;
 
     /// <inheritdoc/>
@@ -64,7 +64,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
                     from = end;
                     break;
                 case ReadFate.Unavailable when time.GetElapsedTime(began) < Limits.EndWaitMax:
-                    await _word.ChangeOrPauseAsync(state, cancellationToken);
+                    await _leadership.ChangeOrPauseAsync(state, cancellationToken);
                     break;
                 default:
                     return search;
@@ -89,8 +89,8 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             }
 
             // Followers lag, so only the confirmed leader can rule out a match in an open segment.
-            bool isLeader = node == segment.Leader.Node && _word.IsLed(segment);
-            if (segment.IsSealed || (isLeader && await _word.HoldsAsync(partition, segment, cancellationToken)))
+            bool isLeader = node == segment.Leader.Node && _leadership.IsLed(segment);
+            if (segment.IsSealed || (isLeader && await _leadership.HoldsAsync(partition, segment, cancellationToken)))
             {
                 return new TimeSearch(ReadFate.AtEnd);
             }
@@ -163,7 +163,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
             if (!hasMoved)
             {
-                await _word.ChangeOrPauseAsync(state, cancellationToken);
+                await _leadership.ChangeOrPauseAsync(state, cancellationToken);
             }
         }
     }
@@ -172,9 +172,9 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         PartitionId partition, PartitionMetadata chain, SegmentMetadata segment, Place place, CancellationToken cancellationToken)
     {
         ReadRequest request = new(new SegmentId(partition, segment.Number), place.From, segment.SealedEnd, place.BytesMax) { AreStored = place.AreStored };
-        bool isLed = _word.IsLed(segment);
+        bool isLed = _leadership.IsLed(segment);
         string? problem = null;
-        string reason = segment.IsSealed ? "no node that holds it answers" : "it is being sealed, or its leader does not answer";
+        string reason = segment.IsSealed ? "no replica is reachable" : "it is being sealed, or its leader is unreachable";
         foreach (NodeId node in Sources(segment, view.Own.Node))
         {
             using SegmentPiece? piece = await peers.ReadAsync(node, request, cancellationToken);
@@ -186,7 +186,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             // Only a confirmed leader with a readable replica can report the log end.
             if (isLed && node == segment.Leader.Node && piece?.Header.Fate == CopyFate.AtEnd)
             {
-                if (await _word.HoldsAsync(partition, segment, cancellationToken))
+                if (await _leadership.HoldsAsync(partition, segment, cancellationToken))
                 {
                     return Ended(ReadFate.AtEnd, chain.Start);
                 }
@@ -196,7 +196,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             }
 
             problem ??= piece?.Problem;
-            reason = piece is null || !segment.IsSealed ? reason : $"the copy on node {node} is not complete or cannot be read";
+            reason = piece is null || !segment.IsSealed ? reason : $"the replica on node {node} is not complete or cannot be read";
         }
 
         return Ended(ReadFate.Unavailable, chain.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");

@@ -33,7 +33,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
             if (_open.TryAdd(request, null))
             {
                 Task<bool> round = AskAsync(segment, request);
-                _ = GoOnAsync(request, round, segment);
+                _ = RunRoundsAsync(request, round, segment);
                 return round.WaitAsync(cancellationToken);
             }
 
@@ -42,7 +42,7 @@ internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive
     }
 
     /// <summary>Runs another round as long as a caller arrived during the last one.</summary>
-    private async Task GoOnAsync(StandRequest request, Task<bool> round, SegmentMetadata segment)
+    private async Task RunRoundsAsync(StandRequest request, Task<bool> round, SegmentMetadata segment)
     {
         TaskCompletionSource<bool>? callers = null;
         while (true)

@@ -36,8 +36,8 @@ internal sealed class TailLongPolls(ISegmentPeers peers)
         try
         {
             // The poll is shared, so one caller must not cancel it.
-            CopyHeader? answer = await peers.WaitAsync(leader, request, CancellationToken.None);
-            return answer is { } header && header.Committed > request.Seen;
+            CopyHeader? response = await peers.WaitAsync(leader, request, CancellationToken.None);
+            return response is { } header && header.Committed > request.Seen;
         }
         finally
         {

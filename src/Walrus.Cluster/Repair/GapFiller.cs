@@ -9,7 +9,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, ISealedCopies copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {
-    private readonly RepairLog _log = new(loggers.CreateLogger<GapFiller>(), view.Own.Node, "walrus.repair.gaps", "Attempts to complete local copies that lacked entries, by outcome.");
+    private readonly RepairLog _log = new(loggers.CreateLogger<GapFiller>(), view.Own.Node, "walrus.repair.gaps", "Attempts to complete local replicas with missing records, by outcome.");
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
     private uint _turn;
 
@@ -56,14 +56,14 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
     private async Task<bool> FillAsync(ReplicaGap gap, CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
-        string? obstacle = await TrySourcesAsync(gap.Segment, async source =>
+        string? retryReason = await TrySourcesAsync(gap.Segment, async source =>
         {
             // The gap list may be stale, so start at the replica's current end.
             Offset from = Offset.Max(gap.From, replicas.Find(gap.Segment)?.End ?? gap.From);
             (CopyProgress fate, _) = await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
             if (fate != CopyProgress.Whole)
             {
-                return fate == CopyProgress.NotNow ? "the copy does not accept entries now" : $"node {source} does not serve it";
+                return fate == CopyProgress.NotNow ? "the replica does not accept writes now" : $"node {source} cannot serve the segment";
             }
 
             if (from < gap.SealedEnd)
@@ -73,12 +73,12 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
 
             return null;
         });
-        if (obstacle is not null)
+        if (retryReason is not null)
         {
-            _log.GapStays(gap, obstacle);
+            _log.GapStays(gap, retryReason);
         }
 
-        return obstacle is null;
+        return retryReason is null;
     }
 
     /// <summary>
@@ -88,7 +88,7 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
     private async Task<bool> HealAsync(SegmentId segment, CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
-        string? obstacle = await TrySourcesAsync(segment, async source =>
+        string? retryReason = await TrySourcesAsync(segment, async source =>
         {
             if (await copies.BeginReplacementAsync(segment, cancellationToken) is not { } replacement)
             {
@@ -103,14 +103,14 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
                 return null;
             }
 
-            return fate is CopyProgress.NotNow or CopyProgress.Whole ? "the new copy does not accept entries now" : $"node {source} does not serve it";
+            return fate is CopyProgress.NotNow or CopyProgress.Whole ? "the replacement replica does not accept writes now" : $"node {source} cannot serve the segment";
         });
-        if (obstacle is not null && copies.ServeDamaged(segment))
+        if (retryReason is not null && copies.ServeDamaged(segment))
         {
-            _log.NotHealed(segment, obstacle);
+            _log.NotHealed(segment, retryReason);
         }
 
-        return obstacle is null;
+        return retryReason is null;
     }
 
     /// <summary>Tries the other live replicas round-robin. Returns null on success, or the last error message.</summary>
@@ -120,15 +120,15 @@ internal sealed class GapFiller(IClusterView view, ISegmentReplicas replicas, IS
             ? [.. found.Replicas.Nodes.Where(node => node != view.Own.Node && view.IsLive(node))]
             : [];
         uint first = Interlocked.Increment(ref _turn);
-        string? obstacle = "no other replica answers";
+        string? retryReason = "no other replica is reachable";
         try
         {
-            for (uint i = 0; i < others.Length && obstacle is not null; i++)
+            for (uint i = 0; i < others.Length && retryReason is not null; i++)
             {
-                obstacle = await attempt(others[(first + i) % others.Length]);
+                retryReason = await attempt(others[(first + i) % others.Length]);
             }
 
-            return obstacle;
+            return retryReason;
         }
         catch (StorageException failure)
         {

@@ -55,13 +55,13 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
         foreach (NodeId node in move.Wanted.Nodes.Where(view.IsLive))
         {
             NodeId source = Sources(move, node).FirstOrDefault(node);
-            CopyAnswer? answer = await peers.CopyAsync(node, new CopyRequest(move.Segment, source, move.SealedEnd), cancellationToken);
-            whole += answer is { Progress: CopyProgress.Whole } ? 1 : 0;
+            CopyAnswer? response = await peers.CopyAsync(node, new CopyRequest(move.Segment, source, move.SealedEnd), cancellationToken);
+            whole += response is { Progress: CopyProgress.Whole } ? 1 : 0;
         }
 
         return whole >= move.Wanted.AckQuorum
             ? null
-            : $"of the {move.Wanted.Count} copies that would remain, {whole} {(whole == 1 ? "is" : "are")} known to be complete; {move.Wanted.AckQuorum} are needed before others are dropped";
+            : $"of the {move.Wanted.Count} replicas that would remain, {whole} {(whole == 1 ? "is" : "are")} known to be complete; {move.Wanted.AckQuorum} are needed before others are dropped";
     }
 
     /// <summary>Makes <paramref name="node"/> complete its replica. Returns null on success, or an error message.</summary>
@@ -79,8 +79,8 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
 
             // With no other source, the node only verifies its own replica.
             NodeId source = sources.Length > 0 ? sources[turn % sources.Length] : node;
-            CopyAnswer? answer = await peers.CopyAsync(node, new CopyRequest(move.Segment, source, move.SealedEnd), cancellationToken);
-            switch (answer?.Progress)
+            CopyAnswer? response = await peers.CopyAsync(node, new CopyRequest(move.Segment, source, move.SealedEnd), cancellationToken);
+            switch (response?.Progress)
             {
                 case CopyProgress.Whole:
                     return null;
@@ -97,7 +97,7 @@ internal sealed class MoveRun(IClusterView view, IMetadataProposer proposer, ISe
         }
         while (failures < sources.Length);
 
-        return $"no node serves it to node {node}";
+        return $"node {node} cannot fetch the segment from any replica";
     }
 
     /// <summary>Returns the live replicas that <paramref name="node"/> can copy from.</summary>

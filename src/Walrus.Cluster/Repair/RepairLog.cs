@@ -61,10 +61,10 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
 
     private void Count(bool isDone, int segments = 1) => _segments.Add(segments, new KeyValuePair<string, object?>("outcome", isDone ? "completed" : "failed"));
 
-    [LoggerMessage(2230, LogLevel.Information, "Completed the local copy of segment {Segment}, {From} to {End}, from node {Source}, in {Took}")]
+    [LoggerMessage(2230, LogLevel.Information, "Completed the local replica of segment {Segment}, {From} to {End}, from node {Source}, in {Took}")]
     private static partial void LogGapFilled(ILogger logger, SegmentId segment, Offset from, Offset end, NodeId source, TimeSpan took);
 
-    [LoggerMessage(2231, LogLevel.Warning, "The local copy of segment {Segment} still lacks {From} to {End}: {Reason}")]
+    [LoggerMessage(2231, LogLevel.Warning, "The local replica of segment {Segment} is still missing offsets {From} to {End}: {Reason}")]
     private static partial void LogGapStays(ILogger logger, SegmentId segment, Offset from, Offset end, string reason);
 
     [LoggerMessage(2232, LogLevel.Information, "Replicas of segment {Segment} are now {Wanted} instead of {Expected}, after {Took}")]
@@ -82,12 +82,12 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
     [LoggerMessage(2237, LogLevel.Error, "Unexpected exception while repairing segment {Segment}; retrying")]
     public partial void Failed(SegmentId segment, Exception exception);
 
-    [LoggerMessage(2238, LogLevel.Warning, "The damaged copy of segment {Segment} was replaced from node {Source}, in {Took}")]
+    [LoggerMessage(2238, LogLevel.Warning, "The corrupt replica of segment {Segment} was replaced from node {Source}, in {Took}")]
     private static partial void LogHealed(ILogger logger, SegmentId segment, NodeId source, TimeSpan took);
 
-    [LoggerMessage(2239, LogLevel.Error, "The damaged copy of segment {Segment} cannot be replaced now: {Reason}. Its readable part is served, reads of the damaged part fail, and the repair will be retried")]
+    [LoggerMessage(2239, LogLevel.Error, "The corrupt replica of segment {Segment} cannot be replaced now: {Reason}. Its readable part is served, reads of the corrupt part fail, and the repair will be retried")]
     private static partial void LogNotHealed(ILogger logger, SegmentId segment, string reason);
 
-    [LoggerMessage(2236, LogLevel.Critical, "{What} ended")]
+    [LoggerMessage(2236, LogLevel.Critical, "{What} stopped because of an unexpected exception")]
     public partial void Died(string what, Exception exception);
 }

@@ -49,9 +49,9 @@ internal sealed class RetentionLook(IClusterView view, ISegmentPeers peers, Time
     /// </summary>
     internal static Offset Agreed(int replicas, IEnumerable<Offset> young, Offset start)
     {
-        Offset[] said = [.. young.OrderDescending()];
+        Offset[] reported = [.. young.OrderDescending()];
         int most = (replicas / 2) + 1;
-        return said.Length < most ? start : Offset.Max(start, said[most - 1]);
+        return reported.Length < most ? start : Offset.Max(start, reported[most - 1]);
     }
 
     private async ValueTask<Offset> FirstYoungAsync(PartitionId id, PartitionMetadata partition, TimeSpan age, CancellationToken cancellationToken)
@@ -60,19 +60,19 @@ internal sealed class RetentionLook(IClusterView view, ISegmentPeers peers, Time
         TimeSpan rest = age;
         foreach (SegmentMetadata segment in partition.Segments.Where(segment => segment.SealedEnd is not { } end || end > Offset.Max(segment.Base, partition.Start)))
         {
-            List<CopyAges> said = [];
+            List<CopyAges> reported = [];
             foreach (NodeId node in segment.Replicas.Nodes.Where(view.IsLive))
             {
                 if (await peers.AgesAsync(node, new AgesRequest(new SegmentId(id, segment.Number), 0), cancellationToken) is { } ages)
                 {
-                    said.Add(ages);
+                    reported.Add(ages);
                 }
             }
 
-            start = Agreed(segment.Replicas.Count, said.Select(ages => ages.FindYounger(age)), start);
+            start = Agreed(segment.Replicas.Count, reported.Select(ages => ages.FindYounger(age)), start);
             if (segment.SealedEnd is not { } sealedEnd || start < sealedEnd)
             {
-                rest = said.Count == 0 ? TimeSpan.Zero : said.Min(ages => ages.Until(age) ?? age);
+                rest = reported.Count == 0 ? TimeSpan.Zero : reported.Min(ages => ages.Until(age) ?? age);
                 break;
             }
         }

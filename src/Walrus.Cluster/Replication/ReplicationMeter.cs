@@ -20,7 +20,7 @@ internal sealed class ReplicationMeter : IDisposable
         _refused = _meter.CreateCounter<long>("walrus.replication.refused", "{message}", "Messages from leaders that were rejected, by reason.");
         _ = _meter.CreateObservableGauge("walrus.replication.lag.max", lags, "{entry}", "Largest lag in entries over all segments, by follower.");
         _ = _meter.CreateObservableGauge("walrus.segments.led", led, "{segment}", "Open segments that this node leads.");
-        _ = _meter.CreateObservableGauge("walrus.segments.copies", copies, "{segment}", "Copies of segments on this node.");
+        _ = _meter.CreateObservableGauge("walrus.segments.copies", copies, "{segment}", "Segment replicas on this node.");
     }
 
     public void Sent(int bytes) => _sent.Add(bytes);

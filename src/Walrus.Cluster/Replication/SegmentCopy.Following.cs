@@ -67,8 +67,8 @@ internal sealed partial class SegmentCopy
             parts.Meter.Refused(message.Answer.Fate);
         }
 
-        ReplicationCodec.Write(message, _answer);
-        _ = await link.SendAsync(ClusterChannels.Replication, ReplicationCodec.AnswerKind, new PeerPayload(_answer), cancellationToken);
+        ReplicationCodec.Write(message, _response);
+        _ = await link.SendAsync(ClusterChannels.Replication, ReplicationCodec.AnswerKind, new PeerPayload(_response), cancellationToken);
         return false; // A new response schedules itself. The leader probes if this one is lost.
     }
 

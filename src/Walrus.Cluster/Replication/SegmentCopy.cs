@@ -10,7 +10,7 @@ internal sealed partial class SegmentCopy(SegmentId id, Offset start, bool wasLo
 {
     private const long Unsealed = -1;
 
-    private readonly byte[] _answer = new byte[ReplicationCodec.AnswerBytes];
+    private readonly byte[] _response = new byte[ReplicationCodec.AnswerBytes];
     private AsyncTurn? _sealing;
     private CopyProducers? _producers;
     private PartitionLog? _log;

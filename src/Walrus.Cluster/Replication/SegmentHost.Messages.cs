@@ -89,8 +89,8 @@ public sealed partial class SegmentHost
     {
         _meter.Refused(fate);
         byte[] bytes = new byte[ReplicationCodec.AnswerBytes];
-        FollowerAnswer answer = new(fate, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0));
-        ReplicationCodec.Write(new AnswerMessage(message.Segment, message.Epoch, answer), bytes);
+        FollowerAnswer response = new(fate, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0));
+        ReplicationCodec.Write(new AnswerMessage(message.Segment, message.Epoch, response), bytes);
         running.Parts.Senders.TrySend(leader, ReplicationCodec.AnswerKind, new PeerPayload(bytes));
     }
 }

@@ -39,7 +39,7 @@ public sealed partial class SegmentHost
         if (!Volatile.Read(ref _isSettling) && IsOfThisLife(state))
         {
             Volatile.Write(ref _isSettling, true);
-            running.Work.Begin("Noting what was lost with the former store", default, cancellationToken => SettleAsync(running, state, cancellationToken));
+            running.Work.Begin("Recording the data loss after a disk replacement", default, cancellationToken => SettleAsync(running, state, cancellationToken));
         }
 
         return false;

@@ -67,7 +67,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     {
         if (_running is not null)
         {
-            throw new InvalidOperationException("A host starts once.");
+            throw new InvalidOperationException("The segment host was already started.");
         }
 
         CancellationToken stop = _stop.Token;

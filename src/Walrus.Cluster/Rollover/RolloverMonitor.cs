@@ -95,7 +95,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     /// </summary>
     private async Task RollAsync(ImmutableArray<RolloverDecision> decisions, Func<NodeId, bool> mayLead, CancellationToken cancellationToken)
     {
-        ConcurrentQueue<(RolloverReason Reason, NodeId Heir)> moved = [];
+        ConcurrentQueue<(RolloverReason Reason, NodeId Successor)> moved = [];
         try
         {
             await Parallel.ForEachAsync(
@@ -103,35 +103,35 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
                 new ParallelOptions { MaxDegreeOfParallelism = Limits.RolloversAtOnceMax, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current },
                 async (decision, token) =>
                 {
-                    if (await RollAsync(decision, mayLead, token) is { } heir && !IsAboutSize(decision.Reason))
+                    if (await RollAsync(decision, mayLead, token) is { } successor && !IsAboutSize(decision.Reason))
                     {
-                        moved.Enqueue((decision.Reason, heir));
+                        moved.Enqueue((decision.Reason, successor));
                     }
                 });
         }
         finally
         {
-            foreach (IGrouping<RolloverReason, NodeId> heirs in moved.GroupBy(static item => item.Reason, static item => item.Heir))
+            foreach (IGrouping<RolloverReason, NodeId> successors in moved.GroupBy(static item => item.Reason, static item => item.Successor))
             {
-                (string why, string what) = (WordsFor(heirs.Key), Continuation([.. heirs]));
-                LogMoved(view.Own.Node, why, what, heirs.Key);
+                (string why, string what) = (WordsFor(successors.Key), Continuation([.. successors]));
+                LogMoved(view.Own.Node, why, what, successors.Key);
             }
         }
     }
 
     /// <summary>Formats a summary such as <c>14 segments continue on nodes 1 (orders-a) and 3 (orders-c)</c>.</summary>
-    private string Continuation(NodeId[] heirs)
+    private string Continuation(NodeId[] successors)
     {
-        string[] names = [.. heirs.Distinct().Order().Select(node => view.State.NameOf(node))];
+        string[] names = [.. successors.Distinct().Order().Select(node => view.State.NameOf(node))];
         string nodes = names.Length == 1 ? $"node {names[0]}" : $"nodes {string.Join(", ", names[..^1])} and {names[^1]}";
-        return heirs.Length == 1 ? $"1 segment continues on {nodes}" : $"{heirs.Length} segments continue on {nodes}";
+        return successors.Length == 1 ? $"1 segment continues on {nodes}" : $"{successors.Length} segments continue on {nodes}";
     }
 
     private static bool IsAboutSize(RolloverReason reason) => reason is RolloverReason.Entries or RolloverReason.Bytes;
 
     private static string WordsFor(RolloverReason reason) => reason switch
     {
-        RolloverReason.LeaderDrains => "hands over what it leads",
+        RolloverReason.LeaderDrains => "is transferring its leaderships",
         RolloverReason.LeaderFull => "has a full disk",
         RolloverReason.FollowerFull => "has followers with full disks",
         RolloverReason.Balance => "leads more than its share",
@@ -179,7 +179,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
     {
         SegmentAssignment next = decision.Next;
         SegmentId segment = new(decision.Partition, decision.Segment);
-        bool mayBeUnderWay = false;
+        bool mayBeInFlight = false;
         CompleteSeal command = new(decision.Partition, decision.Segment, decision.Epoch, view.Own, end, next);
         command = Contents is null ? command : await Contents.DescribeAsync(command, cancellationToken);
         while (true)
@@ -193,7 +193,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
             }
 
             // The proposal is idempotent, so an unknown outcome is retried.
-            mayBeUnderWay |= outcome.Fate == ProposalFate.Unknown;
+            mayBeInFlight |= outcome.Fate == ProposalFate.Unknown;
             if (outcome.Fate == ProposalFate.Rejected)
             {
                 return null; // This node stops.
@@ -208,7 +208,7 @@ internal sealed partial class RolloverMonitor(IClusterView view, IMetadataPropos
 
                 PlacementFacts placement = PlacementFacts.From(view.State, mayLead, view.IsFull);
                 SegmentAssignment? other = Next(view.State, decision.Partition, decision.Segment, ref placement);
-                if (!mayBeUnderWay && (other is null || !IsAboutPlacement(refused.Refusal)))
+                if (!mayBeInFlight && (other is null || !IsAboutPlacement(refused.Refusal)))
                 {
                     LogRefused(segment, RefusalTexts.Describe(refused));
                     led.Reopen(segment);

@@ -14,22 +14,22 @@ internal static class AppendAnswerCodec
     private const byte Version = 1;
     private const int HeadBytes = (2 * sizeof(byte)) + sizeof(long) + sizeof(int) + sizeof(long); // The error message follows.
 
-    public static byte[] Encode(in AppendAnswer answer)
+    public static byte[] Encode(in AppendAnswer response)
     {
-        byte[] reason = ClusterFields.ReasonBytes(answer.Reason);
+        byte[] reason = ClusterFields.ReasonBytes(response.Reason);
         byte[] bytes = new byte[HeadBytes + reason.Length];
         SpanWriter writer = new(bytes);
         writer.Byte(Version);
-        writer.Byte((byte)answer.Fate);
-        writer.Int64(answer.Offset.Value);
-        writer.Int32(answer.Segment.Value);
-        writer.Int64(answer.Epoch.Value);
+        writer.Byte((byte)response.Fate);
+        writer.Int64(response.Offset.Value);
+        writer.Int32(response.Segment.Value);
+        writer.Int64(response.Epoch.Value);
         writer.Bytes(reason);
         return bytes;
     }
 
     /// <summary>Returns false if the response is malformed.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out AppendAnswer answer)
+    public static bool TryDecode(ReadOnlySpan<byte> bytes, out AppendAnswer response)
     {
         SpanReader reader = new(bytes);
         reader.Require(Version);
@@ -38,7 +38,7 @@ internal static class AppendAnswerCodec
         SegmentNumber segment = new(reader.Int32(int.MaxValue));
         SegmentEpoch epoch = new(reader.Natural());
         string? reason = ClusterFields.ReasonOf(reader.Bytes(reader.Remaining));
-        answer = new AppendAnswer(fate, offset, segment, epoch, reason ?? "");
+        response = new AppendAnswer(fate, offset, segment, epoch, reason ?? "");
         return !reader.IsFailed && reason is not null;
     }
 }

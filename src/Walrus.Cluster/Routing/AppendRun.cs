@@ -10,7 +10,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
     private readonly Lock _lock = new();
     private TaskCompletionSource? _over;
     private long? _overtakenAt;
-    private int _underWay;
+    private int _inFlight;
     private int _comingBack;
     private bool _isBroken;
     private bool _isGivenUp;
@@ -41,7 +41,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
                 return false;
             }
 
-            _underWay++;
+            _inFlight++;
             return true;
         }
     }
@@ -95,7 +95,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
         TaskCompletionSource? over;
         lock (_lock)
         {
-            if (--_underWay > 0)
+            if (--_inFlight > 0)
             {
                 return;
             }

@@ -99,8 +99,8 @@ internal sealed class AppendService(IClusterView view, IPartitionAppender append
 
     private PeerReply Unreadable(PeerMessage request)
     {
-        log.Malformed(request.From.Node, "a request to append");
-        return PeerReply.Refuse(Malformed, "The request to append cannot be read.");
+        log.Malformed(request.From.Node, "an append request");
+        return PeerReply.Refuse(Malformed, "The append request is malformed.");
     }
 
     private PeerReply Reply(in AppendOutcome outcome, SegmentMetadata? last) => PeerReply.Answer(AppendAnswerCodec.Encode(new AppendAnswer(

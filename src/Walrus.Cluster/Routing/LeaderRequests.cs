@@ -20,14 +20,14 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
             case NodeAnswerFate.NotTaken:
                 return new RetryReason(state, $"node {leader}, which leads segment {open.Number}, rejected the append: {answer.Text}");
             case NodeAnswerFate.Lost:
-                append.Complete(new RoutedAppend(RouteFate.Unknown, default, $"node {leader} was asked: {answer.Text}; the entry may be stored"));
+                append.Complete(new RoutedAppend(RouteFate.Unknown, default, $"no response from node {leader}: {answer.Text}; the entry may be stored"));
                 return null;
         }
 
         if (!AppendAnswerCodec.TryDecode(answer.Payload.Span, out AppendAnswer read))
         {
-            log.Malformed(leader, "an answer to an append");
-            append.Complete(new RoutedAppend(RouteFate.Unknown, default, $"the answer of node {leader} cannot be read; the entry may be stored"));
+            log.Malformed(leader, "an append response");
+            append.Complete(new RoutedAppend(RouteFate.Unknown, default, $"the response from node {leader} is malformed; the entry may be stored"));
             return null;
         }
 
@@ -45,7 +45,7 @@ internal sealed class LeaderRequests(INodeCalls calls, RoutingLog log, Cancellat
     {
         AppendFate.NotLeader => $"node {leader} does not lead segment {segment}; it knows of segment {answer.Segment} in epoch {answer.Epoch}",
         AppendFate.RollingOver => $"node {leader} is rolling segment {segment} over",
-        AppendFate.Busy => $"too few followers of node {leader} answer or have disk space, or their backlog is too large",
+        AppendFate.Busy => $"too few followers of node {leader} are reachable and have disk space, or their backlog is too large",
         AppendFate.Unprepared => $"node {leader} is recovering producer state",
         _ => null,
     };

@@ -140,7 +140,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            append.Complete(new RoutedAppend(RouteFate.Unknown, default, "this node stopped before the answer came"));
+            append.Complete(new RoutedAppend(RouteFate.Unknown, default, "this node stopped before the response arrived"));
         }
         catch (Exception e)
         {
@@ -154,7 +154,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private static RetryReason Here(ClusterMetadata state, AppendFate fate) => new(state, fate switch
     {
         AppendFate.RollingOver => "this node is rolling the segment over",
-        AppendFate.Busy => "too few followers of this node answer or have disk space, or their backlog is too large",
+        AppendFate.Busy => "too few followers of this node are reachable and have disk space, or their backlog is too large",
         AppendFate.Unprepared => "this node is recovering producer state",
         _ => "this node has not started leading the segment yet, or led it before a restart",
     });
@@ -206,18 +206,18 @@ internal sealed class PartitionRouter : IAsyncDisposable
                 return Behind(state, run: null);
             }
 
-            if (await _leaders.AskAsync(state, open, append, run.Number, timeout) is not { } obstacle)
+            if (await _leaders.AskAsync(state, open, append, run.Number, timeout) is not { } retryReason)
             {
                 return null;
             }
 
             if (run.TryBreak())
             {
-                retry = obstacle with { Run = run }; // The append leaves the run once its retry is queued.
+                retry = retryReason with { Run = run }; // The append leaves the run once its retry is queued.
                 return retry;
             }
 
-            append.GiveUp($"{obstacle.Reason}, and later entries have gone to the next leader meanwhile");
+            append.GiveUp($"{retryReason.Reason}, and later entries have gone to the next leader meanwhile");
             return null;
         }
         finally

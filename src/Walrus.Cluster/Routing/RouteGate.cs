@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 internal sealed class RouteGate<TKey>(TKey key)
 {
     private readonly PriorityQueue<RoutedCall, long> _waiting = new();
-    private RetryReason? _obstacle;
+    private RetryReason? _retryReason;
 
     public TKey Key => key;
 
@@ -17,17 +17,17 @@ internal sealed class RouteGate<TKey>(TKey key)
     public int Count => _waiting.Count;
 
     /// <summary>True if an attempt was rejected since the last <see cref="TakeObstacle"/>.</summary>
-    public bool IsBlocked => Volatile.Read(ref _obstacle) is not null;
+    public bool IsBlocked => Volatile.Read(ref _retryReason) is not null;
 
     /// <summary>The oldest queued request, or null.</summary>
     public RoutedCall? Head => _waiting.TryPeek(out RoutedCall? head, out _) ? head : null;
 
     /// <summary>Queues a request at its original position.</summary>
-    public void Add(RoutedCall call, RetryReason? obstacle)
+    public void Add(RoutedCall call, RetryReason? retryReason)
     {
-        if (obstacle is not null)
+        if (retryReason is not null)
         {
-            Volatile.Write(ref _obstacle, obstacle);
+            Volatile.Write(ref _retryReason, retryReason);
         }
 
         _waiting.Enqueue(call, call.Ticket);
@@ -36,5 +36,5 @@ internal sealed class RouteGate<TKey>(TKey key)
     public void RemoveHead() => _waiting.Dequeue();
 
     /// <summary>Returns and clears the latest retry reason.</summary>
-    public RetryReason? TakeObstacle() => Interlocked.Exchange(ref _obstacle, null);
+    public RetryReason? TakeObstacle() => Interlocked.Exchange(ref _retryReason, null);
 }

@@ -40,10 +40,10 @@ internal sealed partial class RouteGates<TKey>
             {
                 _ = WatchAsync(gate.Key, first, attempt);
             }
-            else if (await attempt is { } obstacle)
+            else if (await attempt is { } retryReason)
             {
-                last = obstacle;
-                TryWait(gate.Key, first, obstacle);
+                last = retryReason;
+                TryWait(gate.Key, first, retryReason);
                 continue;
             }
 
@@ -90,14 +90,14 @@ internal sealed partial class RouteGates<TKey>
     }
 
     /// <summary>Waits for the backoff, a metadata change, a reconnect or the completion of earlier requests.</summary>
-    private async Task WaitAsync(RetryReason? obstacle, int round)
+    private async Task WaitAsync(RetryReason? retryReason, int round)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
         TimeSpan pause = Limits.RoutePauseMin * (1 << Math.Min(round, 10));
         Task due = Task.Delay(pause < Limits.RoutePauseMax ? pause : Limits.RoutePauseMax, time, over.Token);
-        Task changed = obstacle is null ? due : view.ChangedAsync(obstacle.Seen, over.Token);
-        Task linked = obstacle is { Unlinked.IsNone: false } ? calls.ConnectedAsync(obstacle.Unlinked, lane, over.Token) : due;
-        await Task.WhenAny(due, changed, linked, obstacle?.Before ?? due);
+        Task changed = retryReason is null ? due : view.ChangedAsync(retryReason.Seen, over.Token);
+        Task linked = retryReason is { Unlinked.IsNone: false } ? calls.ConnectedAsync(retryReason.Unlinked, lane, over.Token) : due;
+        await Task.WhenAny(due, changed, linked, retryReason?.Before ?? due);
         await over.CancelAsync();
         Stopping.ThrowIfCancellationRequested();
     }

@@ -49,17 +49,17 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
         {
             call.GiveUp(Stops);
         }
-        else if (!IsClosed(key) || !TryWait(key, call, obstacle: null))
+        else if (!IsClosed(key) || !TryWait(key, call, retryReason: null))
         {
             _ = WatchAsync(key, call, call.TryAsync(call.AnswerTime(time)));
         }
     }
 
     /// <summary>Queues a new request whose first attempt was already rejected.</summary>
-    public void SubmitRefused(TKey key, RoutedCall call, RetryReason obstacle)
+    public void SubmitRefused(TKey key, RoutedCall call, RetryReason retryReason)
     {
         Admit(call);
-        TryWait(key, call, obstacle);
+        TryWait(key, call, retryReason);
     }
 
     /// <summary>Fails queued requests as not executed, and in-flight requests with an unknown outcome.</summary>
@@ -90,30 +90,30 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
     /// <summary>Awaits an attempt and requeues the request if it was rejected.</summary>
     private async Task WatchAsync(TKey key, RoutedCall call, Task<RetryReason?> attempt)
     {
-        if (await attempt is { } obstacle)
+        if (await attempt is { } retryReason)
         {
-            TryWait(key, call, obstacle);
+            TryWait(key, call, retryReason);
         }
     }
 
     /// <summary>Queues or fails the request. Returns false if there is no reason to wait.</summary>
-    private bool TryWait(TKey key, RoutedCall call, RetryReason? obstacle)
+    private bool TryWait(TKey key, RoutedCall call, RetryReason? retryReason)
     {
         RouteGate<TKey>? opened = null;
-        string? end = FindEnd(call, obstacle);
+        string? end = FindEnd(call, retryReason);
         lock (_lock)
         {
-            if (!_gates.TryGetValue(key, out RouteGate<TKey>? gate) && obstacle is null && end is null)
+            if (!_gates.TryGetValue(key, out RouteGate<TKey>? gate) && retryReason is null && end is null)
             {
                 return false;
             }
 
-            end ??= _isStopped ? Stops : gate?.Count >= Limits.RouteWaitersMax || _bytes + call.Bytes > Limits.RouteWaitingBytesMax ? "too many calls are already waiting" : null;
+            end ??= _isStopped ? Stops : gate?.Count >= Limits.RouteWaitersMax || _bytes + call.Bytes > Limits.RouteWaitingBytesMax ? "too many requests are already waiting" : null;
             if (end is null)
             {
                 gate ??= _gates[key] = opened = new RouteGate<TKey>(key);
                 _gateCount = _gates.Count;
-                gate.Add(call, obstacle);
+                gate.Add(call, retryReason);
                 call.HasWaited = true;
                 _bytes += call.Bytes;
             }
@@ -128,7 +128,7 @@ internal sealed partial class RouteGates<TKey>(IClusterView view, INodeCalls cal
             opened.Pump = PumpAsync(opened);
         }
 
-        obstacle?.Run?.LeaveToWait();
+        retryReason?.Run?.LeaveToWait();
         return true;
     }
 

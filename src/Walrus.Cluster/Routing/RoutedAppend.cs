@@ -46,7 +46,7 @@ public readonly record struct RoutedAppend(RouteFate Fate, Offset Offset = defau
     internal static RoutedAppend Of(in AppendOutcome outcome) => outcome.Fate switch
     {
         AppendFate.Acknowledged => new RoutedAppend(RouteFate.Acknowledged, outcome.Offset),
-        AppendFate.Unknown => new RoutedAppend(RouteFate.Unknown, default, outcome.Failure?.Message ?? "too few replicas answered, or the segment was sealed while the entry waited; it may be stored"),
+        AppendFate.Unknown => new RoutedAppend(RouteFate.Unknown, default, outcome.Failure?.Message ?? "too few replicas responded, or the segment was sealed while the entry waited; it may be stored"),
         AppendFate.OutOfOrder => new RoutedAppend(RouteFate.OutOfOrder) { Number = outcome.Number },
         AppendFate.Fenced => new RoutedAppend(RouteFate.Fenced) { Number = outcome.Number },
         AppendFate.TooManyProducers => new RoutedAppend(RouteFate.TooManyProducers),

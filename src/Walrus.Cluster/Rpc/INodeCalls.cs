@@ -7,7 +7,7 @@ internal interface INodeCalls
 {
     /// <summary>Sends a request and waits for the result. The request is ordered and copied before the task is returned.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled. The request may still be executed.</exception>
-    ValueTask<NodeAnswer> AskAsync(NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken);
+    ValueTask<NodeAnswer> AskAsync(NodeId node, PeerChannel channel, MessageKind kind, PeerPayload request, TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>Waits until the lane to a node is connected. For an unknown node, waits until cancelled.</summary>
     Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken);

@@ -12,23 +12,23 @@ internal sealed class PeerCalls : INodeCalls
 
     /// <inheritdoc/>
     public async ValueTask<NodeAnswer> AskAsync(
-        NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken)
+        NodeId node, PeerChannel channel, MessageKind kind, PeerPayload request, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (Volatile.Read(ref _network)?.Find(node) is not { } link)
         {
             return new NodeAnswer(NodeAnswerFate.Unlinked, default, "no link to the node is known");
         }
 
-        PeerAnswer answer = await link.RequestAsync(channel, kind, question, timeout, cancellationToken);
-        NodeAnswerFate fate = answer switch
+        PeerAnswer response = await link.RequestAsync(channel, kind, request, timeout, cancellationToken);
+        NodeAnswerFate fate = response switch
         {
             { IsAnswered: true } => NodeAnswerFate.Answered,
             { IsOutcomeUnknown: true } => NodeAnswerFate.Lost,
             { Outcome: PeerOutcome.LinkDown } => NodeAnswerFate.Unlinked,
-            { Outcome: PeerOutcome.Refused } when answer.Code == RefusalCode.AnswerTooLong => NodeAnswerFate.Lost,
+            { Outcome: PeerOutcome.Refused } when response.Code == RefusalCode.AnswerTooLong => NodeAnswerFate.Lost,
             _ => NodeAnswerFate.NotTaken,
         };
-        return new NodeAnswer(fate, answer.Payload, answer.Text, answer);
+        return new NodeAnswer(fate, response.Payload, response.Text, response);
     }
 
     /// <inheritdoc/>

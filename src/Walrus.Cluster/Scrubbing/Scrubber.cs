@@ -72,20 +72,20 @@ internal sealed partial class Scrubber(NodeId node, ISealedCopies copies, ScrubO
         }
     }
 
-    [LoggerMessage(2240, LogLevel.Debug, "All sealed copies were verified against their checksums")]
+    [LoggerMessage(2240, LogLevel.Debug, "All sealed replicas were verified against their checksums")]
     private partial void LogRound();
 
-    [LoggerMessage(2241, LogLevel.Warning, "The copy of segment {Segment} could not be scrubbed: {Reason}")]
+    [LoggerMessage(2241, LogLevel.Warning, "The replica of segment {Segment} could not be scrubbed: {Reason}")]
     private partial void LogNotReadable(SegmentId segment, string reason);
 
-    [LoggerMessage(2242, LogLevel.Critical, "Scrubbing ended")]
+    [LoggerMessage(2242, LogLevel.Critical, "Scrubbing stopped because of an unexpected exception")]
     private partial void LogDied(Exception cause);
 
     private sealed record Counters(Meter Meter)
     {
-        public Counter<long> Bytes { get; } = Meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed copies that were verified against their checksums.");
+        public Counter<long> Bytes { get; } = Meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed replicas that were verified against their checksums.");
 
-        public Counter<long> Rounds { get; } = Meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all sealed copies.");
+        public Counter<long> Rounds { get; } = Meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all sealed replicas.");
     }
 }
 

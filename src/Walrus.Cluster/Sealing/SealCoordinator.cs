@@ -74,10 +74,10 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     }
 
     /// <summary>Processes the response to an <see cref="AskSeal"/>. Null means no response.</summary>
-    public void Sealed(NodeId node, SealAnswer? answer, TimeSpan now) => Take(node, answer, isCompletion: false, now);
+    public void Sealed(NodeId node, SealAnswer? response, TimeSpan now) => Take(node, response, isCompletion: false, now);
 
     /// <summary>Processes the target's response to a <see cref="CopyPart"/>. Null means no response.</summary>
-    public void Copied(CopyPart part, SealAnswer? answer, TimeSpan now) => Take(part.Target, answer, isCompletion: true, now);
+    public void Copied(CopyPart part, SealAnswer? response, TimeSpan now) => Take(part.Target, response, isCompletion: true, now);
 
     /// <summary>
     /// Processes a failed read from a copy source. <paramref name="isLost"/> is true if its replica is corrupt, missing or too short, and
@@ -104,7 +104,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         Decide(now);
     }
 
-    private void Take(NodeId node, SealAnswer? answer, bool isCompletion, TimeSpan now)
+    private void Take(NodeId node, SealAnswer? response, bool isCompletion, TimeSpan now)
     {
         if (IsDone)
         {
@@ -112,10 +112,10 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         }
 
         SealReplica replica = Of(node);
-        switch (answer)
+        switch (response)
         {
             case { Fate: SealFate.Fenced } outbid when outbid.Promised > epoch:
-                Finish(new GiveUp($"node {replica.Node} has promised epoch {outbid.Promised}"));
+                Finish(new GiveUp($"node {replica.Node} is fenced at epoch {outbid.Promised}"));
                 break;
             case { Fate: SealFate.MaybeTruncated } doubted:
                 replica.Lose(doubted.Promised == epoch ? doubted.End : null);
@@ -136,7 +136,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
                 break;
             default:
                 // NotSealing usually means stale metadata, so keep waiting for that replica.
-                replica.Rest(now, isHeard: answer?.Fate != SealFate.NotSealing);
+                replica.Rest(now, isHeard: response?.Fate != SealFate.NotSealing);
                 break;
         }
 

@@ -17,11 +17,11 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
 
         ContentRequest request = new(new SegmentId(command.Partition, command.Segment));
         NodeId[] asked = [.. segment.Replicas.Nodes.Where(node => node == view.Own.Node || view.IsLive(node))];
-        var answers = new CopyContent?[asked.Length];
+        var responses = new CopyContent?[asked.Length];
         _ = await time.WithinAsync(
-            Limits.SealStragglerPatience, token => Task.WhenAll(asked.Select(async (node, i) => answers[i] = await peers.DescribeAsync(node, request, token))), cancellationToken);
+            Limits.SealStragglerPatience, token => Task.WhenAll(asked.Select(async (node, i) => responses[i] = await peers.DescribeAsync(node, request, token))), cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-        return Describe(command, segment.Base, [.. answers.OfType<CopyContent>()]);
+        return Describe(command, segment.Base, [.. responses.OfType<CopyContent>()]);
     }
 
     /// <summary>

@@ -19,17 +19,17 @@ internal static class OriginalAges
             return null;
         }
 
-        List<IReadOnlyList<StoredAge>> said = [];
+        List<IReadOnlyList<StoredAge>> reported = [];
         foreach (NodeId node in segment.Replicas.Nodes.Where(node => node != view.Own.Node && view.IsLive(node)))
         {
             if (await peers.AgesAsync(node, new AgesRequest(id, 0), cancellationToken) is { Ages.IsEmpty: false } copy)
             {
-                said.Add(copy.Ages);
+                reported.Add(copy.Ages);
             }
 
-            if (said.Count == Math.Min(2, segment.Replicas.Count))
+            if (reported.Count == Math.Min(2, segment.Replicas.Count))
             {
-                return Younger(said[0], said[^1]);
+                return Younger(reported[0], reported[^1]);
             }
         }
 

@@ -22,8 +22,8 @@ internal sealed class ReadService(OwnCopies copies) : IPeerRequestHandler, IDisp
             SegmentMessages.Time when TimeRequest.TryDecode(payload.Span) is { } time => PeerReply.Answer(TimeAnswer.Encode(copies.FindTime(time))),
             SegmentMessages.Size when SizeRequest.TryDecode(payload.Span) is { } size => PeerReply.Answer(SegmentSize.Encode(copies.Measure(size))),
             SegmentMessages.Report when payload.IsEmpty => PeerReply.Answer(copies.Report().Encode()),
-            SegmentMessages.Report => PeerReply.Refuse(SegmentMessages.Malformed, "the request for a report cannot be read"),
-            _ => PeerReply.Refuse(SegmentMessages.Malformed, "the request about a segment cannot be read"),
+            SegmentMessages.Report => PeerReply.Refuse(SegmentMessages.Malformed, "the repair status request is malformed"),
+            _ => PeerReply.Refuse(SegmentMessages.Malformed, "the segment request is malformed"),
         };
     }
 

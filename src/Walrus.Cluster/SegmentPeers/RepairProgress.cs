@@ -6,7 +6,7 @@ internal sealed class RepairProgress
     private readonly Lock _gate = new();
     private bool _isIdle = true;
     private volatile int _waitingMoves;
-    private int _underWay;
+    private int _inFlight;
     private long _done;
     private long _bytes;
 
@@ -17,7 +17,7 @@ internal sealed class RepairProgress
         lock (_gate)
         {
             Awaken();
-            _underWay++;
+            _inFlight++;
         }
 
         try
@@ -29,7 +29,7 @@ internal sealed class RepairProgress
         {
             lock (_gate)
             {
-                _underWay--;
+                _inFlight--;
                 _done += isDone ? 1 : 0;
             }
         }
@@ -53,7 +53,7 @@ internal sealed class RepairProgress
     {
         lock (_gate)
         {
-            _isIdle |= _underWay == 0 && _waitingMoves == 0;
+            _isIdle |= _inFlight == 0 && _waitingMoves == 0;
         }
     }
 
@@ -61,7 +61,7 @@ internal sealed class RepairProgress
     {
         lock (_gate)
         {
-            return (_waitingMoves, _underWay, _done, _bytes);
+            return (_waitingMoves, _inFlight, _done, _bytes);
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         ReadOnlyMemory<byte> payload = request.Payload;
         try
         {
-            byte[]? answer = request.Kind.Value switch
+            byte[]? response = request.Kind.Value switch
             {
                 SegmentMessages.Seal when SealRequest.TryDecode(payload.Span) is { } seal => SealAnswerCodec.Encode(await SealAsync(seal, cancellationToken)),
                 SegmentMessages.Complete when CompleteHeader.TryDecode(payload.Span) is { } complete =>
@@ -25,7 +25,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
                 SegmentMessages.Copy when CopyRequest.TryDecode(payload.Span) is { } copy => (await CopyAsync(copy, cancellationToken)).Encode(),
                 _ => null,
             };
-            return answer is null ? PeerReply.Refuse(SegmentMessages.Malformed, "the request about a segment cannot be read") : PeerReply.Answer(answer);
+            return response is null ? PeerReply.Refuse(SegmentMessages.Malformed, "the segment request is malformed") : PeerReply.Answer(response);
         }
         catch (StorageException failure)
         {
@@ -38,13 +38,13 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
     {
         try
         {
-            SealAnswer answer = await replicas.SealAsync(request.Segment, request.Epoch, cancellationToken);
-            if (answer.Fate == SealFate.MaybeTruncated)
+            SealAnswer response = await replicas.SealAsync(request.Segment, request.Epoch, cancellationToken);
+            if (response.Fate == SealFate.MaybeTruncated)
             {
                 LogCannotVouch(_log, request.Segment, request.Epoch);
             }
 
-            return answer;
+            return response;
         }
         catch (StorageException failure)
         {
@@ -101,7 +101,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
     }
 
-    [LoggerMessage(2200, LogLevel.Error, "This node cannot vouch for the length of its copy of segment {Segment}; the other replicas decide the seal in epoch {Epoch}")]
+    [LoggerMessage(2200, LogLevel.Error, "The local replica of segment {Segment} may be truncated; the other replicas decide the seal in epoch {Epoch}")]
     private static partial void LogCannotVouch(ILogger logger, SegmentId segment, SegmentEpoch epoch);
 
     [LoggerMessage(2201, LogLevel.Error, "Sealing segment {Segment} in epoch {Epoch} failed on this node: {Reason}")]

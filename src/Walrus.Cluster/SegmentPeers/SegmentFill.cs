@@ -76,7 +76,7 @@ internal sealed class SegmentFill(IClusterView view, ISegmentReplicas replicas, 
             return true;
         }
 
-        log.Nonsense(source, segment, isWhole ? "they begin before the requested offset" : fault);
+        log.Nonsense(source, segment, isWhole ? "the batches begin before the requested offset" : fault);
         return false;
     }
 }

@@ -68,15 +68,15 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             return _copies.Read(request);
         }
 
-        NodeAnswer answer = await _calls.AskAsync(node, ClusterChannels.Reading, new MessageKind(SegmentMessages.Read), request.Encode(), Limits.SegmentReadPatience, cancellationToken);
-        if (answer.Fate == NodeAnswerFate.Answered && CopyHeader.TryDecode(answer.Payload.Span) is { } header)
+        NodeAnswer response = await _calls.AskAsync(node, ClusterChannels.Reading, new MessageKind(SegmentMessages.Read), request.Encode(), Limits.SegmentReadPatience, cancellationToken);
+        if (response.Fate == NodeAnswerFate.Answered && CopyHeader.TryDecode(response.Payload.Span) is { } header)
         {
             Log.Remote(header.Fate);
-            return new SegmentPiece(header, answer.Payload[CopyHeader.Bytes..], answer.Owner);
+            return new SegmentPiece(header, response.Payload[CopyHeader.Bytes..], response.Owner);
         }
 
         Log.Remote(null);
-        answer.Dispose();
+        response.Dispose();
         return null;
     }
 
@@ -161,9 +161,9 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     }
 
     private async ValueTask<T?> AskAsync<T>(
-        NodeId node, PeerChannel channel, ushort kind, PeerPayload question, TimeSpan patience, Func<ReadOnlySpan<byte>, T?> read, CancellationToken cancellationToken)
+        NodeId node, PeerChannel channel, ushort kind, PeerPayload question, TimeSpan timeout, Func<ReadOnlySpan<byte>, T?> read, CancellationToken cancellationToken)
     {
-        using NodeAnswer answer = await _calls.AskAsync(node, channel, new MessageKind(kind), question, patience, cancellationToken);
-        return answer.Fate == NodeAnswerFate.Answered ? read(answer.Payload.Span) : default;
+        using NodeAnswer response = await _calls.AskAsync(node, channel, new MessageKind(kind), question, timeout, cancellationToken);
+        return response.Fate == NodeAnswerFate.Answered ? read(response.Payload.Span) : default;
     }
 }

@@ -28,8 +28,8 @@ internal readonly record struct TimeAnswer((Offset Offset, EntryTimestamp Time)?
     private const byte Found = 2;
 
     /// <summary>Encodes the response. Null means that the node has no complete replica.</summary>
-    public static byte[] Encode(TimeAnswer? answer) => SegmentWire.Answer(
-        answer is not { } known ? NoCopy : known.First is null ? None : Found, answer?.First?.Offset.Value ?? 0, answer?.First?.Time.UnixMilliseconds ?? 0);
+    public static byte[] Encode(TimeAnswer? response) => SegmentWire.Answer(
+        response is not { } known ? NoCopy : known.First is null ? None : Found, response?.First?.Offset.Value ?? 0, response?.First?.Time.UnixMilliseconds ?? 0);
 
     /// <summary>Returns null if the response is malformed or the node has no complete replica.</summary>
     public static TimeAnswer? TryDecode(ReadOnlySpan<byte> bytes)

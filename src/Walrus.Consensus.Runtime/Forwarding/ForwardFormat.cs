@@ -29,15 +29,15 @@ internal static class ForwardFormat
     }
 
     /// <summary>Encodes the response header. The state machine's result follows it on the wire.</summary>
-    public static byte[] WriteAnswerHead(in RaftAnswer answer)
+    public static byte[] WriteAnswerHead(in RaftAnswer response)
     {
         byte[] head = new byte[AnswerHeadBytes];
         SpanWriter writer = new(head);
         writer.Byte(Version);
-        writer.Byte((byte)answer.End);
+        writer.Byte((byte)response.End);
         writer.UInt16(0);
-        writer.Position(answer.Position);
-        writer.Int64(answer.Leader.Value);
+        writer.Position(response.Position);
+        writer.Int64(response.Leader.Value);
         return head;
     }
 
@@ -45,7 +45,7 @@ internal static class ForwardFormat
     /// Returns false for a malformed response. <paramref name="machine"/> is the slice that holds the state machine's result, and is empty
     /// unless a proposal succeeded.
     /// </summary>
-    public static bool TryReadAnswer(ReadOnlySpan<byte> bytes, out RaftAnswer answer, out ReadOnlySpan<byte> machine)
+    public static bool TryReadAnswer(ReadOnlySpan<byte> bytes, out RaftAnswer response, out ReadOnlySpan<byte> machine)
     {
         SpanReader reader = new(bytes);
         byte version = reader.Byte();
@@ -54,7 +54,7 @@ internal static class ForwardFormat
         LogPosition position = reader.Position();
         NodeId leader = new(reader.Int64());
         machine = reader.Bytes(reader.Remaining);
-        answer = new RaftAnswer(end, position, leader);
+        response = new RaftAnswer(end, position, leader);
         return !reader.IsFailed
             && version == Version
             && end <= RaftEnd.Unknown

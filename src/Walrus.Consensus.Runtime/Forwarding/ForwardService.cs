@@ -53,11 +53,11 @@ internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
         }
     }
 
-    private PeerReply Reply(RaftAnswer answer, bool hasAnswer = false)
+    private PeerReply Reply(RaftAnswer response, bool hasAnswer = false)
     {
-        byte[] machine = hasAnswer && answer.End == RaftEnd.Done ? codec.Encode(answer.Answer) : [];
+        byte[] machine = hasAnswer && response.End == RaftEnd.Done ? codec.Encode(response.Answer) : [];
         return machine.Length <= Limits.ForwardAnswerBytesMax
-            ? PeerReply.Answer(new PeerPayload(ForwardFormat.WriteAnswerHead(answer), machine))
-            : Reply(new RaftAnswer(RaftEnd.Unknown, Leader: answer.Leader));
+            ? PeerReply.Answer(new PeerPayload(ForwardFormat.WriteAnswerHead(response), machine))
+            : Reply(new RaftAnswer(RaftEnd.Unknown, Leader: response.Leader));
     }
 }

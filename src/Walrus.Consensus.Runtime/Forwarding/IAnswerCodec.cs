@@ -7,8 +7,8 @@ public interface IAnswerCodec
     /// Encodes a result, which may be null. If this throws or exceeds <see cref="Limits.ForwardAnswerBytesMax"/>, the proposer sees an
     /// unknown outcome.
     /// </summary>
-    byte[] Encode(object? answer);
+    byte[] Encode(object? response);
 
     /// <summary>Decodes a result from another node. Returns false for invalid input and must not throw.</summary>
-    bool TryDecode(ReadOnlySpan<byte> bytes, out object? answer);
+    bool TryDecode(ReadOnlySpan<byte> bytes, out object? response);
 }

@@ -31,16 +31,16 @@ internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
     }
 
     /// <summary>Decides whether to retry after a response from <paramref name="asked"/>.</summary>
-    public RedirectStep After(NodeId asked, in RaftAnswer answer)
+    public RedirectStep After(NodeId asked, in RaftAnswer response)
     {
-        switch (answer.End)
+        switch (response.End)
         {
             case RaftEnd.Done or RaftEnd.TooLarge:
             case RaftEnd.Unknown when !isRepeatable:
             case RaftEnd.Stopped when asked == self:
                 return RedirectStep.End;
-            case RaftEnd.NotLeader when !answer.Leader.IsNone && answer.Leader != asked && _hops < Limits.ForwardHopsMax:
-                _named = answer.Leader;
+            case RaftEnd.NotLeader when !response.Leader.IsNone && response.Leader != asked && _hops < Limits.ForwardHopsMax:
+                _named = response.Leader;
                 _hops++;
                 return RedirectStep.Again;
             default:

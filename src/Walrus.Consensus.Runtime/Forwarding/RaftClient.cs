@@ -37,7 +37,7 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
         int bytesMax = Math.Max(ForwardFormat.RequestHeadBytes + Limits.ProposalBytesMax, ForwardFormat.AnswerHeadBytes + Limits.ForwardAnswerBytesMax);
         if (network.Options.FrameBytesMax < bytesMax)
         {
-            throw new ArgumentException($"Forwarded proposals need frames of {bytesMax} bytes; these have {network.Options.FrameBytesMax}.", nameof(network));
+            throw new ArgumentException($"Forwarded proposals need frames of {bytesMax} bytes, but FrameBytesMax is {network.Options.FrameBytesMax}.", nameof(network));
         }
 
         host.RoleChanged += (_, _) => _news.Raise();
@@ -62,10 +62,10 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
             return new RaftAnswer(RaftEnd.TooLarge, LogPosition.Zero, host.Status.Leader);
         }
 
-        RaftAnswer answer = await RunAsync(host, ProposalKind, command, cancellationToken);
-        return answer.End == RaftEnd.Done && !await host.WaitAppliedAsync(answer.Position.Index, cancellationToken)
-            ? new RaftAnswer(RaftEnd.Unknown, answer.Position, NodeId.None)
-            : answer;
+        RaftAnswer response = await RunAsync(host, ProposalKind, command, cancellationToken);
+        return response.End == RaftEnd.Done && !await host.WaitAppliedAsync(response.Position.Index, cancellationToken)
+            ? new RaftAnswer(RaftEnd.Unknown, response.Position, NodeId.None)
+            : response;
     }
 
     /// <summary>
@@ -77,9 +77,9 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
     public async ValueTask<RaftAnswer> ReadIndexAsync(CancellationToken cancellationToken)
     {
         RaftHost host = Joined();
-        RaftAnswer answer = await RunAsync(host, ReadKind, default, cancellationToken);
-        return answer.End == RaftEnd.Done && await host.WaitAppliedAsync(answer.Position.Index, cancellationToken)
-            ? answer
+        RaftAnswer response = await RunAsync(host, ReadKind, default, cancellationToken);
+        return response.End == RaftEnd.Done && await host.WaitAppliedAsync(response.Position.Index, cancellationToken)
+            ? response
             : new RaftAnswer(RaftEnd.Stopped);
     }
 
@@ -94,13 +94,13 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
             cancellationToken.ThrowIfCancellationRequested();
             Task news = _news.Next();
             NodeId to = course.Next(host.Status);
-            RaftAnswer answer = to == host.Status.Id
+            RaftAnswer response = to == host.Status.Id
                 ? await AskHereAsync(host, kind, command, cancellationToken)
                 : await AskAsync(to, kind, command, cancellationToken);
-            RedirectStep step = course.After(to, answer);
+            RedirectStep step = course.After(to, response);
             if (step == RedirectStep.End)
             {
-                return answer;
+                return response;
             }
 
             if (host.Stopped.IsCompleted)
@@ -126,29 +126,29 @@ public sealed class RaftClient(PeerChannel channel, IAnswerCodec codec, TimeProv
             return new RaftAnswer(to.IsNone ? RaftEnd.NotLeader : RaftEnd.Busy);
         }
 
-        using PeerAnswer answer = await link.RequestAsync(channel, kind, new PeerPayload(ForwardFormat.RequestHead, command), Timeout, cancellationToken);
-        return answer.IsAnswered ? Read(answer.Payload.Span, to, kind) : new RaftAnswer(EndOf(answer));
+        using PeerAnswer response = await link.RequestAsync(channel, kind, new PeerPayload(ForwardFormat.RequestHead, command), Timeout, cancellationToken);
+        return response.IsAnswered ? Read(response.Payload.Span, to, kind) : new RaftAnswer(EndOf(response));
     }
 
     private RaftAnswer Read(ReadOnlySpan<byte> bytes, NodeId from, Peers.MessageKind kind)
     {
         object? decoded = null;
-        if (ForwardFormat.TryReadAnswer(bytes, out RaftAnswer answer, out ReadOnlySpan<byte> machine)
-            && (answer.End != RaftEnd.Done || kind == ReadKind || codec.TryDecode(machine, out decoded)))
+        if (ForwardFormat.TryReadAnswer(bytes, out RaftAnswer response, out ReadOnlySpan<byte> machine)
+            && (response.End != RaftEnd.Done || kind == ReadKind || codec.TryDecode(machine, out decoded)))
         {
-            return answer with { Answer = decoded };
+            return response with { Answer = decoded };
         }
 
-        _host!.ReportUnreadable(from, "an invalid answer to a forwarded request");
+        _host!.ReportUnreadable(from, "an invalid response to a forwarded request");
         return new RaftAnswer(RaftEnd.Unknown);
     }
 
     /// <summary>Classifies a transport failure. Only a request that was certainly not executed is retriable.</summary>
-    private static RaftEnd EndOf(PeerAnswer answer)
+    private static RaftEnd EndOf(PeerAnswer response)
     {
-        bool isUndone = answer.Outcome is PeerOutcome.LinkDown or PeerOutcome.QueueFull
-            || (answer.Outcome == PeerOutcome.Refused
-                && (answer.Code == RefusalCode.Busy || answer.Code == RefusalCode.Stopping || answer.Code == RefusalCode.UnknownKind || answer.Code == ForwardService.Unreadable));
+        bool isUndone = response.Outcome is PeerOutcome.LinkDown or PeerOutcome.QueueFull
+            || (response.Outcome == PeerOutcome.Refused
+                && (response.Code == RefusalCode.Busy || response.Code == RefusalCode.Stopping || response.Code == RefusalCode.UnknownKind || response.Code == ForwardService.Unreadable));
         return isUndone ? RaftEnd.Busy : RaftEnd.Unknown;
     }
 }

@@ -34,12 +34,12 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     }
 
     /// <summary>Completes the proposals up to the applied entry, as done or as replaced by another leader's entry.</summary>
-    public void Applied(LogPosition committed, object? answer)
+    public void Applied(LogPosition committed, object? response)
     {
         foreach ((HostRequest proposal, LogPosition position) in _proposals.TakeThrough(committed.Index))
         {
             bool isCommitted = position == committed;
-            End(proposal, isCommitted ? RaftEnd.Done : RaftEnd.Replaced, committed, isCommitted ? answer : null);
+            End(proposal, isCommitted ? RaftEnd.Done : RaftEnd.Replaced, committed, isCommitted ? response : null);
         }
     }
 
@@ -120,10 +120,10 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
         read.Answer(new RaftAnswer(outcome == ReadOutcome.NotLeader ? RaftEnd.NotLeader : RaftEnd.Busy, Leader: core.Leader));
     }
 
-    private void End(HostRequest proposal, RaftEnd end, LogPosition position = default, object? answer = null)
+    private void End(HostRequest proposal, RaftEnd end, LogPosition position = default, object? response = null)
     {
         parts.Meter.Proposed(end);
-        proposal.Answer(new RaftAnswer(end, position, core.Leader, answer));
+        proposal.Answer(new RaftAnswer(end, position, core.Leader, response));
     }
 
     private static RaftEnd EndOf(TransferOutcome outcome) => outcome switch

@@ -16,13 +16,13 @@ internal sealed class MachineDriver(IStateMachine machine)
     {
         Applied = entry.Position;
         BytesSinceSnapshot += entry.Bytes;
-        object? answer = null;
+        object? response = null;
         if (entry.IsCommand)
         {
-            Guarded("Apply", () => answer = machine.Apply(entry.Position, entry.Data));
+            Guarded("Apply", () => response = machine.Apply(entry.Position, entry.Data));
         }
 
-        return answer;
+        return response;
     }
 
     public ReadOnlyMemory<byte> TakeSnapshot()

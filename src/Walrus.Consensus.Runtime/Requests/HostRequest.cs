@@ -4,11 +4,11 @@ namespace Walrus.Consensus.Runtime;
 internal abstract record HostRequest
 {
     // Continuations are callers' code and must not run in the loop.
-    private readonly TaskCompletionSource<RaftAnswer> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<RaftAnswer> _response = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public Task<RaftAnswer> Answered => _answer.Task;
+    public Task<RaftAnswer> Answered => _response.Task;
 
-    public void Answer(RaftAnswer answer) => _answer.TrySetResult(answer);
+    public void Answer(RaftAnswer response) => _response.TrySetResult(response);
 
     /// <summary>Completes the request as not executed because the host has stopped.</summary>
     public void Stopped() => Answer(new RaftAnswer(RaftEnd.Stopped));

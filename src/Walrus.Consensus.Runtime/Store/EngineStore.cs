@@ -249,7 +249,7 @@ internal sealed partial class EngineStore : IRaftStore
 
             if (_receiving is not { } receiving || receiving.Snapshot != write.Snapshot || receiving.Bytes != write.Position)
             {
-                throw new BrokenInvariantException($"A piece at {write.Position} of the {write.Snapshot} does not follow what was received before.");
+                throw new BrokenInvariantException($"The chunk at byte {write.Position} of {write.Snapshot} is out of order.");
             }
 
             await receiving.AppendAsync(write.Data);

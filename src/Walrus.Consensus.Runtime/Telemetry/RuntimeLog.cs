@@ -63,7 +63,7 @@ internal sealed partial class RuntimeLog(ILogger logger)
     [LoggerMessage(9, LogLevel.Warning, "Node {Node} could not take a snapshot ({Reason}); its log grows until it can")]
     public partial void SnapshotFailed(NodeId node, string reason);
 
-    [LoggerMessage(10, LogLevel.Error, "Node {Node} has stopped taking part: {Reason}")]
+    [LoggerMessage(10, LogLevel.Error, "Raft has stopped on node {Node}: {Reason}")]
     public partial void Failed(Exception cause, NodeId node, string reason);
 
     [LoggerMessage(11, LogLevel.Error, "A role observer of node {Node} threw an exception")]

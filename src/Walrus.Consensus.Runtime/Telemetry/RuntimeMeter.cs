@@ -21,7 +21,7 @@ internal sealed class RuntimeMeter : IDisposable
     public RuntimeMeter(NodeId node, Func<RaftStatus> status)
     {
         _meter = new Meter(new MeterOptions(Name) { Version = Version, Tags = [new KeyValuePair<string, object?>("walrus.node.id", RaftMember.NodeOf(node).Value)] });
-        _steps = _meter.CreateCounter<long>("walrus.raft.messages", "{message}", "Messages from other nodes, by what the core did with them.");
+        _steps = _meter.CreateCounter<long>("walrus.raft.messages", "{message}", "Raft messages received, by outcome.");
         _dropped = _meter.CreateCounter<long>("walrus.raft.messages.dropped", "{message}", "Messages from other nodes that were dropped because the queue was full.");
         _unreadable = _meter.CreateCounter<long>("walrus.raft.messages.unreadable", "{message}", "Messages that could not be decoded or named a wrong sender.");
         _proposals = _meter.CreateCounter<long>("walrus.raft.proposals", "{proposal}", "Proposals and membership changes, by outcome.");

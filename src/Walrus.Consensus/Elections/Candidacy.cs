@@ -21,23 +21,23 @@ internal sealed class Candidacy(NodeContext parts)
     /// <summary>Starts the pre-vote phase.</summary>
     public ElectionState AskBeforeElection()
     {
-        parts.Standing.AskBeforeElection();
-        return Ask(parts.Standing.Term.Next, isPreVote: true);
+        parts.TermAndRole.AskBeforeElection();
+        return Ask(parts.TermAndRole.Term.Next, isPreVote: true);
     }
 
     /// <summary>Increments the term and requests votes. <paramref name="isTransfer"/> marks a leadership transfer.</summary>
     public ElectionState StandForElection(bool isTransfer)
     {
         _isTransfer = isTransfer;
-        parts.Standing.StandForElection();
-        return Ask(parts.Standing.Term, isPreVote: false);
+        parts.TermAndRole.StandForElection();
+        return Ask(parts.TermAndRole.Term, isPreVote: false);
     }
 
     /// <summary>Counts a response for the current election phase and ignores stale responses.</summary>
     public ElectionState OnReply(VoteReply reply)
     {
-        bool isPreVote = parts.Standing.Role == Role.PreCandidate;
-        Term asked = isPreVote ? parts.Standing.Term.Next : parts.Standing.Term;
+        bool isPreVote = parts.TermAndRole.Role == Role.PreCandidate;
+        Term asked = isPreVote ? parts.TermAndRole.Term.Next : parts.TermAndRole.Term;
         bool isAnswer = reply.IsPreVote == isPreVote && (reply.Term == asked || !reply.IsGranted);
         if (!isAnswer)
         {

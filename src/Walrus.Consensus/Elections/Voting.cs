@@ -7,12 +7,12 @@ namespace Walrus.Consensus;
 internal sealed class Voting(NodeContext parts)
 {
     /// <summary>True if this node may not vote, or if the leader is alive and the request is not part of a leadership transfer.</summary>
-    public bool Ignores(VoteRequest request) => !parts.Options.MayVote || (parts.Standing.HoldsToLeader && !request.IsTransfer);
+    public bool Ignores(VoteRequest request) => !parts.Options.MayVote || (parts.TermAndRole.HoldsToLeader && !request.IsTransfer);
 
     /// <summary>Responds to a vote request of the current term, or to a pre-vote for a later term.</summary>
     public void Answer(VoteRequest request)
     {
-        Standing standing = parts.Standing;
+        TermAndRole standing = parts.TermAndRole;
         bool hasVote = parts.Rules.HasVoteFor(request.From, standing.Vote, standing.Leader) || (request.IsPreVote && request.Term > standing.Term);
         bool isGranted = hasVote && parts.Rules.IsUpToDate(request.Last, parts.Log.Last);
         if (isGranted && !request.IsPreVote)
@@ -28,7 +28,7 @@ internal sealed class Voting(NodeContext parts)
 
     private void Reply(VoteRequest request, bool isGranted)
     {
-        Term term = isGranted ? request.Term : parts.Standing.Term;
+        Term term = isGranted ? request.Term : parts.TermAndRole.Term;
         if (term > Term.Zero)
         {
             parts.Outbox.Add(new VoteReply(parts.Id, request.From, term, request.IsPreVote, isGranted));

@@ -11,7 +11,7 @@ internal static class LogRecovery
     public static RaftLog Open(ILogReader reader, RestoredState restored)
     {
         LogIndex start = reader.Snapshot?.Position.Index ?? LogIndex.Zero;
-        Check(start >= reader.Base.Index, "the log begins behind the snapshot");
+        Check(start >= reader.Base.Index, "the log begins after the snapshot");
         Check(start <= reader.Last, "the log ends before the snapshot");
         MembershipHistory memberships = new(start, reader.Snapshot?.Members ?? restored.InitialMembers);
         TermRuns terms = ReadEntries(reader, memberships);

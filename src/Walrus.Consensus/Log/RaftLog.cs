@@ -75,7 +75,7 @@ internal sealed class RaftLog(ILogReader reader, TermRuns terms, MembershipHisto
     /// <summary>Records that the entries up to <paramref name="index"/> were delivered for applying.</summary>
     public void HandOver(LogIndex index)
     {
-        Invariant.Holds(index > Applied && index <= Last.Index, "entries are handed over once and in order");
+        Invariant.Holds(index > Applied && index <= Last.Index, "entries are applied once and in order");
         Applied = index;
     }
 

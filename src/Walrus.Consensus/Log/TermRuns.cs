@@ -49,7 +49,7 @@ internal sealed class TermRuns
     /// <summary>Removes the terms at or after <paramref name="first"/>, which must be greater than <see cref="Base"/>.</summary>
     public void Truncate(LogIndex first)
     {
-        Invariant.Holds(first > Base.Index, "what was compacted is never truncated");
+        Invariant.Holds(first > Base.Index, "compacted entries are never truncated");
         _runs.RemoveAll(run => run.Index >= first);
         _last = first.Previous;
     }

@@ -44,7 +44,7 @@ public sealed class MemberSet : IEquatable<MemberSet>
     /// <summary>Creates a membership with voters only.</summary>
     /// <exception cref="ArgumentException">The IDs are invalid; see <see cref="TryCreate"/>.</exception>
     public static MemberSet OfVoters(params ReadOnlySpan<NodeId> voters) =>
-        TryCreate(voters.ToArray(), []) ?? throw new ArgumentException($"At most {Limits.VotersMax} different voters with positive ids.", nameof(voters));
+        TryCreate(voters.ToArray(), []) ?? throw new ArgumentException($"Specify at most {Limits.VotersMax} distinct voters with positive ids.", nameof(voters));
 
     /// <summary>True if <paramref name="node"/> is a voter.</summary>
     public bool IsVoter(NodeId node) => Voters.BinarySearch(node) >= 0;

@@ -44,7 +44,7 @@ internal sealed class AppendHandler(NodeContext parts)
     public StepOutcome OnHeartbeat(Heartbeat heartbeat)
     {
         long round = parts.Rules.MayPromise(parts.Options.MayVote) ? heartbeat.Round : 0;
-        parts.Outbox.Add(new HeartbeatReply(parts.Id, heartbeat.From, parts.Standing.Term, round));
+        parts.Outbox.Add(new HeartbeatReply(parts.Id, heartbeat.From, parts.TermAndRole.Term, round));
         if (heartbeat.Committed > parts.Log.Last.Index)
         {
             return StepOutcome.Contradiction;
@@ -75,6 +75,6 @@ internal sealed class AppendHandler(NodeContext parts)
     private void Reject(AppendRequest request)
     {
         LogPosition hint = parts.Log.LastAtMost(request.Previous.Index, request.Previous.Term);
-        parts.Outbox.Add(new AppendReply(parts.Id, request.From, parts.Standing.Term, request.Previous.Index, IsRejected: true, hint));
+        parts.Outbox.Add(new AppendReply(parts.Id, request.From, parts.TermAndRole.Term, request.Previous.Index, IsRejected: true, hint));
     }
 }

@@ -45,7 +45,7 @@ internal sealed class AppendSender(NodeContext parts)
         }
 
         LogIndex committed = parts.Log.Committed;
-        parts.Outbox.Add(new AppendRequest(parts.Id, to.Id, parts.Standing.Term, new LogPosition(previous, previousTerm), entries, committed));
+        parts.Outbox.Add(new AppendRequest(parts.Id, to.Id, parts.TermAndRole.Term, new LogPosition(previous, previousTerm), entries, committed));
         to.Sent(previous + entries.Length, entries.Length, bytes, committed);
         return true;
     }
@@ -76,7 +76,7 @@ internal sealed class AppendSender(NodeContext parts)
             Invariant.Holds(data is not null, "the newest snapshot is there");
         }
 
-        parts.Outbox.Add(new SnapshotChunk(parts.Id, to.Id, parts.Standing.Term, transfer.Snapshot, transfer.Next, data));
+        parts.Outbox.Add(new SnapshotChunk(parts.Id, to.Id, parts.TermAndRole.Term, transfer.Snapshot, transfer.Next, data));
         transfer.Sent();
     }
 }

@@ -43,7 +43,7 @@ internal sealed class Leadership
     /// <summary>Appends an entry in this term. A membership entry takes effect immediately.</summary>
     public LogIndex Append(EntryKind kind, ReadOnlyMemory<byte> data)
     {
-        LogEntry entry = new(_parts.Log.Last.Index.Next, _parts.Standing.Term, kind, data);
+        LogEntry entry = new(_parts.Log.Last.Index.Next, _parts.TermAndRole.Term, kind, data);
         _parts.Log.Append(entry);
         UncommittedBytes += entry.Bytes;
         if (kind == EntryKind.Membership)
@@ -85,7 +85,7 @@ internal sealed class Leadership
     {
         if (Transfer.IsReady(progress.Id, progress.Matched, _parts.Log.Last.Index))
         {
-            _parts.Outbox.Add(new TimeoutNow(_parts.Id, progress.Id, _parts.Standing.Term));
+            _parts.Outbox.Add(new TimeoutNow(_parts.Id, progress.Id, _parts.TermAndRole.Term));
         }
     }
 
@@ -95,7 +95,7 @@ internal sealed class Leadership
         RaftLog log = _parts.Log;
         LogIndex own = _parts.Rules.OwnCopy(log.Stable, log.Last.Index);
         LogIndex held = new(Table.ReachedByMajority(static progress => progress.Matched.Value, own.Value));
-        if (held <= log.Committed || !log.TryGetTerm(held, out Term term) || !_parts.Rules.MayCommit(term, _parts.Standing.Term))
+        if (held <= log.Committed || !log.TryGetTerm(held, out Term term) || !_parts.Rules.MayCommit(term, _parts.TermAndRole.Term))
         {
             return;
         }
@@ -152,7 +152,7 @@ internal sealed class Leadership
             if (sendsHeartbeats)
             {
                 LogIndex committed = _parts.Rules.CommittedFor(_parts.Log.Committed, progress.Matched);
-                _parts.Outbox.Add(new Heartbeat(_parts.Id, progress.Id, _parts.Standing.Term, committed, Reads.Round));
+                _parts.Outbox.Add(new Heartbeat(_parts.Id, progress.Id, _parts.TermAndRole.Term, committed, Reads.Round));
             }
 
             _sender.Send(progress);

@@ -63,14 +63,14 @@ internal sealed class Progress(NodeId id, LogIndex next, RaftOptions options)
     /// <summary>Records the follower's acknowledgement up to <paramref name="index"/>.</summary>
     public void Acknowledged(LogIndex index, LogIndex logBase)
     {
-        bool isNews = index > Matched;
+        bool isNew = index > Matched;
         Matched = LogIndex.Max(Matched, index);
         Next = LogIndex.Max(Next, index.Next);
         if (State == ProgressState.Replicate)
         {
             _inFlight.FreeThrough(index);
         }
-        else if ((State == ProgressState.Probe && index == Matched) || (State == ProgressState.Snapshot && isNews && Matched >= logBase))
+        else if ((State == ProgressState.Probe && index == Matched) || (State == ProgressState.Snapshot && isNew && Matched >= logBase))
         {
             Become(ProgressState.Replicate);
         }

@@ -76,19 +76,19 @@ internal sealed class SnapshotReceiver(NodeContext parts)
             parts.Log.Install(snapshot);
         }
 
-        bool hasLeader = parts.Standing.Role == Role.Follower && !parts.Standing.Leader.IsNone;
+        bool hasLeader = parts.TermAndRole.Role == Role.Follower && !parts.TermAndRole.Leader.IsNone;
         if (hasLeader && isInstalled)
         {
-            AnswerInstalled(parts.Standing.Leader);
+            AnswerInstalled(parts.TermAndRole.Leader);
         }
         else if (hasLeader)
         {
-            AnswerNext(parts.Standing.Leader, snapshot);
+            AnswerNext(parts.TermAndRole.Leader, snapshot);
         }
     }
 
     private void AnswerInstalled(NodeId leader) => parts.Acknowledge(leader, parts.Log.Committed);
 
     private void AnswerNext(NodeId leader, Snapshot snapshot) =>
-        parts.Outbox.Add(new SnapshotReply(parts.Id, leader, parts.Standing.Term, snapshot.Position, _receiving == snapshot ? _received : 0));
+        parts.Outbox.Add(new SnapshotReply(parts.Id, leader, parts.TermAndRole.Term, snapshot.Position, _receiving == snapshot ? _received : 0));
 }

@@ -10,9 +10,9 @@ internal sealed class SnapshotTransfer(Snapshot snapshot)
     /// <summary>
     /// The largest timeout multiplier. It suits links down to 32 KB/s, and still retransmits a lost chunk within seconds.
     /// </summary>
-    private const int PatienceMax = 16;
+    private const int TimeoutFactorMax = 16;
 
-    private int _patience = 1;
+    private int _timeoutFactor = 1;
     private int _ticksWaited;
     private int _unanswered;
 
@@ -50,16 +50,16 @@ internal sealed class SnapshotTransfer(Snapshot snapshot)
     }
 
     /// <summary>Resets the backoff, because the chunk was lost and not just slow.</summary>
-    public void Lost() => _patience = 1;
+    public void Lost() => _timeoutFactor = 1;
 
     /// <summary>Schedules a retransmission, and doubles the timeout, when the in-flight chunk times out.</summary>
     public void Tick(int ticks)
     {
         _ticksWaited++;
-        if (IsWaiting && _ticksWaited >= ticks * _patience)
+        if (IsWaiting && _ticksWaited >= ticks * _timeoutFactor)
         {
             IsWaiting = false;
-            _patience = Math.Min(2 * _patience, PatienceMax);
+            _timeoutFactor = Math.Min(2 * _timeoutFactor, TimeoutFactorMax);
         }
     }
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>The state shared by the components of one <see cref="RaftNode"/>.</summary>
-internal sealed record NodeContext(RaftOptions Options, SafetyRules Rules, Standing Standing, RaftLog Log)
+internal sealed record NodeContext(RaftOptions Options, SafetyRules Rules, TermAndRole TermAndRole, RaftLog Log)
 {
     /// <summary>Messages for the next <see cref="Ready"/>.</summary>
     public List<Message> Outbox { get; } = [];
@@ -24,8 +24,8 @@ internal sealed record NodeContext(RaftOptions Options, SafetyRules Rules, Stand
     {
         bool isPromise = Rules.MayPromise(Options.MayVote);
         Outbox.Add(isPromise
-            ? new AppendReply(Id, leader, Standing.Term, index, IsRejected: false, LogPosition.Zero)
-            : new AppendReply(Id, leader, Standing.Term, LogIndex.Zero, IsRejected: true, Log.LastAtMost(index, Standing.Term)));
+            ? new AppendReply(Id, leader, TermAndRole.Term, index, IsRejected: false, LogPosition.Zero)
+            : new AppendReply(Id, leader, TermAndRole.Term, LogIndex.Zero, IsRejected: true, Log.LastAtMost(index, TermAndRole.Term)));
     }
 
     private bool IsVoterIn(MemberSet members) => Rules.Electorate(members).Contains(Options.Id);

@@ -39,7 +39,7 @@ public sealed record PeerOptions
     {
         if (Identity.Node.Value <= 0 || Identity.Incarnation.Value <= 0 || Identity.Cluster == ClusterId.None)
         {
-            throw new ArgumentException("A node has an id and an incarnation from 1, and a cluster.", nameof(Identity));
+            throw new ArgumentException("The identity needs a cluster ID, a positive node ID and a positive incarnation.", nameof(Identity));
         }
 
         CheckBounds();

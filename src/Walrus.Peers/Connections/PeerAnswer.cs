@@ -48,8 +48,8 @@ public sealed class PeerAnswer : IDisposable
     {
         Text = outcome switch
         {
-            PeerOutcome.TimedOut => "no answer in time",
-            PeerOutcome.LinkLost => "the connection was lost before an answer came",
+            PeerOutcome.TimedOut => "the request timed out",
+            PeerOutcome.LinkLost => "the connection was lost before the response arrived",
             PeerOutcome.LinkDown => "there is no connection to the node",
             _ => "the queue to the node is full",
         },

@@ -13,10 +13,10 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
 
     private readonly UpDownCounter<long> _active = meter.CreateUpDownCounter<long>("walrus.peers.connections", "{connection}", "Connections between nodes that passed the handshake, by direction and lane.");
     private readonly Counter<long> _ended = meter.CreateCounter<long>("walrus.peers.connections.ended", "{connection}", "Connections between nodes that ended, by reason.");
-    private readonly Counter<long> _refused = meter.CreateCounter<long>("walrus.peers.handshakes.refused", "{handshake}", "Handshakes that failed, by reason and by the side that refused.");
-    private readonly Counter<long> _framesSent = meter.CreateCounter<long>("walrus.peers.frames.sent", "{frame}", "Frames handed to the network, by lane.");
+    private readonly Counter<long> _refused = meter.CreateCounter<long>("walrus.peers.handshakes.refused", "{handshake}", "Handshakes that failed, by reason and by the rejecting side.");
+    private readonly Counter<long> _framesSent = meter.CreateCounter<long>("walrus.peers.frames.sent", "{frame}", "Frames sent to peers, by lane.");
     private readonly Counter<long> _framesReceived = meter.CreateCounter<long>("walrus.peers.frames.received", "{frame}", "Frames received, by lane.");
-    private readonly Counter<long> _bytesSent = meter.CreateCounter<long>("walrus.peers.sent", "By", "Bytes handed to the network, by lane.");
+    private readonly Counter<long> _bytesSent = meter.CreateCounter<long>("walrus.peers.sent", "By", "Bytes sent to peers, by lane.");
     private readonly Counter<long> _bytesReceived = meter.CreateCounter<long>("walrus.peers.received", "By", "Bytes received, by lane.");
     private readonly Counter<long> _lost = meter.CreateCounter<long>("walrus.peers.messages.dropped", "{message}", "Messages that were not sent, or were queued when their connection ended, by reason.");
     private readonly Counter<long> _unhandled = meter.CreateCounter<long>("walrus.peers.messages.unhandled", "{message}", "Messages and requests that no service is registered for.");

@@ -68,11 +68,11 @@ internal readonly record struct HandshakeFrame(FrameHeader Header, byte[] Payloa
 
         if (Header.Kind != expected)
         {
-            return Verdict.Refuse(HandshakeRefusal.NoPeer, $"{Header.Kind} came instead of {expected}");
+            return Verdict.Refuse(HandshakeRefusal.NoPeer, $"expected a {expected} frame but received {Header.Kind}");
         }
 
         return IntroductionCodec.TryRead(payload, out Introduction? introduction)
             ? new Verdict(HandshakeRefusal.None, "", Other: introduction)
-            : Verdict.Refuse(HandshakeRefusal.Malformed, "the introduction is invalid");
+            : Verdict.Refuse(HandshakeRefusal.Malformed, "the handshake frame is invalid");
     }
 }

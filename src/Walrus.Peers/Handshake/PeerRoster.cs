@@ -70,7 +70,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         if (isFellow && !hello.Expected.IsNone && hello.Expected != own.Node)
         {
             return Verdict.Refuse(
-                HandshakeRefusal.WrongNode, $"this is node {own.Node} at {own.Advertised}; node {hello.Identity.Node} looked for node {hello.Expected}");
+                HandshakeRefusal.WrongNode, $"this is node {own.Node} at {own.Advertised}; node {hello.Identity.Node} expected node {hello.Expected}");
         }
 
         return JudgeIdentity(hello.Identity, version, isConnected);
@@ -163,7 +163,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 
     private Verdict BelowLevel(PeerIdentity other) => Verdict.Refuse(
         HandshakeRefusal.Level,
-        $"the cluster is at level {_required}, and the build of {(other.Node.IsNone ? "the node" : $"node {other.Node}")} at {other.Advertised} knows level {other.Level}: install a newer release there");
+        $"the cluster is at level {_required}, and the build of {(other.Node.IsNone ? "the node" : $"node {other.Node}")} at {other.Advertised} supports only level {other.Level}: install a newer release there");
 
     private Verdict JudgeIdentity(PeerIdentity other, ushort version, Func<NodeId, bool> isConnected)
     {
@@ -194,7 +194,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         {
             return Verdict.Refuse(
                 HandshakeRefusal.StaleIncarnation,
-                $"node {other.Node} comes as incarnation {other.Incarnation} from {other.Advertised}; incarnation {known.Incarnation} was seen at {known.Advertised}");
+                $"node {other.Node} connected as stale incarnation {other.Incarnation} from {other.Advertised}; incarnation {known.Incarnation} was seen at {known.Advertised}");
         }
 
         return other.Incarnation == known.Incarnation && other.Advertised != known.Advertised && isConnected(other.Node)

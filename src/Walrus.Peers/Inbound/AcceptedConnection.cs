@@ -77,7 +77,7 @@ internal sealed class AcceptedConnection(SecuredTransport transport, Introductio
         if (_calls.Refuses((int)frame.Payload.Length) is { } refusal)
         {
             _handlers.TurnAway(frame, registration);
-            await RefuseAsync(header, refusal, refusal == RefusalCode.Stopping ? "the node is stopping" : "too many requests are open");
+            await RefuseAsync(header, refusal, refusal == RefusalCode.Stopping ? "the node is stopping" : "too many requests are in flight");
             return LinkEndReason.None;
         }
 

@@ -103,6 +103,6 @@ internal sealed partial class CallerHandshake(ConnectionContext connection, Peer
         return verdict;
     }
 
-    [LoggerMessage(EventId = 3200, Message = "Refused a node at {Remote}: {Refusal}: {Text}")]
+    [LoggerMessage(EventId = 3200, Message = "Rejected a peer connection from {Remote}: {Refusal}: {Text}")]
     private static partial void LogRefused(ILogger logger, LogLevel level, string remote, HandshakeRefusal refusal, string text);
 }

@@ -57,7 +57,7 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, X509Certificate2? 
             }
 
             reply.Owner?.Dispose();
-            string text = $"the answer has {reply.Payload.Length} bytes, {context.Options.FrameBytesMax} are allowed";
+            string text = $"the response has {reply.Payload.Length} bytes; the limit is {context.Options.FrameBytesMax}";
             LogAnswerTooLong(context.Log, call.Header.Channel, call.Header.Code, text);
             return PeerReply.RefuseForLink(RefusalCode.AnswerTooLong, text);
         }
@@ -102,6 +102,6 @@ internal sealed partial class HandlerCalls(PeerIdentity peer, X509Certificate2? 
     [LoggerMessage(3100, LogLevel.Error, "The handler of channel {Channel}, kind {Kind} failed on a message of node {Peer}")]
     private static partial void LogHandlerFailed(ILogger logger, ushort channel, ushort kind, long peer, Exception exception);
 
-    [LoggerMessage(3101, LogLevel.Error, "The answer of the handler of channel {Channel}, kind {Kind} could not be sent: {Problem}")]
+    [LoggerMessage(3101, LogLevel.Error, "The response on channel {Channel}, kind {Kind} could not be sent: {Problem}")]
     private static partial void LogAnswerTooLong(ILogger logger, ushort channel, ushort kind, string problem);
 }

@@ -42,7 +42,7 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
     /// <summary>Sends a request. The payload may change once this method has returned its task.</summary>
     public async ValueTask<PeerAnswer> RequestAsync(FrameHeader header, PeerPayload payload, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        TaskCompletionSource<PeerAnswer> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<PeerAnswer> response = new(TaskCreationOptions.RunContinuationsAsynchronously);
         long deadline = Liveness.After(Context.Time.GetTimestamp(), timeout, Context.Time);
         ulong correlation;
         lock (_gate)
@@ -56,7 +56,7 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
                 return PeerAnswer.Without(outcome == SendOutcome.QueueFull ? PeerOutcome.QueueFull : PeerOutcome.LinkDown);
             }
 
-            correlation = _requests.Add(answer, deadline);
+            correlation = _requests.Add(response, deadline);
         }
 
         await using CancellationTokenRegistration cancelled = cancellationToken.UnsafeRegister(
@@ -66,7 +66,7 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
                 connection.Cancel(correlation, token);
             },
             (this, correlation));
-        return await answer.Task;
+        return await response.Task;
     }
 
     /// <summary>Also times out overdue requests, and includes request deadlines in the result.</summary>
@@ -76,10 +76,10 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
         lock (_gate)
         {
             var expired = _requests.TakeExpired(now, out long next);
-            foreach ((ulong correlation, TaskCompletionSource<PeerAnswer> answer) in expired ?? [])
+            foreach ((ulong correlation, TaskCompletionSource<PeerAnswer> response) in expired ?? [])
             {
                 SendCancel(correlation);
-                answer.SetResult(PeerAnswer.Without(PeerOutcome.TimedOut));
+                response.SetResult(PeerAnswer.Without(PeerOutcome.TimedOut));
             }
 
             SignalIdle();
@@ -114,10 +114,10 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
     /// <summary>Cancels a pending request locally and notifies the peer.</summary>
     private void Cancel(ulong correlation, CancellationToken token)
     {
-        if (Take(correlation, out _) is { } answer)
+        if (Take(correlation, out _) is { } response)
         {
             SendCancel(correlation);
-            answer.SetCanceled(token);
+            response.SetCanceled(token);
         }
     }
 
@@ -126,9 +126,9 @@ internal sealed class DialledConnection(ConnectionContext socket, SecuredTranspo
         lock (_gate)
         {
             wasIssued = _requests.WasIssued(correlation);
-            TaskCompletionSource<PeerAnswer>? answer = _requests.Take(correlation);
+            TaskCompletionSource<PeerAnswer>? response = _requests.Take(correlation);
             SignalIdle();
-            return answer;
+            return response;
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return (null, new Verdict(HandshakeRefusal.TimedOut, $"{address} does not answer"));
+            return (null, new Verdict(HandshakeRefusal.TimedOut, $"the connection to {address} timed out"));
         }
         catch (Exception broken) when (broken is SocketException or IOException)
         {

@@ -29,11 +29,11 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
         Tell(observer => observer.Disconnected(peer, lane, ended.Reason, ended.FramesLost));
     }
 
-    /// <summary>Counts a failed attempt. Logs it and notifies observers only if the reason changed (<paramref name="isNews"/>).</summary>
-    public void Refused(Verdict verdict, bool isNews)
+    /// <summary>Counts a failed attempt. Logs it and notifies observers only if the reason changed (<paramref name="isNew"/>).</summary>
+    public void Refused(Verdict verdict, bool isNew)
     {
         context.Meter.Refused(verdict.Refusal, verdict.IsOurs);
-        if (isNews)
+        if (isNew)
         {
             LogRefused(context.Log, verdict.Refusal == HandshakeRefusal.Stopping ? LogLevel.Information : LogLevel.Warning, peer.Value, lane, verdict.Refusal, verdict.IsOurs ? "this node" : "the other side", verdict.Text);
             Tell(observer => observer.Refused(peer, lane, verdict.Refusal, verdict.IsOurs, verdict.Text));

@@ -130,11 +130,11 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
             }
         }
 
-        bool isNews = (verdict.Refusal, verdict.IsOurs) != _lastRefusal;
+        bool isNew = (verdict.Refusal, verdict.IsOurs) != _lastRefusal;
         _lastRefusal = (verdict.Refusal, verdict.IsOurs);
         if (connection is null)
         {
-            _events.Refused(verdict, isNews);
+            _events.Refused(verdict, isNew);
             return TimeSpan.Zero;
         }
 

@@ -22,7 +22,7 @@ public sealed class PeerGuest
         options.CheckBounds();
         if (!options.Identity.Node.IsNone || options.Identity.Incarnation.Value != 0 || options.Identity.Cluster != ClusterId.None)
         {
-            throw new ArgumentException("A guest has no node id, no incarnation and no cluster.", nameof(options));
+            throw new ArgumentException("A joining node must not have a node ID, incarnation or cluster ID.", nameof(options));
         }
 
         _options = options;
@@ -35,7 +35,7 @@ public sealed class PeerGuest
     /// <paramref name="unreached"/> and returns <see cref="PeerOutcome.LinkDown"/> with a null identity.
     /// </summary>
     public async Task<(PeerAnswer Answer, PeerIdentity? Member)> AskAsync(
-        PeerAddress member, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, Action<HandshakeRefusal, string> unreached, CancellationToken cancellationToken)
+        PeerAddress member, PeerChannel channel, MessageKind kind, PeerPayload request, TimeSpan timeout, Action<HandshakeRefusal, string> unreached, CancellationToken cancellationToken)
     {
         using PeerContext context = new(_options, new PeerServices(), _time, NullLogger.Instance);
         (DialledConnection? connection, Verdict verdict) = await new Dialler(_connections, context).ConnectAsync(member, NodeId.None, channel.Lane, cancellationToken);
@@ -50,7 +50,7 @@ public sealed class PeerGuest
         try
         {
             FrameHeader header = new(FrameKind.Request, channel.Number, kind.Value);
-            return (await connection.RequestAsync(header, question, timeout, cancellationToken), connection.Peer);
+            return (await connection.RequestAsync(header, request, timeout, cancellationToken), connection.Peer);
         }
         finally
         {

@@ -76,11 +76,11 @@ public sealed class PeerLink
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, Limits.PeerWaitMax);
         cancellationToken.ThrowIfCancellationRequested();
         FrameHeader header = new(FrameKind.Request, channel.Number, kind.Value);
-        PeerAnswer answer = Lane(channel) is { } connection
+        PeerAnswer response = Lane(channel) is { } connection
             ? await connection.RequestAsync(header, payload, timeout, cancellationToken)
             : PeerAnswer.Without(PeerOutcome.LinkDown);
-        _context.Meter.Requested(answer.Outcome);
-        return answer;
+        _context.Meter.Requested(response.Outcome);
+        return response;
     }
 
     /// <summary>Starts the lanes in the background, because the caller may hold a lock.</summary>

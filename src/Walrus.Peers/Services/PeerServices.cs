@@ -55,7 +55,7 @@ public sealed class PeerServices
     {
         if (_closed is not null)
         {
-            throw new InvalidOperationException("Services are registered before the network starts.");
+            throw new InvalidOperationException("Services must be registered before the network starts.");
         }
     }
 }

@@ -67,7 +67,7 @@ internal sealed class CursorOwnership : IPartitionOwner<CursorTable>
 
         if (cursor is null)
         {
-            turn.Complete(CursorAnswer.Unmoved("the cursor's owner is changing"));
+            turn.Complete(CursorAnswer.Unmoved("the cursor's coordinator is changing"));
         }
     }
 

@@ -28,4 +28,4 @@ internal readonly record struct CursorQuestion(CursorVerb Verb, CursorKey Key, O
 }
 
 /// <summary>A cursor request queued at its coordinator.</summary>
-internal sealed class CursorTurn(CursorQuestion question, CancellationToken cancellation) : OwnerTurn<CursorQuestion, CursorAnswer>(question, cancellation);
+internal sealed class CursorTurn(CursorQuestion request, CancellationToken cancellation) : OwnerTurn<CursorQuestion, CursorAnswer>(request, cancellation);

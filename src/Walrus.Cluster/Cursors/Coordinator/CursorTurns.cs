@@ -35,7 +35,7 @@ internal sealed class CursorTurns(TimeProvider time)
             }
         }
 
-        turn.Complete(CursorAnswer.Unmoved($"{Limits.CursorTurnsMax} calls are already waiting for the cursor"));
+        turn.Complete(CursorAnswer.Unmoved($"{Limits.CursorTurnsMax} requests are already waiting for the cursor"));
         return true;
     }
 

@@ -46,7 +46,7 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
             {
                 if (owner.IsOver)
                 {
-                    Retire("the cursor's owner is changing");
+                    Retire("the cursor's coordinator is changing");
                     return;
                 }
 
@@ -62,13 +62,13 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         }
         catch (OperationCanceledException) when (owner.IsOver)
         {
-            Retire("the cursor's owner is changing");
+            Retire("the cursor's coordinator is changing");
         }
         catch (Exception e)
         {
             owner.Parts.Log.CursorDied(_key, e);
-            owner.Break("a defect");
-            Retire($"the cursor's owner failed: {e.Message}");
+            owner.Break("an internal error");
+            Retire($"the cursor's coordinator failed: {e.Message}");
         }
     }
 
@@ -162,7 +162,7 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
         {
             turn.Complete(await owner.IsStillOwnerAsync()
                 ? new CursorAnswer(CursorFate.Done, owner.Find(_key))
-                : CursorAnswer.Unmoved("the cursor's owner cannot confirm that it still owns the cursor"));
+                : CursorAnswer.Unmoved("the cursor's coordinator cannot confirm that it still owns the cursor"));
             return;
         }
 
@@ -215,13 +215,13 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
             CursorRecordCodec.Write(_record, record);
             if (!owner.AppendAsync(_record.WrittenMemory).IsTaken(out append, out AppendFate fate))
             {
-                Complete(turns, CursorAnswer.Unmoved($"the move of the cursor was rejected: {fate}"));
+                Complete(turns, CursorAnswer.Unmoved($"the cursor update was rejected: {fate}"));
                 return false;
             }
         }
         catch (Exception e)
         {
-            Complete(turns, CursorAnswer.Unknown($"the move of the cursor failed: {e.Message}"));
+            Complete(turns, CursorAnswer.Unknown($"the cursor update failed: {e.Message}"));
             throw;
         }
 
@@ -257,16 +257,16 @@ internal sealed class LiveCursor(CursorOwnership owner, CursorPosition start)
     /// An asynchronous rejection is also an unknown outcome: a later update may have committed and skipped these records.
     /// </summary>
     private static CursorAnswer Failed(in AppendOutcome outcome) => CursorAnswer.Unknown(outcome.Failure is { } failure
-        ? $"the move of the cursor failed: {failure.Message}"
-        : "the move of the cursor was not acknowledged; it may have moved");
+        ? $"the cursor update failed: {failure.Message}"
+        : "the cursor update was not acknowledged; the cursor may have moved");
 
     private static CursorAnswer TooMany() => new(CursorFate.Refused, Reason: $"there are {Limits.CursorsPerOwnerMax} cursors already; delete some");
 
-    private static void Complete(List<CursorTurn> turns, in CursorAnswer answer)
+    private static void Complete(List<CursorTurn> turns, in CursorAnswer response)
     {
         foreach (CursorTurn turn in turns)
         {
-            turn.Complete(answer);
+            turn.Complete(response);
         }
     }
 

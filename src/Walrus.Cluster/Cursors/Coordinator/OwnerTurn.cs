@@ -1,14 +1,14 @@
 namespace Walrus.Cluster;
 
 /// <summary>A cursor or group request queued at its coordinator, with its pending response.</summary>
-internal abstract class OwnerTurn<TQuestion, TAnswer>(TQuestion question, CancellationToken cancellation)
+internal abstract class OwnerTurn<TRequest, TResponse>(TRequest request, CancellationToken cancellation)
 {
-    private readonly TaskCompletionSource<TAnswer> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<TResponse> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _isDecided;
 
-    public TQuestion Question => question;
+    public TRequest Question => request;
 
-    public Task<TAnswer> End => _end.Task;
+    public Task<TResponse> End => _end.Task;
 
     /// <summary>True when the caller has stopped waiting.</summary>
     public bool IsAbandoned => cancellation.IsCancellationRequested || Volatile.Read(ref _isDecided) != 0;
@@ -19,7 +19,7 @@ internal abstract class OwnerTurn<TQuestion, TAnswer>(TQuestion question, Cancel
     /// <summary>Cancels the request. Returns false if execution has already started.</summary>
     public bool TryAbandon() => Interlocked.Exchange(ref _isDecided, 1) == 0;
 
-    public void Complete(TAnswer answer) => _end.TrySetResult(answer);
+    public void Complete(TResponse response) => _end.TrySetResult(response);
 }
 
 /// <summary>The routing information of a cursor or group request.</summary>

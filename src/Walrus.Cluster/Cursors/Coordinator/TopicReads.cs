@@ -36,7 +36,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
             brought.Lent?.LetGo();
         }
 
-        TimeSpan patience = _slow.Contains(partition) ? Limits.SlowPartitionReadPatience : Limits.PartitionReadPatience;
+        TimeSpan timeout = _slow.Contains(partition) ? Limits.SlowPartitionReadPatience : Limits.PartitionReadPatience;
         Task<PartitionRead> read = ReadOnceAsync(partition, at, owner.Parts.Budget.ReadBytes(bytesMax), cancellationToken).AsTask();
         if (read.IsCompleted || owner.Parts.View.State.FindTopic(topic) is { Partitions.Length: 1 })
         {
@@ -46,7 +46,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
         long began = owner.Parts.Time.GetTimestamp();
         try
         {
-            PartitionRead brought = await read.WaitAsync(patience, owner.Parts.Time, cancellationToken);
+            PartitionRead brought = await read.WaitAsync(timeout, owner.Parts.Time, cancellationToken);
             if (owner.Parts.Time.GetElapsedTime(began) < Limits.PartitionReadPatience)
             {
                 _slow.Remove(partition);
@@ -87,7 +87,7 @@ internal sealed class TopicReads(CursorOwnership owner, TopicId topic, bool areL
         _late.Clear();
     }
 
-    private static PartitionRead IsLate(PartitionNumber partition) => new(ReadFate.Unavailable, [], default, $"partition {partition} has not answered yet");
+    private static PartitionRead IsLate(PartitionNumber partition) => new(ReadFate.Unavailable, [], default, $"partition {partition} has not responded yet");
 
     private static async Task LetGoAsync(Task<PartitionRead> read)
     {

@@ -114,10 +114,10 @@ internal sealed class ConsumerGroups : IAsyncDisposable
             return GroupAnswer.Unmoved("the cursor topic has not been created yet");
         }
 
-        GroupAnswer[] answers = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(
+        GroupAnswer[] responses = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(
             new GroupQuestion(GroupVerb.List, new GroupKey(topic, default)) { Share = new PartitionNumber(share) }, cancellationToken).AsTask()));
-        int failed = Array.FindIndex(answers, answer => answer.Fate != CursorFate.Done);
-        return failed >= 0 ? answers[failed] : GroupAnswer.Done with { Names = [.. answers.SelectMany(answer => answer.Names).OrderBy(name => name.Value, StringComparer.Ordinal)] };
+        int failed = Array.FindIndex(responses, response => response.Fate != CursorFate.Done);
+        return failed >= 0 ? responses[failed] : GroupAnswer.Done with { Names = [.. responses.SelectMany(response => response.Names).OrderBy(name => name.Value, StringComparer.Ordinal)] };
     }
 
     /// <summary>
@@ -128,12 +128,12 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     /// <summary>Fails queued requests as not executed, and in-flight requests with an unknown outcome.</summary>
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 
-    private async ValueTask<GroupSettlement> SettleAsync(GroupQuestion question, CancellationToken cancellationToken)
+    private async ValueTask<GroupSettlement> SettleAsync(GroupQuestion request, CancellationToken cancellationToken)
     {
-        GroupAnswer answer = await CallAsync(question, cancellationToken);
-        return new GroupSettlement(answer.Fate, [.. answer.Late.Where(late => late < question.Receipts.Length).Select(late => question.Receipts[late])], answer.Reason);
+        GroupAnswer response = await CallAsync(request, cancellationToken);
+        return new GroupSettlement(response.Fate, [.. response.Late.Where(late => late < request.Receipts.Length).Select(late => request.Receipts[late])], response.Reason);
     }
 
-    private ValueTask<GroupAnswer> CallAsync(GroupQuestion question, CancellationToken cancellationToken) =>
-        new GroupCall(_route, _waits, question, cancellationToken).RunAsync(_gates, new GroupGate(question.Key, question.IsForEntries));
+    private ValueTask<GroupAnswer> CallAsync(GroupQuestion request, CancellationToken cancellationToken) =>
+        new GroupCall(_route, _waits, request, cancellationToken).RunAsync(_gates, new GroupGate(request.Key, request.IsForEntries));
 }

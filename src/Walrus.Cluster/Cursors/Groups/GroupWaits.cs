@@ -15,17 +15,17 @@ internal sealed class GroupWaits(OwnerRoute route)
     public bool AreOver => _areOver;
 
     /// <summary>Forwards a request. Drops its long-poll time if too many long polls are already forwarded.</summary>
-    public async ValueTask<NodeAnswer> ForwardAsync(NodeId owner, GroupQuestion question, TimeSpan timeout, CancellationToken cancellationToken)
+    public async ValueTask<NodeAnswer> ForwardAsync(NodeId owner, GroupQuestion request, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        bool waits = question.Wait > TimeSpan.Zero;
+        bool waits = request.Wait > TimeSpan.Zero;
         if (waits && Interlocked.Increment(ref _forwarded) > Limits.GroupWaitsForwardedMax)
         {
-            question = question with { Wait = TimeSpan.Zero };
+            request = request with { Wait = TimeSpan.Zero };
         }
 
         try
         {
-            return await route.Calls.AskAsync(owner, ClusterChannels.Groups, GroupService.Kind, GroupQuestionCodec.Encode(question), timeout, cancellationToken);
+            return await route.Calls.AskAsync(owner, ClusterChannels.Groups, GroupService.Kind, GroupQuestionCodec.Encode(request), timeout, cancellationToken);
         }
         finally
         {
@@ -56,6 +56,6 @@ internal sealed class GroupWaits(OwnerRoute route)
     /// <summary>Ignores the outcome, because the request is repeated periodically.</summary>
     private async Task AskAsync(NodeId owner, CancellationToken cancellationToken)
     {
-        using NodeAnswer answer = await route.Calls.AskAsync(owner, ClusterChannels.Groups, GroupService.EndWaits, PeerPayload.Empty, Limits.GroupEndWaitsPause, cancellationToken);
+        using NodeAnswer response = await route.Calls.AskAsync(owner, ClusterChannels.Groups, GroupService.EndWaits, PeerPayload.Empty, Limits.GroupEndWaitsPause, cancellationToken);
     }
 }

@@ -14,23 +14,23 @@ internal static class CursorAnswerCodec
     private const int HeadBytes = (3 * sizeof(byte)) + (3 * sizeof(long)); // Before the value or the reason.
 
     /// <summary>Encodes everything but the record value, which the caller appends.</summary>
-    public static byte[] EncodeHead(in CursorAnswer answer)
+    public static byte[] EncodeHead(in CursorAnswer response)
     {
-        byte[] reason = answer.Entry is null ? ClusterFields.ReasonBytes(answer.Reason) : [];
+        byte[] reason = response.Entry is null ? ClusterFields.ReasonBytes(response.Reason) : [];
         byte[] head = new byte[HeadBytes + reason.Length];
         SpanWriter writer = new(head);
         writer.Byte(Version);
-        writer.Byte((byte)answer.Fate);
-        writer.Byte((byte)((answer.Position is null ? 0 : PositionFlag) | (answer.Entry is null ? 0 : EntryFlag)));
-        writer.Int64(answer.Position?.Value ?? 0);
-        writer.Int64(answer.Entry?.Offset.Value ?? 0);
-        writer.Int64(answer.Entry?.Timestamp.UnixMilliseconds ?? 0);
+        writer.Byte((byte)response.Fate);
+        writer.Byte((byte)((response.Position is null ? 0 : PositionFlag) | (response.Entry is null ? 0 : EntryFlag)));
+        writer.Int64(response.Position?.Value ?? 0);
+        writer.Int64(response.Entry?.Offset.Value ?? 0);
+        writer.Int64(response.Entry?.Timestamp.UnixMilliseconds ?? 0);
         writer.Bytes(reason);
         return head;
     }
 
     /// <summary>Decodes a response and copies its data. Returns false if it is malformed.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out CursorAnswer answer)
+    public static bool TryDecode(ReadOnlySpan<byte> bytes, out CursorAnswer response)
     {
         SpanReader reader = new(bytes);
         reader.Require(Version);
@@ -42,9 +42,9 @@ internal static class CursorAnswerCodec
         ReadOnlySpan<byte> rest = reader.Bytes(reader.Remaining);
         Entry? entry = (flags & EntryFlag) == 0 ? null : new Entry(offset, timestamp, rest.ToArray());
         string? reason = entry is null ? ClusterFields.ReasonOf(rest) : null;
-        answer = new CursorAnswer(fate, (flags & PositionFlag) == 0 ? null : position, entry, reason is "" ? null : reason);
+        response = new CursorAnswer(fate, (flags & PositionFlag) == 0 ? null : position, entry, reason is "" ? null : reason);
 
         // Fields whose flag is clear must be zero.
-        return !reader.IsFailed && (answer.Position is not null || position == default) && (entry is not null || (reason is not null && offset == default && timestamp == default));
+        return !reader.IsFailed && (response.Position is not null || position == default) && (entry is not null || (reason is not null && offset == default && timestamp == default));
     }
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>A cursor request being routed to its coordinator. Never retried after an unknown outcome.</summary>
-internal sealed class CursorCall(OwnerRoute route, CursorQuestion question, CancellationToken cancellation) : OwnerCall<CursorQuestion, CursorAnswer>(route, question, cancellation)
+internal sealed class CursorCall(OwnerRoute route, CursorQuestion request, CancellationToken cancellation) : OwnerCall<CursorQuestion, CursorAnswer>(route, request, cancellation)
 {
     protected override string Doubt => "the cursor may have moved";
 

@@ -7,30 +7,30 @@ internal static class CursorQuestionCodec
 {
     private const byte Version = 1;
 
-    public static byte[] Encode(in CursorQuestion question)
+    public static byte[] Encode(in CursorQuestion request)
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
         writer.Byte(Version);
-        writer.Byte((byte)question.Verb);
-        writer.Write(question.Key);
-        if (question.Verb == CursorVerb.Place)
+        writer.Byte((byte)request.Verb);
+        writer.Write(request.Key);
+        if (request.Verb == CursorVerb.Place)
         {
-            writer.Number(question.Position.Value);
+            writer.Number(request.Position.Value);
         }
 
         return into.WrittenSpan.ToArray();
     }
 
     /// <summary>Returns false if the request is malformed.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out CursorQuestion question)
+    public static bool TryDecode(ReadOnlySpan<byte> bytes, out CursorQuestion request)
     {
         MetadataReader reader = new(bytes);
         bool isKnown = reader.Byte() == Version;
         CursorVerb verb = (CursorVerb)reader.Byte();
         CursorKey key = CursorRecordCodec.ReadKey(ref reader);
         Offset position = verb == CursorVerb.Place ? new Offset(reader.Number()) : default;
-        question = new CursorQuestion(verb, key, position);
+        request = new CursorQuestion(verb, key, position);
         return isKnown && reader.IsAtEnd && verb is >= CursorVerb.Next and <= CursorVerb.Position;
     }
 }

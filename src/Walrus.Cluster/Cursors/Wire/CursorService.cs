@@ -15,11 +15,11 @@ internal sealed class CursorService(CursorHost host, CursorLog log) : IPeerReque
     {
         if (!CursorQuestionCodec.TryDecode(request.Payload.Span, out CursorQuestion question))
         {
-            log.Malformed(request.From.Node, "a call to a cursor");
-            return PeerReply.Refuse(Malformed, "The call to a cursor cannot be read.");
+            log.Malformed(request.From.Node, "a cursor request");
+            return PeerReply.Refuse(Malformed, "The cursor request is malformed.");
         }
 
-        CursorAnswer answer = await host.Take(new CursorTurn(question, cancellationToken)).End;
-        return PeerReply.Answer(new PeerPayload(CursorAnswerCodec.EncodeHead(answer), answer.Entry?.Value ?? default));
+        CursorAnswer response = await host.Take(new CursorTurn(question, cancellationToken)).End;
+        return PeerReply.Answer(new PeerPayload(CursorAnswerCodec.EncodeHead(response), response.Entry?.Value ?? default));
     }
 }

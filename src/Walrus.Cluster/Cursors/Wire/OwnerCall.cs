@@ -4,23 +4,23 @@ namespace Walrus.Cluster;
 internal sealed record OwnerRoute(IClusterView View, CursorHost Host, INodeCalls Calls, TimeProvider Time, CursorLog Log, CancellationToken Stopping);
 
 /// <summary>A cursor or native group request, with its retry policy. Each attempt goes through <see cref="CoordinatorRouter"/>.</summary>
-internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestion question, CancellationToken cancellation)
-    : RoutedCall, ICoordinatorRequest<TAnswer>
-    where TQuestion : IOwnerQuestion
-    where TAnswer : IOwnerAnswer<TAnswer>
+internal abstract class OwnerCall<TRequest, TResponse>(OwnerRoute route, TRequest question, CancellationToken cancellation)
+    : RoutedCall, ICoordinatorRequest<TResponse>
+    where TRequest : IOwnerQuestion
+    where TResponse : IOwnerAnswer<TResponse>
 {
     private const int CallBytes = 512; // Estimated memory per queued request.
 
-    private readonly TaskCompletionSource<TAnswer> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<TResponse> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public Task<TAnswer> End => _end.Task;
+    public Task<TResponse> End => _end.Task;
 
     public override int Bytes => CallBytes;
 
     public override bool IsAbandoned => cancellation.IsCancellationRequested;
 
     /// <summary>The request for the next attempt.</summary>
-    protected TQuestion Question { get; set; } = question;
+    protected TRequest Question { get; set; } = question;
 
     protected OwnerRoute Route => route;
 
@@ -28,7 +28,7 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
     protected abstract string Doubt { get; }
 
     /// <summary>Submits the request to the retry queue <paramref name="gate"/> and waits for its final response.</summary>
-    public async ValueTask<TAnswer> RunAsync<TKey>(RouteGates<TKey> gates, TKey gate)
+    public async ValueTask<TResponse> RunAsync<TKey>(RouteGates<TKey> gates, TKey gate)
         where TKey : notnull
     {
         cancellation.ThrowIfCancellationRequested();
@@ -41,7 +41,7 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
         ClusterMetadata state = route.View.State;
         if (!Question.IsKnownIn(state))
         {
-            Complete(TAnswer.Gone);
+            Complete(TResponse.Gone);
             return null;
         }
 
@@ -57,42 +57,42 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
             return new RetryReason(state, $"segment {partition.Last.Number} of cursor partition {number} is being sealed");
         }
 
-        TAnswer answer;
+        TResponse answer;
         try
         {
-            CoordinatorResult<TAnswer> result = await CoordinatorRouter.SendAsync(route.View, owner, this, timeout);
+            CoordinatorResult<TResponse> result = await CoordinatorRouter.SendAsync(route.View, owner, this, timeout);
             switch (result.Outcome)
             {
                 case NodeAnswerFate.Unlinked:
-                    return new RetryReason(state, $"node {owner}, which owns the {TQuestion.Noun}, cannot be reached: {result.Reason}", owner);
+                    return new RetryReason(state, $"node {owner}, which owns the {TRequest.Noun}, cannot be reached: {result.Reason}", owner);
                 case NodeAnswerFate.NotTaken:
-                    return new RetryReason(state, $"node {owner}, which owns the {TQuestion.Noun}, rejected the call: {result.Reason}");
+                    return new RetryReason(state, $"node {owner}, which owns the {TRequest.Noun}, rejected the request: {result.Reason}");
             }
 
-            answer = result.Outcome == NodeAnswerFate.Lost ? TAnswer.Unknown($"node {owner} was asked: {result.Reason}; {Doubt}") : result.Response!;
+            answer = result.Outcome == NodeAnswerFate.Lost ? TResponse.Unknown($"no response from node {owner}: {result.Reason}; {Doubt}") : result.Response!;
         }
         catch (OperationCanceledException)
         {
-            answer = TAnswer.Unknown("the call was cancelled before its answer came");
+            answer = TResponse.Unknown("the request was cancelled before its response arrived");
         }
         catch (Exception e)
         {
             route.Log.CallDied(e);
-            answer = TAnswer.Unknown($"the call failed: {e.Message}");
+            answer = TResponse.Unknown($"the request failed: {e.Message}");
         }
 
         if (Repeats(answer))
         {
-            return new RetryReason(state, $"node {owner}, which owns {TQuestion.Noun} {Question.Subject}: {answer.Reason}");
+            return new RetryReason(state, $"node {owner}, which owns {TRequest.Noun} {Question.Subject}: {answer.Reason}");
         }
 
         Complete(answer);
         return null;
     }
 
-    public override void GiveUp(string reason) => Complete(TAnswer.Unmoved(reason));
+    public override void GiveUp(string reason) => Complete(TResponse.Unmoved(reason));
 
-    public ValueTask<TAnswer> RunLocallyAsync(TimeSpan timeout) => new(SubmitLocalAsync(timeout, cancellation));
+    public ValueTask<TResponse> RunLocallyAsync(TimeSpan timeout) => new(SubmitLocalAsync(timeout, cancellation));
 
     public async ValueTask<NodeAnswer> ForwardAsync(NodeId coordinator, TimeSpan timeout)
     {
@@ -100,28 +100,28 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
         return await SendRemoteAsync(coordinator, timeout, either.Token);
     }
 
-    public abstract TAnswer Decode(NodeId coordinator, ReadOnlySpan<byte> payload);
+    public abstract TResponse Decode(NodeId coordinator, ReadOnlySpan<byte> payload);
 
-    protected void Complete(TAnswer answer) => _end.TrySetResult(answer);
+    protected void Complete(TResponse answer) => _end.TrySetResult(answer);
 
     /// <summary>True if this response calls for a retry.</summary>
-    protected virtual bool Repeats(TAnswer answer) => answer.Fate == CursorFate.Unavailable;
+    protected virtual bool Repeats(TResponse answer) => answer.Fate == CursorFate.Unavailable;
 
     /// <summary>Queues the request at the local coordinator and waits with <see cref="WaitAsync"/>.</summary>
-    protected abstract Task<TAnswer> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken);
+    protected abstract Task<TResponse> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken);
 
     protected abstract ValueTask<NodeAnswer> SendRemoteAsync(NodeId owner, TimeSpan timeout, CancellationToken cancellationToken);
 
-    protected TAnswer Unreadable(NodeId owner)
+    protected TResponse Unreadable(NodeId owner)
     {
-        route.Log.Malformed(owner, $"an answer about a {TQuestion.Noun}");
-        return TAnswer.Unknown($"the answer of node {owner} cannot be read; {Doubt}");
+        route.Log.Malformed(owner, $"a {TRequest.Noun} response");
+        return TResponse.Unknown($"the response from node {owner} is malformed; {Doubt}");
     }
 
     /// <summary>
     /// Waits for the local response. On timeout, a queued request is cancelled and a started request has an unknown outcome.
     /// </summary>
-    protected async Task<TAnswer> WaitAsync(OwnerTurn<TQuestion, TAnswer> turn, TimeSpan timeout, string doubt)
+    protected async Task<TResponse> WaitAsync(OwnerTurn<TRequest, TResponse> turn, TimeSpan timeout, string doubt)
     {
         try
         {
@@ -130,7 +130,7 @@ internal abstract class OwnerCall<TQuestion, TAnswer>(OwnerRoute route, TQuestio
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
             string late = e is TimeoutException ? "did not finish in time" : "did not finish before this node stopped";
-            return turn.TryAbandon() ? TAnswer.Unmoved($"the call {late}") : TAnswer.Unknown($"the call {late}; {doubt}");
+            return turn.TryAbandon() ? TResponse.Unmoved($"the request {late}") : TResponse.Unknown($"the request {late}; {doubt}");
         }
     }
 }

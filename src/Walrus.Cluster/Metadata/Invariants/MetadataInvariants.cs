@@ -94,12 +94,12 @@ public static class MetadataInvariants
         {
             if (!IsKnown(state, segment))
             {
-                found.Add($"DomainConsistency: {id} segment {segment.Number} names nodes or numbers that cannot be");
+                found.Add($"DomainConsistency: {id} segment {segment.Number} has invalid nodes or numbers");
             }
 
             if (!IsOfLevel(state, segment))
             {
-                found.Add($"LevelKept: {id} segment {segment.Number} has what level {state.Level} has not, or lacks what it has");
+                found.Add($"LevelKept: {id} segment {segment.Number} has fields that do not match format level {state.Level}");
             }
 
             if (before is null)

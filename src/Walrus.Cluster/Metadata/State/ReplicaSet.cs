@@ -27,7 +27,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     /// <summary>Creates a set.</summary>
     /// <exception cref="ArgumentException">The nodes are invalid; see <see cref="TryCreate"/>.</exception>
     public static ReplicaSet Of(params ReadOnlySpan<NodeId> nodes) =>
-        TryCreate(nodes.ToArray()) ?? throw new ArgumentException($"1 to {Limits.ReplicationFactorMax} different nodes with positive ids.", nameof(nodes));
+        TryCreate(nodes.ToArray()) ?? throw new ArgumentException($"Specify 1 to {Limits.ReplicationFactorMax} distinct nodes with positive ids.", nameof(nodes));
 
     /// <summary>True if <paramref name="node"/> is a replica.</summary>
     public bool Contains(NodeId node) => Nodes.BinarySearch(node) >= 0;

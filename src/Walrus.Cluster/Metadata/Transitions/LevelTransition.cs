@@ -7,10 +7,10 @@ internal static class LevelTransition
 {
     public static MetadataTransition Raise(ClusterMetadata state, RaiseLevel command)
     {
-        MetadataResult answer = new(MetadataOutcome.AlreadyApplied) { Version = state.ConfigurationVersion };
+        MetadataResult response = new(MetadataOutcome.AlreadyApplied) { Version = state.ConfigurationVersion };
         return command.Level <= state.Level
-            ? MetadataTransition.Unchanged(state, answer)
-            : MetadataTransition.Done(Raise(state, command.Level, command.Seed), answer with { Outcome = MetadataOutcome.Done }, new LevelRaised(command.Level));
+            ? MetadataTransition.Unchanged(state, response)
+            : MetadataTransition.Done(Raise(state, command.Level, command.Seed), response with { Outcome = MetadataOutcome.Done }, new LevelRaised(command.Level));
     }
 
     /// <summary>Runs the migration of each level that <paramref name="state"/> has not reached yet, exactly once.</summary>

@@ -11,10 +11,10 @@ internal static class TopicTransitions
         if (state.FindTopic(command.Name) is { } known)
         {
             bool isSame = command.AcceptsAnyCount || known.Partitions.Length == command.Partitions.Length;
-            MetadataResult answer = isSame
+            MetadataResult response = isSame
                 ? new MetadataResult(MetadataOutcome.AlreadyApplied)
                 : MetadataResult.Refuse(MetadataRefusal.PartitionCountDiffers) with { Count = known.Partitions.Length };
-            return MetadataTransition.Unchanged(state, answer with { Topic = known.Id });
+            return MetadataTransition.Unchanged(state, response with { Topic = known.Id });
         }
 
         MetadataResult? refusal = Check(state, command, bounds);

@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Replication;
 /// <content>Replication to followers.</content>
 internal sealed partial class SegmentLeader
 {
-    private readonly CommitPatience _patience;
+    private readonly CommitPatience _commitTimeout;
     private volatile bool _isStuck;
     private volatile bool _isLate;
 
@@ -17,13 +17,13 @@ internal sealed partial class SegmentLeader
         {
             lock (_gate)
             {
-                return _isStuck || _patience.IsStandstill;
+                return _isStuck || _commitTimeout.IsStandstill;
             }
         }
     }
 
     /// <summary>Processes a follower's response.</summary>
-    public void Answered(NodeId from, Incarnation life, in FollowerAnswer answer)
+    public void Answered(NodeId from, Incarnation life, in FollowerAnswer response)
     {
         if (_step is null)
         {
@@ -43,7 +43,7 @@ internal sealed partial class SegmentLeader
                 return;
             }
 
-            outcome = _step.Answered(index, life, answer, _parts.Now, out hasMoved);
+            outcome = _step.Answered(index, life, response, _parts.Now, out hasMoved);
             _isStuck = _step.IsStuck;
             done = TakeCommitted();
             wanted = Wanted();
@@ -67,7 +67,7 @@ internal sealed partial class SegmentLeader
         }
         else if (outcome == AnswerOutcome.Refused)
         {
-            _parts.Log.Refused(Segment, from, answer.Promised);
+            _parts.Log.Refused(Segment, from, response.Promised);
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed partial class SegmentLeader
                 wanted = Wanted();
             }
 
-            _isLate = _patience.IsOver(_step.Committed, _step.Written, _parts.Now);
+            _isLate = _commitTimeout.IsOver(_step.Committed, _step.Written, _parts.Now);
             unknown = _isLate ? TakeWaiting() : null;
         }
 

@@ -33,7 +33,7 @@ internal sealed partial class SegmentLeader
     {
         _copy = copy;
         _parts = parts;
-        _patience = new CommitPatience(parts.Options.AppendWaitMax);
+        _commitTimeout = new CommitPatience(parts.Options.AppendWaitMax);
         _policy = policy;
         Lease = lease;
         _step = lease.Replicas.Count > 1 ? new LeaderReplica(own, lease.Replicas, lease.Base) : null;

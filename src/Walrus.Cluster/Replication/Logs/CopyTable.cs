@@ -16,7 +16,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     public int Count => _copies.Count;
 
     /// <summary>The log of fences and data-loss markers. Available after <see cref="LoadAsync"/>.</summary>
-    public PromiseLog Notes => _notes ?? throw new InvalidOperationException("The copies are not loaded.");
+    public PromiseLog Notes => _notes ?? throw new InvalidOperationException("The replicas are not loaded.");
 
     /// <summary>Loads the replicas and their fences, and durably marks those that may have lost unflushed writes.</summary>
     /// <exception cref="StorageException">The store cannot be read or written.</exception>
@@ -61,7 +61,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         SegmentCopy kept = _copies.GetOrAdd(id, copy);
         if (ReferenceEquals(kept, copy))
         {
-            work.Begin("Making the log", id, async cancellationToken =>
+            work.Begin("Creating the log", id, async cancellationToken =>
             {
                 try
                 {
@@ -97,7 +97,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         }
 
         former.SetGone();
-        work.Begin("Going on", copy.Id, async cancellationToken =>
+        work.Begin("Reopening the replica", copy.Id, async cancellationToken =>
         {
             try
             {
@@ -114,7 +114,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
 
             _ = noted.TrySetResult(true);
             onLog(copy);
-            work.Begin("Trimming notes", copy.Id, Notes.TrimAsync);
+            work.Begin("Trimming the fence records", copy.Id, Notes.TrimAsync);
         });
         return copy;
     }
@@ -174,7 +174,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     {
         if (copy.Log is { } log && log.End > end)
         {
-            work.Begin("Cutting the end", copy.Id, cancellationToken => log.CutAsync(end, cancellationToken).AsTask());
+            work.Begin("Truncating the replica", copy.Id, cancellationToken => log.CutAsync(end, cancellationToken).AsTask());
         }
     }
 
@@ -192,7 +192,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
     {
         if (Notes.Forget(id))
         {
-            work.Begin("Trimming notes", id, Notes.TrimAsync);
+            work.Begin("Trimming the fence records", id, Notes.TrimAsync);
         }
     }
 
@@ -215,7 +215,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         copy.SetGone();
         parts.Log.Deleted(copy.Id, reason);
         ForgetNotes(copy.Id);
-        work.Begin("Deleting the copy", copy.Id, async cancellationToken =>
+        work.Begin("Deleting the replica", copy.Id, async cancellationToken =>
         {
             _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced), cancellationToken);
             // A replacement may be in progress.
@@ -250,7 +250,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         if (_copies.TryGetValue(id, out SegmentCopy? known))
         {
             TopicName later = SegmentNames.Of(id, Math.Max(known.Replaced, replaced));
-            work.Begin("Deleting the unfinished copy", id, cancellationToken => parts.Engine.DeleteTopicAsync(later, cancellationToken).AsTask());
+            work.Begin("Deleting the unfinished replica", id, cancellationToken => parts.Engine.DeleteTopicAsync(later, cancellationToken).AsTask());
             if (known.Replaced < replaced)
             {
                 return;

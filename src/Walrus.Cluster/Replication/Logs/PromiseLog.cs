@@ -103,7 +103,7 @@ internal sealed class PromiseLog(LogEngine engine, PartitionLog log)
             {
                 if (!CopyNote.TryRead(entry.Value.Span, out CopyNote note))
                 {
-                    throw new InvalidDataException($"Entry {entry.Offset} of {SegmentNames.Promises} is not a note about a copy: another program or a newer version wrote this store.");
+                    throw new InvalidDataException($"Entry {entry.Offset} of {SegmentNames.Promises} is not a valid fence record: another program or a newer version wrote this store.");
                 }
 
                 Keep(note, entry.Offset);

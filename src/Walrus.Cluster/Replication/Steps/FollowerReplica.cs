@@ -27,7 +27,7 @@ internal readonly record struct LeaderMessage(NodeLife From, SegmentEpoch Epoch,
 /// </summary>
 internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offset start, Offset end)
 {
-    private int _underWay;
+    private int _inFlight;
     private bool _isBroken;
     private FollowerFate _fate;
     private long _attempt;
@@ -92,18 +92,18 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
 
         _attempt = Math.Max(_attempt, message.Attempt);
         Expected = message.Next;
-        _underWay++;
+        _inFlight++;
         return TakeOutcome.Append;
     }
 
     /// <summary>The entries up to <paramref name="end"/> are durable.</summary>
     public void Stored(Offset end)
     {
-        _underWay--;
+        _inFlight--;
         Durable = Offset.Max(Durable, end);
         if (_isBroken)
         {
-            Mend();
+            ResetAfterFailure();
         }
         else
         {
@@ -114,23 +114,23 @@ internal sealed class FollowerReplica(NodeLife leader, SegmentEpoch epoch, Offse
     /// <summary>Records a failed write. Later writes fail too, so messages are dropped until all have completed.</summary>
     public void Failed()
     {
-        _underWay--;
+        _inFlight--;
         _isBroken = true;
-        Mend();
+        ResetAfterFailure();
     }
 
     /// <summary>Returns and clears the pending response.</summary>
     public FollowerAnswer TakeAnswer()
     {
         OwesAnswer = false;
-        FollowerAnswer answer = new(_fate, _attempt, Durable, Expected, Promised);
+        FollowerAnswer response = new(_fate, _attempt, Durable, Expected, Promised);
         _fate = FollowerFate.Taken;
-        return answer;
+        return response;
     }
 
-    private void Mend()
+    private void ResetAfterFailure()
     {
-        if (_underWay == 0)
+        if (_inFlight == 0)
         {
             _isBroken = false;
             Expected = Durable;

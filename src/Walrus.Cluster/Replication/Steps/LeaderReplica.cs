@@ -96,7 +96,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     public void LinkLost(int follower) => Followers[follower].Leave();
 
     /// <summary>Processes a follower's response. <paramref name="hasCommitted"/> is true if the high watermark advanced.</summary>
-    public AnswerOutcome Answered(int follower, Incarnation life, in FollowerAnswer answer, TimeSpan now, out bool hasCommitted)
+    public AnswerOutcome Answered(int follower, Incarnation life, in FollowerAnswer response, TimeSpan now, out bool hasCommitted)
     {
         hasCommitted = false;
         FollowerProgress progress = Followers[follower];
@@ -105,7 +105,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
             return AnswerOutcome.Ignored;
         }
 
-        if (answer.Durable > Written || answer.Expected > Written)
+        if (response.Durable > Written || response.Expected > Written)
         {
             progress.Stop();
             return AnswerOutcome.Contradiction;
@@ -116,21 +116,21 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
             progress.BeginLife(life, _start);
         }
 
-        if (answer.Fate is FollowerFate.Taken or FollowerFate.OffsetMismatch)
+        if (response.Fate is FollowerFate.Taken or FollowerFate.OffsetMismatch)
         {
-            progress.Hold(answer.Durable);
+            progress.Hold(response.Durable);
         }
 
         hasCommitted = Commit();
-        if (answer.Fate == FollowerFate.Sealed)
+        if (response.Fate == FollowerFate.Sealed)
         {
             progress.Stop();
             return AnswerOutcome.Refused;
         }
 
-        if (answer.Attempt == progress.Attempt)
+        if (response.Attempt == progress.Attempt)
         {
-            Follow(progress, answer, now);
+            Follow(progress, response, now);
         }
 
         return AnswerOutcome.Noted;
@@ -186,13 +186,13 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     /// <summary>True if any follower has a backoff or response timeout running.</summary>
     public bool WaitsForTime => Followers.Any(static progress => progress.Due is not null);
 
-    private static void Follow(FollowerProgress progress, in FollowerAnswer answer, TimeSpan now)
+    private static void Follow(FollowerProgress progress, in FollowerAnswer response, TimeSpan now)
     {
-        switch (answer.Fate)
+        switch (response.Fate)
         {
             case FollowerFate.Taken when progress.State == FollowerState.Probing:
             case FollowerFate.OffsetMismatch when progress.State is FollowerState.Probing or FollowerState.Streaming:
-                progress.MoveTo(Offset.Max(answer.Expected, progress.Durable));
+                progress.MoveTo(Offset.Max(response.Expected, progress.Durable));
                 break;
             case FollowerFate.Unknown:
                 progress.Pause(now);

@@ -45,8 +45,8 @@ internal static class ReplicationCodec
 
     public static void Write(in AnswerMessage message, Span<byte> into)
     {
-        FollowerAnswer answer = message.Answer;
-        Write(into, message.Segment, (byte)answer.Fate, 0, [message.Epoch.Value, answer.Attempt, answer.Durable.Value, answer.Expected.Value, answer.Promised.Value]);
+        FollowerAnswer response = message.Answer;
+        Write(into, message.Segment, (byte)response.Fate, 0, [message.Epoch.Value, response.Attempt, response.Durable.Value, response.Expected.Value, response.Promised.Value]);
     }
 
     /// <summary>Decodes an append header. Does not validate the batches that follow it.</summary>
@@ -63,8 +63,8 @@ internal static class ReplicationCodec
     {
         SpanReader from = new(bytes);
         (SegmentId segment, byte fate, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
-        FollowerAnswer answer = new((FollowerFate)fate, Attempt: from.Number(), Durable: from.Offset(), Expected: from.Offset(), Promised: new SegmentEpoch(from.Number()));
-        message = new AnswerMessage(segment, epoch, answer);
+        FollowerAnswer response = new((FollowerFate)fate, Attempt: from.Number(), Durable: from.Offset(), Expected: from.Offset(), Promised: new SegmentEpoch(from.Number()));
+        message = new AnswerMessage(segment, epoch, response);
         return from.IsComplete && batchBytes == 0;
     }
 

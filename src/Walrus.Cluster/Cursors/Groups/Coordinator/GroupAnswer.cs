@@ -33,10 +33,10 @@ public readonly record struct GroupAnswer(CursorFate Fate, string? Reason = null
     public static GroupAnswer Gone { get; } = new(CursorFate.TopicGone, "the topic was deleted");
 
     /// <summary>A retriable failure: this node is no longer the coordinator.</summary>
-    public static GroupAnswer Changing { get; } = Unmoved("the group's owner is changing");
+    public static GroupAnswer Changing { get; } = Unmoved("the group's coordinator is changing");
 
     /// <summary>A retriable failure: a quorum did not confirm this node as the coordinator.</summary>
-    internal static GroupAnswer Unconfirmed { get; } = Unmoved("the group's owner cannot confirm that it still owns the group");
+    internal static GroupAnswer Unconfirmed { get; } = Unmoved("the group's coordinator cannot confirm that it still owns the group");
 
     /// <summary>The request was cancelled before it started.</summary>
     public static GroupAnswer Abandoned { get; } = Unmoved("the caller stopped waiting");

@@ -28,10 +28,10 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
     /// <summary>
     /// Writes a record and completes <paramref name="turn"/> once it commits. Rejected appends are retried until the coordinator stops.
     /// </summary>
-    public void Write(CursorRecord record, GroupTurn? turn, GroupAnswer answer) => Add(new Move(record, turn, answer));
+    public void Write(CursorRecord record, GroupTurn? turn, GroupAnswer response) => Add(new Move(record, turn, response));
 
     /// <summary>Sends a response after all earlier writes have committed.</summary>
-    public void Answer(GroupTurn turn, GroupAnswer answer) => Add(new Move(null, turn, answer));
+    public void Answer(GroupTurn turn, GroupAnswer response) => Add(new Move(null, turn, response));
 
     /// <summary>After the coordinator stops, returns the accepted requests whose prepared responses will never be sent.</summary>
     public (GroupQuestion Question, GroupAnswer Answer)[] Untold()
@@ -130,8 +130,8 @@ internal sealed class GroupMoves(CursorOwnership owner, GroupKey key)
         await before;
         bool holds = owner.Finish(move.Record!, outcome);
         move.Turn?.Complete(holds ? move.Answer : GroupAnswer.Unknown(outcome.Failure is { } failure
-            ? $"the group's record failed: {failure.Message}"
-            : "the group's record was not acknowledged; it may be stored"));
+            ? $"writing the group's state failed: {failure.Message}"
+            : "the group's state update was not acknowledged; it may be stored"));
     }
 
     /// <summary>

@@ -11,9 +11,9 @@ internal sealed class GroupOwnership(CursorOwnership owner)
     /// </summary>
     public void Inherit(Dictionary<GroupKey, GroupDeliveries> inherited)
     {
-        foreach ((GroupKey key, GroupDeliveries book) in inherited)
+        foreach ((GroupKey key, GroupDeliveries deliveries) in inherited)
         {
-            _live.Add(key, new LiveGroup(owner, key, book));
+            _live.Add(key, new LiveGroup(owner, key, deliveries));
         }
 
         inherited.Clear();
@@ -66,9 +66,9 @@ internal sealed class GroupOwnership(CursorOwnership owner)
         foreach ((GroupKey key, LiveGroup group) in All())
         {
             group.Retire(GroupAnswer.Changing);
-            if (inherited is not null && group.HandOn() is { } book)
+            if (inherited is not null && group.HandOn() is { } deliveries)
             {
-                inherited.Add(key, book);
+                inherited.Add(key, deliveries);
             }
         }
     }

@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>A group request queued at its coordinator.</summary>
-internal sealed class GroupTurn(GroupQuestion question, NodeId from, CancellationToken cancellation) : OwnerTurn<GroupQuestion, GroupAnswer>(question, cancellation)
+internal sealed class GroupTurn(GroupQuestion request, NodeId from, CancellationToken cancellation) : OwnerTurn<GroupQuestion, GroupAnswer>(request, cancellation)
 {
     /// <summary>The node that the client is connected to.</summary>
     public NodeId From => from;

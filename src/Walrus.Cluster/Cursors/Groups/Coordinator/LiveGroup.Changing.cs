@@ -10,13 +10,13 @@ internal sealed partial class LiveGroup
     {
         try
         {
-            GroupQuestion question = turn.Question;
+            GroupQuestion request = turn.Question;
             HashSet<(PartitionNumber, Offset)> missing = [];
-            string? problem = question.Verb switch
+            string? problem = request.Verb switch
             {
-                GroupVerb.Acknowledge => await FindMissingAsync(question.Receipts, missing),
-                GroupVerb.Place when await IsUnknownAsync(question.Partition, question.Position) =>
-                    $"the group's owner has not yet seen partition {question.Partition} reach offset {question.Position}",
+                GroupVerb.Acknowledge => await FindMissingAsync(request.Receipts, missing),
+                GroupVerb.Place when await IsUnknownAsync(request.Partition, request.Position) =>
+                    $"the group's coordinator has not yet seen partition {request.Partition} reach offset {request.Position}",
                 _ => null,
             };
             if (problem is not null)
@@ -40,8 +40,8 @@ internal sealed partial class LiveGroup
         catch (Exception e)
         {
             _owner.Parts.Log.GroupDied(_key, e);
-            _owner.Break("a defect");
-            turn.Complete(GroupAnswer.Unknown($"the group's owner failed: {e.Message}"));
+            _owner.Break("an internal error");
+            turn.Complete(GroupAnswer.Unknown($"the group's coordinator failed: {e.Message}"));
         }
     }
 
@@ -63,26 +63,26 @@ internal sealed partial class LiveGroup
             }
         }
 
-        GroupAnswer answer = GroupAnswer.Done with { Late = late.ToImmutable() };
+        GroupAnswer response = GroupAnswer.Done with { Late = late.ToImmutable() };
         if (good.IsEmpty)
         {
-            _moves.Answer(turn, answer);
+            _moves.Answer(turn, response);
         }
         else
         {
-            Acknowledge(_owner.Parts.View.State, good, turn, answer);
+            Acknowledge(_owner.Parts.View.State, good, turn, response);
         }
     }
 
     /// <summary>Applies acknowledgements in memory, writes them and responds after the commit. Requires the lock.</summary>
-    private void Acknowledge(ClusterMetadata state, AckedRuns done, GroupTurn turn, GroupAnswer answer)
+    private void Acknowledge(ClusterMetadata state, AckedRuns done, GroupTurn turn, GroupAnswer response)
     {
         ImmutableArray<AckedPart> parts = done.ToParts(partition => Renew(state, partition, out _));
-        _moves.Write(new GroupAcknowledged(_owner.Segment, _key, parts), turn, answer);
-        bool wasFull = _book.Tracked >= Limits.GroupInFlightMax;
+        _moves.Write(new GroupAcknowledged(_owner.Segment, _key, parts), turn, response);
+        bool wasFull = _deliveries.Tracked >= Limits.GroupInFlightMax;
         foreach (AckedPart part in parts)
         {
-            _book.Acknowledge(part);
+            _deliveries.Acknowledge(part);
         }
 
         Account();
@@ -101,7 +101,7 @@ internal sealed partial class LiveGroup
         List<(PartitionNumber Partition, Offset At)> unseen = [];
         lock (_gate)
         {
-            unseen.AddRange(receipts.Where(receipt => Judge(receipt) == ReceiptVerdict.Good && receipt.Offset >= _book.Of(receipt.Partition).Next)
+            unseen.AddRange(receipts.Where(receipt => Judge(receipt) == ReceiptVerdict.Good && receipt.Offset >= _deliveries.Of(receipt.Partition).Next)
                 .Select(receipt => (receipt.Partition, receipt.Offset)));
         }
 
@@ -131,7 +131,7 @@ internal sealed partial class LiveGroup
     private void Return(GroupTurn turn)
     {
         TimeSpan now = Now;
-        _book.Expire(now);
+        _deliveries.Expire(now);
         ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
         for (int i = 0; i < turn.Question.Receipts.Length; i++)
         {
@@ -139,7 +139,7 @@ internal sealed partial class LiveGroup
             ReceiptVerdict verdict = Judge(receipt);
             if (verdict == ReceiptVerdict.Good)
             {
-                Deliveries part = _book.Of(receipt.Partition);
+                Deliveries part = _deliveries.Of(receipt.Partition);
                 verdict = turn.Question.Verb == GroupVerb.Release
                     ? part.Release(receipt.Offset, receipt.Stamp)
                     : part.Extend(receipt.Offset, receipt.Stamp, now + turn.Question.Visibility);
@@ -164,8 +164,8 @@ internal sealed partial class LiveGroup
     /// <summary>Executes a request that delivers no records. Requires the lock.</summary>
     private void Change(GroupTurn turn, HashSet<(PartitionNumber, Offset)> missing)
     {
-        GroupQuestion question = turn.Question;
-        switch (question.Verb)
+        GroupQuestion request = turn.Question;
+        switch (request.Verb)
         {
             case GroupVerb.Acknowledge:
                 Acknowledge(turn, missing);
@@ -173,20 +173,20 @@ internal sealed partial class LiveGroup
             case GroupVerb.Release or GroupVerb.Extend:
                 Return(turn);
                 break;
-            case GroupVerb.Place when !_book.IsCreated && _owner.NoRoomFor(_key) is { } tooMany:
+            case GroupVerb.Place when !_deliveries.IsCreated && _owner.NoRoomFor(_key) is { } tooMany:
                 turn.Complete(GroupAnswer.Refused(tooMany));
                 break;
             case GroupVerb.Place:
-                SegmentNumber newest = _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, question.Partition))?.Last.Number ?? default;
-                Place(question.Partition, question.Position, newest, turn);
+                SegmentNumber newest = _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, request.Partition))?.Last.Number ?? default;
+                Place(request.Partition, request.Position, newest, turn);
                 break;
-            case GroupVerb.Drop when _book.IsCreated:
+            case GroupVerb.Drop when _deliveries.IsCreated:
                 _moves.Write(new GroupDropped(_owner.Segment, _key), turn, GroupAnswer.Done);
-                _book.Drop();
+                _deliveries.Drop();
                 break;
             case GroupVerb.Describe:
-                _book.Expire(Now);
-                _moves.Answer(turn, _book.IsCreated ? GroupAnswer.Done with { Places = [.. _book.Known.Select(PlaceOf)] } : GroupAnswer.Empty);
+                _deliveries.Expire(Now);
+                _moves.Answer(turn, _deliveries.IsCreated ? GroupAnswer.Done with { Places = [.. _deliveries.Known.Select(PlaceOf)] } : GroupAnswer.Empty);
                 break;
             default:
                 _moves.Answer(turn, GroupAnswer.Done);
@@ -202,14 +202,14 @@ internal sealed partial class LiveGroup
     {
         HandOutStamp stamp = NextStamp();
         _moves.Write(new GroupPlaced(_owner.Segment, _key, partition, stamp, position, newest), turn, GroupAnswer.Done);
-        _book.Place(partition, position, stamp);
-        _book.Of(partition).Newest = newest;
+        _deliveries.Place(partition, position, stamp);
+        _deliveries.Of(partition).Newest = newest;
     }
 
     /// <summary>Returns the group's position, advanced past records that retention has deleted.</summary>
     private GroupPlace PlaceOf(PartitionNumber partition)
     {
-        Deliveries part = _book.Of(partition);
+        Deliveries part = _deliveries.Of(partition);
         part.TrimTo(_owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, partition))?.Start ?? Offset.Zero);
         return new GroupPlace(partition, part.Acked.Position, part.Acked.CountAbove, part.InFlight);
     }
@@ -217,12 +217,12 @@ internal sealed partial class LiveGroup
     /// <summary>Validates a receipt. It is stale if the group or partition does not exist.</summary>
     private ReceiptVerdict Judge(in DeliveryReceipt receipt)
     {
-        if (!_book.IsCreated || _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, receipt.Partition)) is null)
+        if (!_deliveries.IsCreated || _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, receipt.Partition)) is null)
         {
             return ReceiptVerdict.Late;
         }
 
-        Deliveries part = _book.Of(receipt.Partition);
+        Deliveries part = _deliveries.Of(receipt.Partition);
         ReceiptVerdict verdict = part.Judge(receipt.Offset, receipt.Stamp);
         bool isOneTooMany = receipt.Offset >= part.Next && part.Acked.Above.Count >= Limits.GroupInFlightMax;
         return verdict == ReceiptVerdict.Good && isOneTooMany ? ReceiptVerdict.Late : verdict;

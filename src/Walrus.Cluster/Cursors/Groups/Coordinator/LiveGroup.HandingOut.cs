@@ -16,18 +16,18 @@ internal sealed partial class LiveGroup
         int version;
         int room;
         int freshRoom;
-        bool isForGood = head.Question.Verb == GroupVerb.Take;
+        bool isAutoAck = head.Question.Verb == GroupVerb.Take;
         lock (_gate)
         {
             waiting = _waiting.Count;
-            version = _book.Version;
-            room = isForGood ? head.Question.EntriesMax : Math.Min(head.Question.EntriesMax, Limits.GroupInFlightMax - _book.InFlight);
-            freshRoom = isForGood ? room : Math.Min(room, Math.Min(Limits.GroupInFlightMax - _book.Tracked, _owner.Parts.Groups.Room));
+            version = _deliveries.Version;
+            room = isAutoAck ? head.Question.EntriesMax : Math.Min(head.Question.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
+            freshRoom = isAutoAck ? room : Math.Min(room, Math.Min(Limits.GroupInFlightMax - _deliveries.Tracked, _owner.Parts.Groups.Room));
         }
 
         using GroupSearch search = new(_owner.Parts.View.State, room, freshRoom);
         await FindAsync(search);
-        if (!isForGood && search.Found.Count > 0 && !await _owner.IsStillOwnerAsync())
+        if (!isAutoAck && search.Found.Count > 0 && !await _owner.IsStillOwnerAsync())
         {
             // A successor may have acknowledged these records. TAKE needs no check, because its write would fail.
             search.Found.Clear();
@@ -42,14 +42,14 @@ internal sealed partial class LiveGroup
                 return true;
             }
 
-            if (_book.Version != version)
+            if (_deliveries.Version != version)
             {
                 return true;
             }
 
             ClusterMetadata now = _owner.Parts.View.State;
             int lost = search.Found.RemoveAll(item =>
-                !_book.Of(item.Partition).IsAvailable(item.Entry.Offset) || search.IsLost(new PartitionId(_key.Topic, item.Partition), item.Entry.Offset, now));
+                !_deliveries.Of(item.Partition).IsAvailable(item.Entry.Offset) || search.IsLost(new PartitionId(_key.Topic, item.Partition), item.Entry.Offset, now));
             if (search.Found.Count > 0)
             {
                 HandOut(head, search);
@@ -66,7 +66,7 @@ internal sealed partial class LiveGroup
         if (search.Began.FindTopic(_key.Topic) is not { } topic)
         {
             search.IsGone = _key.Topic < search.Began.NextTopic;
-            search.Problem = "the group's owner does not know the topic";
+            search.Problem = "the group's coordinator does not know the topic";
             return;
         }
 
@@ -89,7 +89,7 @@ internal sealed partial class LiveGroup
         IReadOnlyList<Offset> returned;
         lock (_gate)
         {
-            returned = _book.Of(partition).PeekReturned(search.Room - search.Found.Count);
+            returned = _deliveries.Of(partition).PeekReturned(search.Room - search.Found.Count);
         }
 
         foreach (Offset at in returned)
@@ -126,16 +126,16 @@ internal sealed partial class LiveGroup
     {
         lock (_gate)
         {
-            Deliveries book = _book.Of(partition);
-            Offset at = book.FreshFrom(from);
+            Deliveries deliveries = _deliveries.Of(partition);
+            Offset at = deliveries.FreshFrom(from);
             while (search.Wants(search.FreshRoom) && _entries.TryTake(partition, at, search.Holds, out Entry? entry))
             {
-                if (book.Reach(at, entry.Offset))
+                if (deliveries.Reach(at, entry.Offset))
                 {
                     search.Add(partition, entry);
                 }
 
-                at = book.FreshFrom(entry.Offset.Next);
+                at = deliveries.FreshFrom(entry.Offset.Next);
             }
 
             return at;
@@ -156,14 +156,14 @@ internal sealed partial class LiveGroup
             switch (found.Fate)
             {
                 case ReadFate.Entries:
-                    if (_book.Of(partition).Reach(at, found.Entry!.Offset))
+                    if (_deliveries.Of(partition).Reach(at, found.Entry!.Offset))
                     {
                         search.Add(partition, found.Entry);
                     }
 
                     return true;
                 case ReadFate.OutOfRange when found.Start > at:
-                    _book.Of(partition).TrimTo(found.Start);
+                    _deliveries.Of(partition).TrimTo(found.Start);
                     Account();
                     return true;
                 case ReadFate.AtEnd:
@@ -185,19 +185,19 @@ internal sealed partial class LiveGroup
     {
         lock (_gate)
         {
-            Deliveries book = Renew(_owner.Parts.View.State, partition, out (Offset End, SegmentNumber Newest)? cut);
-            if (cut is not var (end, newest) || _isClosed || !_book.IsCreated)
+            Deliveries deliveries = Renew(_owner.Parts.View.State, partition, out (Offset End, SegmentNumber Newest)? cut);
+            if (cut is not var (end, newest) || _isClosed || !_deliveries.IsCreated)
             {
                 return false;
             }
 
             // Seek back, then restore the acknowledgements below the truncation point.
-            _owner.Parts.Log.WasCut(new PartitionId(_key.Topic, partition), book.Reached, end);
+            _owner.Parts.Log.WasCut(new PartitionId(_key.Topic, partition), deliveries.Reached, end);
             _entries.Forget(partition);
-            AckedPart done = book.Acked.Below(partition, end) with { Newest = newest };
+            AckedPart done = deliveries.Acked.Below(partition, end) with { Newest = newest };
             Place(partition, done.Position, newest, turn: null);
             _moves.Write(new GroupAcknowledged(_owner.Segment, _key, [done]), null, GroupAnswer.Done);
-            _book.Acknowledge(done);
+            _deliveries.Acknowledge(done);
             Account();
             return true;
         }
@@ -209,25 +209,25 @@ internal sealed partial class LiveGroup
     /// </summary>
     private Deliveries Renew(ClusterMetadata state, PartitionNumber partition, out (Offset End, SegmentNumber Newest)? cut)
     {
-        Deliveries book = _book.Of(partition);
+        Deliveries deliveries = _deliveries.Of(partition);
         cut = null;
         if (state.FindPartition(new PartitionId(_key.Topic, partition)) is not { } metadata)
         {
-            return book;
+            return deliveries;
         }
 
         // A trim can move the group into a newer segment than the recorded one, which is not a truncation.
         SegmentNumber last = metadata.Last.Number;
-        if (book.Reached > metadata.Start && metadata.CutBelow(book.Reached, book.Newest) is { } end)
+        if (deliveries.Reached > metadata.Start && metadata.CutBelow(deliveries.Reached, deliveries.Newest) is { } end)
         {
             cut = (end, last);
         }
-        else if (last.Value > book.Newest.Value)
+        else if (last.Value > deliveries.Newest.Value)
         {
-            book.Newest = last;
+            deliveries.Newest = last;
         }
 
-        return book;
+        return deliveries;
     }
 
     /// <summary>Delivers the selected records to a consumer. Requires the lock.</summary>
@@ -238,25 +238,25 @@ internal sealed partial class LiveGroup
             return;
         }
 
-        if (!_book.IsCreated && _owner.NoRoomFor(_key) is { } tooMany)
+        if (!_deliveries.IsCreated && _owner.NoRoomFor(_key) is { } tooMany)
         {
             turn.Complete(GroupAnswer.Refused(tooMany));
             return;
         }
 
-        if (!_book.IsCreated)
+        if (!_deliveries.IsCreated)
         {
             // The first delivery creates the group.
             HandOutStamp born = NextStamp();
             _moves.Write(new GroupCreated(_owner.Segment, _key, born), null, GroupAnswer.Done);
-            _book.Create(born);
+            _deliveries.Create(born);
         }
 
         HandOutStamp stamp = NextStamp();
         if (turn.Question.Verb == GroupVerb.Receive)
         {
             TimeSpan until = Now + turn.Question.Visibility;
-            _moves.Answer(turn, Answer(search, stamp, item => _book.Of(item.Partition).HandOut(item.Entry.Offset, stamp, until)));
+            _moves.Answer(turn, Answer(search, stamp, item => _deliveries.Of(item.Partition).HandOut(item.Entry.Offset, stamp, until)));
         }
         else
         {
@@ -289,19 +289,19 @@ internal sealed partial class LiveGroup
         foreach (GroupTurn turn in told)
         {
             _waiting.Remove(turn);
-            GroupAnswer answer = search.Problem is { } problem ? GroupAnswer.Unmoved(problem)
+            GroupAnswer response = search.Problem is { } problem ? GroupAnswer.Unmoved(problem)
                 : isFull && turn.Question.Verb == GroupVerb.Receive ? GroupAnswer.Refused("too many entries are in flight; acknowledge or release some")
                 : GroupAnswer.Empty;
             _ = turn.TryBegin();
-            _moves.Answer(turn, answer);
+            _moves.Answer(turn, response);
         }
 
         return told.Length > 0;
     }
 
-    private void TellAll(GroupAnswer answer)
+    private void TellAll(GroupAnswer response)
     {
-        _waiting.ForEach(turn => turn.Complete(answer));
+        _waiting.ForEach(turn => turn.Complete(response));
         _waiting.Clear();
     }
 }

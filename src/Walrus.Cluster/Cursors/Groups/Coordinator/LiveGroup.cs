@@ -12,7 +12,7 @@ internal sealed partial class LiveGroup
     private readonly List<GroupTurn> _waiting = [];
     private readonly CursorOwnership _owner;
     private readonly GroupKey _key;
-    private readonly GroupDeliveries _book;
+    private readonly GroupDeliveries _deliveries;
     private readonly GroupEntries _entries;
     private readonly GroupMoves _moves;
     private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -21,11 +21,11 @@ internal sealed partial class LiveGroup
     private bool _isServed;
     private bool _isClosed;
 
-    public LiveGroup(CursorOwnership owner, GroupKey key, GroupDeliveries book)
+    public LiveGroup(CursorOwnership owner, GroupKey key, GroupDeliveries deliveries)
     {
         _owner = owner;
         _key = key;
-        _book = book;
+        _deliveries = deliveries;
         _entries = new GroupEntries(owner, key.Topic);
         _moves = new GroupMoves(owner, key);
         _touchedAt = Now;
@@ -41,7 +41,7 @@ internal sealed partial class LiveGroup
         {
             lock (_gate)
             {
-                return _book.InFlightByPartition;
+                return _deliveries.InFlightByPartition;
             }
         }
     }
@@ -62,7 +62,7 @@ internal sealed partial class LiveGroup
             {
                 if (_waiting.Count >= Limits.CursorTurnsMax)
                 {
-                    turn.Complete(GroupAnswer.Unmoved($"{Limits.CursorTurnsMax} calls are already waiting for the group"));
+                    turn.Complete(GroupAnswer.Unmoved($"{Limits.CursorTurnsMax} requests are already waiting for the group"));
                     return true;
                 }
 
@@ -115,8 +115,8 @@ internal sealed partial class LiveGroup
             }
 
             _entries.Clear();
-            _book.Expire(Now);
-            bool isOver = _owner.Parts.View.State.FindTopic(_key.Topic) is null || (idle >= Limits.GroupIdleMax && _book.InFlight == 0);
+            _deliveries.Expire(Now);
+            bool isOver = _owner.Parts.View.State.FindTopic(_key.Topic) is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0);
             if (!isOver || !_moves.HasSettled)
             {
                 return false;
@@ -128,7 +128,7 @@ internal sealed partial class LiveGroup
     }
 
     /// <summary>Closes the group and fails its waiting requests.</summary>
-    public void Retire(GroupAnswer answer)
+    public void Retire(GroupAnswer response)
     {
         lock (_gate)
         {
@@ -139,7 +139,7 @@ internal sealed partial class LiveGroup
             }
 
             Wake();
-            TellAll(answer);
+            TellAll(response);
         }
     }
 
@@ -154,26 +154,26 @@ internal sealed partial class LiveGroup
             return null;
         }
 
-        GroupDeliveries heir = new(state);
+        GroupDeliveries successor = new(state);
         lock (_gate)
         {
-            heir.Inherit(_book);
+            successor.Inherit(_deliveries);
         }
 
-        foreach ((GroupQuestion question, GroupAnswer answer) in _moves.Untold())
+        foreach ((GroupQuestion request, GroupAnswer response) in _moves.Untold())
         {
-            foreach (DeliveryReceipt receipt in answer.Deliveries.Select(static delivery => delivery.Receipt))
+            foreach (DeliveryReceipt receipt in response.Deliveries.Select(static delivery => delivery.Receipt))
             {
-                heir.Of(receipt.Partition).Withdraw(receipt.Offset, receipt.Stamp);
+                successor.Of(receipt.Partition).Withdraw(receipt.Offset, receipt.Stamp);
             }
 
-            foreach (DeliveryReceipt receipt in question.Verb == GroupVerb.Acknowledge ? question.Receipts.Where((_, place) => answer.Late.BinarySearch(place) < 0) : [])
+            foreach (DeliveryReceipt receipt in request.Verb == GroupVerb.Acknowledge ? request.Receipts.Where((_, place) => response.Late.BinarySearch(place) < 0) : [])
             {
-                heir.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, Now + Limits.RouteWaitMax, count: 1);
+                successor.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, Now + Limits.RouteWaitMax, count: 1);
             }
         }
 
-        return heir.Tracked > 0 ? heir : null;
+        return successor.Tracked > 0 ? successor : null;
     }
 
     /// <summary>Serves consume requests until the queue is empty.</summary>
@@ -195,8 +195,8 @@ internal sealed partial class LiveGroup
         catch (Exception e)
         {
             _owner.Parts.Log.GroupDied(_key, e);
-            _owner.Break("a defect");
-            End(GroupAnswer.Unmoved($"the group's owner failed: {e.Message}"));
+            _owner.Break("an internal error");
+            End(GroupAnswer.Unmoved($"the group's coordinator failed: {e.Message}"));
         }
     }
 
@@ -222,8 +222,8 @@ internal sealed partial class LiveGroup
             }
 
             // When no more entries may be in flight, a TAKE can still be served.
-            _book.Expire(Now);
-            bool isFull = _book.Tracked >= Limits.GroupInFlightMax || _owner.Parts.Groups.Room == 0;
+            _deliveries.Expire(Now);
+            bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _owner.Parts.Groups.Room == 0;
             return (isFull ? _waiting.Find(static turn => turn.Question.Verb == GroupVerb.Take) : null) ?? _waiting[0];
         }
     }
@@ -254,10 +254,10 @@ internal sealed partial class LiveGroup
             }
 
             due = _waiting.Min(turn => turn.Deadline);
-            due = (_book.NextEnd is { } end && end < due ? end : due) - Now;
-            if (!wasAnnounced && _book.Tracked < Limits.GroupInFlightMax && _owner.Parts.View.State.FindTopic(_key.Topic) is { } topic)
+            due = (_deliveries.NextEnd is { } end && end < due ? end : due) - Now;
+            if (!wasAnnounced && _deliveries.Tracked < Limits.GroupInFlightMax && _owner.Parts.View.State.FindTopic(_key.Topic) is { } topic)
             {
-                places.AddRange(topic.Partitions.Select((_, number) => (topic.PartitionId(number), _book.Of(new PartitionNumber(number)).FreshFrom(Offset.Zero))));
+                places.AddRange(topic.Partitions.Select((_, number) => (topic.PartitionId(number), _deliveries.Of(new PartitionNumber(number)).FreshFrom(Offset.Zero))));
             }
         }
 
@@ -282,7 +282,7 @@ internal sealed partial class LiveGroup
     /// <summary>Updates this group's share of the node-wide delivery budget.</summary>
     private void Account()
     {
-        int tracked = _isClosed ? 0 : _book.Tracked;
+        int tracked = _isClosed ? 0 : _deliveries.Tracked;
         _owner.Parts.Groups.Add(tracked - _counted);
         _counted = tracked;
     }
@@ -293,14 +293,14 @@ internal sealed partial class LiveGroup
         Account();
     }
 
-    private void End(GroupAnswer answer)
+    private void End(GroupAnswer response)
     {
         lock (_gate)
         {
             _isServed = false;
         }
 
-        Retire(answer);
+        Retire(response);
     }
 
     private HandOutStamp NextStamp() => new(_owner.Segment, _owner.Parts.Groups.NextStamp());

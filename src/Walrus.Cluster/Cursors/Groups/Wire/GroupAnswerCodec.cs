@@ -8,17 +8,17 @@ internal static class GroupAnswerCodec
 {
     private const byte Version = 1;
 
-    public static ReadOnlyMemory<byte> Encode(GroupAnswer answer)
+    public static ReadOnlyMemory<byte> Encode(GroupAnswer response)
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
         writer.Byte(Version);
-        writer.Byte((byte)answer.Fate);
-        writer.Blob(ClusterFields.ReasonBytes(answer.Reason));
-        writer.List(answer.Deliveries, WriteDelivery);
-        writer.List(answer.Late, static (to, late) => to.Number(late));
-        writer.List(answer.Places, WritePlace);
-        writer.List(answer.Names, static (to, name) => to.Name(name.Value));
+        writer.Byte((byte)response.Fate);
+        writer.Blob(ClusterFields.ReasonBytes(response.Reason));
+        writer.List(response.Deliveries, WriteDelivery);
+        writer.List(response.Late, static (to, late) => to.Number(late));
+        writer.List(response.Places, WritePlace);
+        writer.List(response.Names, static (to, name) => to.Name(name.Value));
         return into.WrittenMemory;
     }
 
@@ -33,14 +33,14 @@ internal static class GroupAnswerCodec
             return null;
         }
 
-        GroupAnswer answer = new(fate, reason.Length == 0 ? null : reason)
+        GroupAnswer response = new(fate, reason.Length == 0 ? null : reason)
         {
             Deliveries = reader.List(Limits.GroupEntriesMax, ReadDelivery),
             Late = reader.List(Limits.GroupReceiptsMax, static (ref from) => from.Number(Limits.GroupReceiptsMax - 1)),
             Places = reader.List(Limits.TopicPartitionsMax, ReadPlace),
             Names = reader.List(int.MaxValue, CursorRecordCodec.ReadName),
         };
-        return reader.IsAtEnd ? answer : null;
+        return reader.IsAtEnd ? response : null;
     }
 
     private static MetadataWriter WriteDelivery(MetadataWriter writer, GroupDelivery delivery) => GroupQuestionCodec.WriteReceipt(writer, delivery.Receipt)

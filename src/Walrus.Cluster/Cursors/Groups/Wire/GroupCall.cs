@@ -1,8 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>A group request being routed to its coordinator. Each attempt long-polls for the remaining wait time.</summary>
-internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestion question, CancellationToken cancellation)
-    : OwnerCall<GroupQuestion, GroupAnswer>(route, question, cancellation)
+internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestion request, CancellationToken cancellation)
+    : OwnerCall<GroupQuestion, GroupAnswer>(route, request, cancellation)
 {
     private const int ReceiptBytes = 32;
 
@@ -11,7 +11,7 @@ internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestio
 
     public override int Bytes => base.Bytes + (Question.Receipts.Length * ReceiptBytes);
 
-    protected override string Doubt => "the call may have taken effect";
+    protected override string Doubt => "the request may have taken effect";
 
     public override Task<RetryReason?> TryAsync(TimeSpan timeout)
     {
@@ -26,10 +26,10 @@ internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestio
 
     public override void GiveUp(string reason) => Complete(_lost is null ? GroupAnswer.Unmoved(reason) : GroupAnswer.Unknown($"{_lost}; then {reason}"));
 
-    protected override bool Repeats(GroupAnswer answer)
+    protected override bool Repeats(GroupAnswer response)
     {
-        bool mayBeDone = answer.Fate == CursorFate.Unknown;
-        if (answer.Fate != CursorFate.Unavailable && !(mayBeDone && Question.IsRepeatable))
+        bool mayBeDone = response.Fate == CursorFate.Unknown;
+        if (response.Fate != CursorFate.Unavailable && !(mayBeDone && Question.IsRepeatable))
         {
             return false;
         }
@@ -41,7 +41,7 @@ internal sealed class GroupCall(OwnerRoute route, GroupWaits waits, GroupQuestio
         Question = Question with { Wait = Question.Wait - waited };
         if (mayBeDone && !Question.OnlyAsks)
         {
-            _lost = answer.Reason ?? "the answer was lost";
+            _lost = response.Reason ?? "the response was lost";
         }
 
         return true;

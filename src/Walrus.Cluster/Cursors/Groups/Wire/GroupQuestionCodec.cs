@@ -7,39 +7,39 @@ internal static class GroupQuestionCodec
 {
     private const byte Version = 1;
 
-    public static byte[] Encode(GroupQuestion question)
+    public static byte[] Encode(GroupQuestion request)
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
         writer.Byte(Version);
-        writer.Byte((byte)question.Verb);
-        if (question.Verb == GroupVerb.List)
+        writer.Byte((byte)request.Verb);
+        if (request.Verb == GroupVerb.List)
         {
-            writer.Number(question.Key.Topic.Value);
-            writer.Number(question.Share.Value);
+            writer.Number(request.Key.Topic.Value);
+            writer.Number(request.Share.Value);
             return into.WrittenSpan.ToArray();
         }
 
-        writer.Write(question.Key);
-        if (question.IsForEntries)
+        writer.Write(request.Key);
+        if (request.IsForEntries)
         {
-            writer.Number(question.EntriesMax);
-            writer.Number((long)question.Wait.TotalMilliseconds);
+            writer.Number(request.EntriesMax);
+            writer.Number((long)request.Wait.TotalMilliseconds);
         }
 
-        if (question.Verb is GroupVerb.Receive or GroupVerb.Extend)
+        if (request.Verb is GroupVerb.Receive or GroupVerb.Extend)
         {
-            writer.Number((long)question.Visibility.TotalMilliseconds);
+            writer.Number((long)request.Visibility.TotalMilliseconds);
         }
 
-        if (question.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
+        if (request.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
         {
-            writer.List(question.Receipts, WriteReceipt);
+            writer.List(request.Receipts, WriteReceipt);
         }
-        else if (question.Verb == GroupVerb.Place)
+        else if (request.Verb == GroupVerb.Place)
         {
-            writer.Number(question.Partition.Value);
-            writer.Number(question.Position.Value);
+            writer.Number(request.Partition.Value);
+            writer.Number(request.Position.Value);
         }
 
         return into.WrittenSpan.ToArray();
@@ -56,10 +56,10 @@ internal static class GroupQuestionCodec
             return null;
         }
 
-        GroupQuestion question = verb == GroupVerb.List
+        GroupQuestion request = verb == GroupVerb.List
             ? new GroupQuestion(verb, new GroupKey(new TopicId(reader.Number()), default)) { Share = GroupRecordCodec.ReadPartition(ref reader) }
             : ReadFields(ref reader, new GroupQuestion(verb, GroupRecordCodec.ReadKey(ref reader)));
-        return reader.IsAtEnd ? question : null;
+        return reader.IsAtEnd ? request : null;
     }
 
     public static MetadataWriter WriteReceipt(MetadataWriter writer, DeliveryReceipt receipt) =>
@@ -68,28 +68,28 @@ internal static class GroupQuestionCodec
     public static DeliveryReceipt ReadReceipt(ref MetadataReader reader) =>
         new(GroupRecordCodec.ReadPartition(ref reader), new Offset(reader.Number()), GroupRecordCodec.ReadStamp(ref reader));
 
-    private static GroupQuestion ReadFields(ref MetadataReader reader, GroupQuestion question)
+    private static GroupQuestion ReadFields(ref MetadataReader reader, GroupQuestion request)
     {
-        if (question.IsForEntries)
+        if (request.IsForEntries)
         {
             int max = reader.Number(Limits.GroupEntriesMax);
             reader.Require(max > 0);
-            question = question with { EntriesMax = max, Wait = ReadTime(ref reader, Limits.GroupWaitMax) };
+            request = request with { EntriesMax = max, Wait = ReadTime(ref reader, Limits.GroupWaitMax) };
         }
 
-        if (question.Verb is GroupVerb.Receive or GroupVerb.Extend)
+        if (request.Verb is GroupVerb.Receive or GroupVerb.Extend)
         {
-            question = question with { Visibility = ReadTime(ref reader, Limits.GroupVisibilityMax) };
+            request = request with { Visibility = ReadTime(ref reader, Limits.GroupVisibilityMax) };
         }
 
-        if (question.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
+        if (request.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
         {
-            return question with { Receipts = reader.List(Limits.GroupReceiptsMax, ReadReceipt) };
+            return request with { Receipts = reader.List(Limits.GroupReceiptsMax, ReadReceipt) };
         }
 
-        return question.Verb == GroupVerb.Place
-            ? question with { Partition = GroupRecordCodec.ReadPartition(ref reader), Position = new Offset(reader.Number()) }
-            : question;
+        return request.Verb == GroupVerb.Place
+            ? request with { Partition = GroupRecordCodec.ReadPartition(ref reader), Position = new Offset(reader.Number()) }
+            : request;
     }
 
     private static TimeSpan ReadTime(ref MetadataReader reader, TimeSpan max) => TimeSpan.FromMilliseconds(reader.Number((int)max.TotalMilliseconds));

@@ -24,11 +24,11 @@ internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerReques
 
         if (GroupQuestionCodec.Decode(request.Payload.Span) is not { } question)
         {
-            log.Malformed(request.From.Node, "a call to a group");
-            return PeerReply.Refuse(Malformed, "The call to a group cannot be read.");
+            log.Malformed(request.From.Node, "a group request");
+            return PeerReply.Refuse(Malformed, "The group request is malformed.");
         }
 
-        using GroupAnswer answer = await host.Take(new GroupTurn(question, request.From.Node, cancellationToken)).End;
-        return PeerReply.Answer(new PeerPayload(GroupAnswerCodec.Encode(answer)));
+        using GroupAnswer response = await host.Take(new GroupTurn(question, request.From.Node, cancellationToken)).End;
+        return PeerReply.Answer(new PeerPayload(GroupAnswerCodec.Encode(response)));
     }
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>The node's term, vote, role, known leader and election timer. Starts as a follower in the restored term.</summary>
-internal sealed class Standing(RaftOptions options, SafetyRules rules, ElectionJitter jitter, Term restoredTerm, NodeId restoredVote)
+internal sealed class TermAndRole(RaftOptions options, SafetyRules rules, ElectionJitter jitter, Term restoredTerm, NodeId restoredVote)
 {
     private int _electionTimeout = DrawTimeout(options.ElectionTicks, jitter);
 
