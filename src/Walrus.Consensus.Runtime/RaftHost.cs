@@ -90,7 +90,9 @@ public sealed class RaftHost : IAsyncDisposable
     public ValueTask<RaftAnswer> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
         AskAsync(new ProposeRequest(command), cancellationToken);
 
-    /// <summary>Changes the membership by one node and waits until the change is committed; otherwise as <see cref="ProposeAsync"/>.</summary>
+    /// <summary>
+    /// Changes the membership by one node and waits until the change is committed; otherwise as <see cref="ProposeAsync"/>.
+    /// </summary>
     public ValueTask<RaftAnswer> ChangeMembershipAsync(MembershipChange change, CancellationToken cancellationToken = default) =>
         AskAsync(new MembershipRequest(change), cancellationToken);
 

@@ -14,7 +14,7 @@ public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time,
 {
     private readonly SocketListener _listener = new(SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint), Limits.PeerReadBytesMax);
     private readonly ILogger _log = loggers.CreateLogger<PeerListener>();
-    private readonly Occupancy _serving = new(int.MaxValue); // PeerNetwork enforces the connection limit.
+    private readonly InFlightLimiter _serving = new(int.MaxValue); // PeerNetwork enforces the connection limit.
     private Task _accepting = Task.CompletedTask;
     private PeerNetwork? _network;
 

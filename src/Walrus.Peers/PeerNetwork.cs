@@ -22,7 +22,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     private readonly PeerReception _reception;
     private readonly Random _jitter;
     private readonly Lock _drawing = new();
-    private volatile ImmutableSortedDictionary<NodeId, PeerLink> _links = ImmutableSortedDictionary<NodeId, PeerLink>.Empty; // Replaced under the lock.
+    // Replaced under the lock.
+    private volatile ImmutableSortedDictionary<NodeId, PeerLink> _links = ImmutableSortedDictionary<NodeId, PeerLink>.Empty;
     private bool _isStarted;
     private Task? _stopping;
 
@@ -143,7 +144,9 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         _context.Live.Close(LinkEndReason.BelowLevel, connection => below.Contains(connection.Peer.Node));
     }
 
-    /// <summary>Uses the cluster secret in later handshakes. If it is required, closes the connections that were opened without it.</summary>
+    /// <summary>
+    /// Uses the cluster secret in later handshakes. If it is required, closes the connections that were opened without it.
+    /// </summary>
     public void Authenticate(PeerAuthentication authentication) => _context.Authenticate(authentication);
 
     /// <summary>

@@ -35,7 +35,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         {
             (NodeId leader, SealReason reason) = taken.Key;
             List<NodeId> successors = [.. taken];
-            string continuation = $"{(successors.Count == 1 ? "its segment continues" : $"its {successors.Count} segments continue")} on {PeopleNames.ListOf(heirs)}";
+            string continuation = $"{(successors.Count == 1 ? "its segment continues" : $"its {successors.Count} segments continue")} on {PeopleNames.ListOf(successors)}";
             switch (reason)
             {
                 case SealReason.LeaderSilent:

@@ -8,7 +8,8 @@ namespace Walrus.Cluster;
 internal sealed class QuorumCheck(ISegmentPeers peers, Func<NodeId, bool> isLive)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<StandRequest, TaskCompletionSource<bool>?> _open = []; // Rounds in progress, with the callers that wait for the next one.
+    // Rounds in progress, with the callers that wait for the next one.
+    private readonly Dictionary<StandRequest, TaskCompletionSource<bool>?> _open = [];
 
     /// <summary>Segments with a check in progress.</summary>
     public int Open

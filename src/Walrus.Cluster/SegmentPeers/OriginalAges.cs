@@ -36,7 +36,9 @@ internal static class OriginalAges
         return null;
     }
 
-    /// <summary>For each offset the lesser of two ages. Each list ascends by offset, and its first age also holds for the offsets before it.</summary>
+    /// <summary>
+    /// For each offset the lesser of two ages. Each list ascends by offset, and its first age also holds for the offsets before it.
+    /// </summary>
     internal static StoredAge[] Younger(IReadOnlyList<StoredAge> one, IReadOnlyList<StoredAge> other) =>
         [.. one.Concat(other).Select(stored => stored.From).Distinct().Order().Select(from => new StoredAge(from, TimeSpan.FromTicks(Math.Min(TicksAt(one, from), TicksAt(other, from)))))];
 

@@ -7,7 +7,7 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 internal sealed class ForwardService(IAnswerCodec codec) : IPeerRequestHandler
 {
-    private readonly Occupancy _room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
+    private readonly InFlightLimiter _room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
     private RaftHost? _host;
 
     /// <summary>The request was not executed because its version is unknown.</summary>

@@ -23,8 +23,8 @@ public interface IStateMachine
     void TakeSnapshot(IBufferWriter<byte> into);
 
     /// <summary>
-    /// Replaces the state by that of <paramref name="snapshot"/>, taken when <paramref name="position"/> had been applied. The bytes have passed their
-    /// checksum and are valid during the call only.
+    /// Replaces the state by that of <paramref name="snapshot"/>, taken when <paramref name="position"/> had been applied. The bytes have
+    /// passed their checksum and are valid during the call only.
     /// </summary>
     void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot);
 }

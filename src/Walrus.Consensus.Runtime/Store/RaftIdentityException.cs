@@ -1,6 +1,8 @@
 namespace Walrus.Consensus.Runtime;
 
-/// <summary>The store belongs to another node than the one that is to be started, and the options do not allow taking it over. Nothing was changed.</summary>
+/// <summary>
+/// The store belongs to another node than the one that is to be started, and the options do not allow taking it over. Nothing was changed.
+/// </summary>
 public sealed class RaftIdentityException(NodeId found, NodeId wanted)
     : Exception($"This store belongs to node {found}, not to node {wanted}. Start node {found}; or, if node {wanted} is new to the cluster and "
         + $"the state of node {found} can be discarded, start with {nameof(RaftStart)}.{nameof(RaftStart.Join)}.")

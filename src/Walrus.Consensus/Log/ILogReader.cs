@@ -6,7 +6,9 @@ namespace Walrus.Consensus;
 /// </summary>
 public interface ILogReader
 {
-    /// <summary>The position just before the first entry that is still there: where the log was compacted, or <see cref="LogPosition.Zero"/>.</summary>
+    /// <summary>
+    /// The position just before the first entry that is still there: where the log was compacted, or <see cref="LogPosition.Zero"/>.
+    /// </summary>
     LogPosition Base { get; }
 
     /// <summary>The last persisted entry; the index of <see cref="Base"/> when there is none.</summary>
@@ -19,8 +21,8 @@ public interface ILogReader
     Snapshot? Snapshot { get; }
 
     /// <summary>
-    /// Adds the entries from <paramref name="from"/> through <paramref name="through"/> (inclusive, both persisted) to <paramref name="into"/>; stops
-    /// early once <paramref name="bytesMax"/> are reached, but adds at least one.
+    /// Adds the entries from <paramref name="from"/> through <paramref name="through"/> (inclusive, both persisted) to
+    /// <paramref name="into"/>; stops early once <paramref name="bytesMax"/> are reached, but adds at least one.
     /// </summary>
     void Read(LogIndex from, LogIndex through, long bytesMax, List<LogEntry> into);
 

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The members of the cluster: voters, whose majority elects and commits, and learners, which receive the log and count in no quorum (thesis 4.2.1). Immutable;
-/// sorted; no node is both.
+/// The members of the cluster: voters, whose majority elects and commits, and learners, which receive the log and count in no quorum
+/// (thesis 4.2.1). Immutable; sorted; no node is both.
 /// </summary>
 public sealed class MemberSet : IEquatable<MemberSet>
 {
@@ -30,8 +30,8 @@ public sealed class MemberSet : IEquatable<MemberSet>
     public int Count => Voters.Length + Learners.Length;
 
     /// <summary>
-    /// A set with these members. Null when an id is not positive, named twice, or when there are more than <see cref="Limits.VotersMax"/> voters or
-    /// <see cref="Limits.MembersMax"/> members.
+    /// A set with these members. Null when an id is not positive, named twice, or when there are more than <see cref="Limits.VotersMax"/>
+    /// voters or <see cref="Limits.MembersMax"/> members.
     /// </summary>
     public static MemberSet? TryCreate(IEnumerable<NodeId> voters, IEnumerable<NodeId> learners)
     {

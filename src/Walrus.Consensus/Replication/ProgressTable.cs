@@ -19,7 +19,9 @@ internal sealed class ProgressTable(NodeContext parts)
         _others = new(others.ToDictionary(static node => node, node => Find(node) ?? new Progress(node, parts.Log.Last.Index.Next, parts.Options)));
     }
 
-    /// <summary>The highest value that a majority of the voters has reached. <paramref name="own"/>: this node's, which counts if it votes.</summary>
+    /// <summary>
+    /// The highest value that a majority of the voters has reached. <paramref name="own"/>: this node's, which counts if it votes.
+    /// </summary>
     public long ReachedByMajority(Func<Progress, long> value, long own)
     {
         ImmutableArray<NodeId> electorate = parts.Rules.Electorate(parts.Members);

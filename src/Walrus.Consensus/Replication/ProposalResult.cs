@@ -15,14 +15,17 @@ public enum ProposalOutcome
     /// <summary>Rejected: the command exceeds <see cref="Limits.ProposalBytesMax"/>.</summary>
     TooLarge = 3,
 
-    /// <summary>Another membership change is uncommitted, or this leader has not committed in its term yet. Nothing was done; try again later.</summary>
+    /// <summary>
+    /// Another membership change is uncommitted, or this leader has not committed in its term yet. Nothing was done; try again later.
+    /// </summary>
     ChangePending = 4,
 
     /// <summary>Rejected: the change does not fit the current membership.</summary>
     Invalid = 5,
 
     /// <summary>
-    /// The learner lacks more than <see cref="Limits.PromotionLagEntriesMax"/> entries, or has acknowledged none yet. Nothing was done; try again later.
+    /// The learner lacks more than <see cref="Limits.PromotionLagEntriesMax"/> entries, or has acknowledged none yet. Nothing was done; try
+    /// again later.
     /// </summary>
     NotCaughtUp = 6,
 }

@@ -40,7 +40,9 @@ internal class SafetyRules
     /// <summary>The AppendEntries consistency check: the previous entry must match (paper, section 5.3).</summary>
     public virtual bool AcceptsEntriesBehind(bool holdsPrevious) => holdsPrevious;
 
-    /// <summary>An entry that differs from the leader's is replaced, with all that follow it (paper, section 5.3); one that is equal never is.</summary>
+    /// <summary>
+    /// An entry that differs from the leader's is replaced, with all that follow it (paper, section 5.3); one that is equal never is.
+    /// </summary>
     public virtual bool IsConflict(Term own, Term leaders) => own != leaders;
 
     /// <summary>The leader counts its own log towards a commit only as far as it is durable.</summary>
@@ -58,8 +60,8 @@ internal class SafetyRules
     public virtual LogIndex Applicable(LogIndex committed, LogIndex last) => committed;
 
     /// <summary>
-    /// A leader changes the membership only when no earlier change is uncommitted, and when an entry of its own term is committed: otherwise two
-    /// leaders could each change a membership that the other does not know (thesis 4.1 and its erratum of 2015).
+    /// A leader changes the membership only when no earlier change is uncommitted, and when an entry of its own term is committed:
+    /// otherwise two leaders could each change a membership that the other does not know (thesis 4.1 and its erratum of 2015).
     /// </summary>
     public virtual bool MayChangeMembership(bool isChangePending, bool hasCommittedInTerm) => !isChangePending && hasCommittedInTerm;
 

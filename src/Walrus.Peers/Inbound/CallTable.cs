@@ -5,7 +5,7 @@ internal sealed class CallTable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, RunningCall> _calls = [];
-    private readonly Occupancy _places = new(Limits.PeerRequestsInFlightMax, Limits.PeerRequestBytesHandledMax);
+    private readonly InFlightLimiter _places = new(Limits.PeerRequestsInFlightMax, Limits.PeerRequestBytesHandledMax);
 
     /// <summary>
     /// Reserves capacity for a request and returns null, or returns the error code. <see cref="Remove"/> releases the capacity.

@@ -211,7 +211,7 @@ public sealed class SharedCursorTests
         cluster[2].Calls.Fault = _ => LinkFault.LostAfter;
         CursorAnswer read = await Next(cluster[2]);
         read.Fate.ShouldBe(CursorFate.Unknown);
-        read.Reason.ShouldNotBeNull().ShouldContain("node 1 was asked");
+        read.Reason.ShouldNotBeNull().ShouldContain("no response from node 1");
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([2]);
     });
 

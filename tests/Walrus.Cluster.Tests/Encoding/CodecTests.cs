@@ -100,7 +100,7 @@ public sealed class CodecTests
         Scene scene = Scene.Of(1);
         byte[] sound = scene.Snapshot();
         Should.Throw<MetadataSnapshotException>(() => scene.Restore(100, sound[..^1]));
-        Should.Throw<MetadataSnapshotException>(() => scene.Restore(1, sound)).Message.ShouldContain("contradicts");
+        Should.Throw<MetadataSnapshotException>(() => scene.Restore(1, sound)).Message.ShouldContain("inconsistent");
         scene.State.Nodes.Count.ShouldBe(1);
         scene.Restores.ShouldBe(0);
     }

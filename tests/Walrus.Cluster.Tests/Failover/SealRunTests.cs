@@ -56,7 +56,7 @@ public sealed class SealRunTests
         time.Advance(Limits.SealAttemptMax);
         (await Wait.For(other)).ShouldBeFalse();
         lines.Told.Count.ShouldBe(2);
-        lines.Told[1].ShouldContain("too few replicas answer", Case.Sensitive, "the disk has room by now");
+        lines.Told[1].ShouldContain("too few replicas are reachable", Case.Sensitive, "the disk has room by now");
         peers.Complete = static (_, header) => new SealAnswer(SealFate.Sealed, new Offset(10), header.Epoch);
         (await Wait.For(AttemptAsync())).ShouldBeTrue();
         cluster.State.FindPartition(id.Partition)!.First.SealedEnd.ShouldBe(new Offset(10));
@@ -127,11 +127,11 @@ public sealed class SealRunTests
 
         log.Rest([new NodeId(2)]);
         log.Rest([new NodeId(2)]);
-        lines.Told.ShouldBe(["Node 2 does not answer; its 2 segments continue on nodes 1 and 3"]);
+        lines.Told.ShouldBe(["Node 2 is unreachable; its 2 segments continue on nodes 1 and 3"]);
         log.Rest([]);
-        lines.Told[1..].ShouldBe(["Node 2 answers again"]);
+        lines.Told[1..].ShouldBe(["Node 2 is reachable again"]);
         log.Rest([new NodeId(3)]);
-        lines.Told[2..].ShouldBe(["Node 3 does not answer; it led no segment"]);
+        lines.Told[2..].ShouldBe(["Node 3 is unreachable; it led no segment"]);
     }
 
     /// <summary>What is logged for operators.</summary>

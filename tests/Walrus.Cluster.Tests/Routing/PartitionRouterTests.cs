@@ -121,7 +121,7 @@ public sealed class PartitionRouterTests
         cluster[2].Calls.Fault = _ => (LinkFault)fault;
         RoutedAppend end = await Put(cluster[2], 1);
         end.Fate.ShouldBe(RouteFate.Unknown);
-        end.Reason.ShouldNotBeNull().ShouldContain("node 1 was asked");
+        end.Reason.ShouldNotBeNull().ShouldContain("no response from node 1");
         cluster[2].Calls.Questions.ShouldBe(1);
         Values(cluster).Length.ShouldBe(stored);
     });
@@ -168,7 +168,7 @@ public sealed class PartitionRouterTests
         await Pause(cluster, TimeSpan.FromSeconds(1));
         RoutedAppend refused = await waiting.Single(append => append.IsCompleted);
         refused.Fate.ShouldBe(RouteFate.Unavailable);
-        refused.Reason.ShouldNotBeNull().ShouldContain("too many calls are already waiting");
+        refused.Reason.ShouldNotBeNull().ShouldContain("too many requests are already waiting");
         waiting.Length.ShouldBeLessThan(Limits.RouteWaitersMax);
     });
 

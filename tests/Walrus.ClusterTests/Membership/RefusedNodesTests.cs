@@ -95,7 +95,7 @@ public sealed class RefusedNodesTests
         Finished refused = await NodeStarts.RefusedAsync(copy);
 
         refused.ExitCode.ShouldBe(1);
-        refused.Errors.ShouldContain("comes as incarnation");
+        refused.Errors.ShouldContain("connected as stale incarnation");
         await OneOfTheOthersSaysAsync(cluster, "StaleIncarnation");
         await GoesOnAsync(cluster);
     }

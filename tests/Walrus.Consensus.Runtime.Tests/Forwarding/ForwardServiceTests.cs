@@ -76,7 +76,7 @@ public sealed class ForwardServiceTests
     [Fact]
     public void Room_BoundsBytesButTakesOneOfAnySize()
     {
-        Occupancy room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
+        InFlightLimiter room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
         const int Half = (int)(Limits.ForwardBytesHandledMax / 2);
         room.TryEnter(Half).ShouldBeTrue();
         room.TryEnter(Half).ShouldBeTrue();

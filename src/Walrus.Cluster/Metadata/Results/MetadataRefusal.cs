@@ -56,7 +56,9 @@ public enum MetadataRefusal
     /// </summary>
     StaleIncarnation = 19,
 
-    /// <summary>Another data directory is registered under this id: two nodes have been given one id, or a node lost its directory.</summary>
+    /// <summary>
+    /// Another data directory is registered under this id: two nodes have been given one id, or a node lost its directory.
+    /// </summary>
     NodeIdTaken = 20,
 
     /// <summary>The node limit is reached.</summary>

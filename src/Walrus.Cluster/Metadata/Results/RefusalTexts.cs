@@ -7,15 +7,15 @@ public static class RefusalTexts
     public static string Describe(MetadataResult result) => result.Refusal switch
     {
         MetadataRefusal.None => "",
-        MetadataRefusal.Malformed => "the command is malformed",
+        MetadataRefusal.Malformed => "the command cannot be read",
         MetadataRefusal.UnknownCommand => "this version of the cluster does not know the command",
         MetadataRefusal.UnknownCommandVersion => "this version of the cluster does not know the command's version",
-        MetadataRefusal.NotFounded => "the cluster has not been bootstrapped yet",
-        MetadataRefusal.WrongCluster => "the cluster ID does not match",
+        MetadataRefusal.NotFounded => "the cluster has not been founded yet",
+        MetadataRefusal.WrongCluster => "this is another cluster",
         MetadataRefusal.InvalidConfiguration => "the configuration has a value outside its range",
-        MetadataRefusal.ConfigurationChanged => $"the configuration was changed concurrently and is at version {result.Version}",
+        MetadataRefusal.ConfigurationChanged => $"the configuration was changed meanwhile and is at version {result.Version}",
         MetadataRefusal.InvalidValue => "a value is outside its range",
-        MetadataRefusal.LevelTooLow => "this operation requires a higher format level; upgrade all nodes, then raise it with `walrus-cli cluster level`",
+        MetadataRefusal.LevelTooLow => "the cluster may hold this only after its level was raised; upgrade all nodes, then raise the format level with `walrus-cli cluster level`",
         MetadataRefusal.AccessChanged => "users and grants were changed concurrently; try again",
         MetadataRefusal.NoAdministrator => "clients have to log in, and no administrator would be left; create another one first: `walrus-cli users create NAME --role admin`",
         MetadataRefusal.TooManyGrants => $"the cluster has {Limits.UsersMax} users or {Limits.GrantsMax} grants already",
@@ -45,6 +45,6 @@ public static class RefusalTexts
         MetadataRefusal.LeaderNotReplica => $"leader {result.Node} is not among the replicas",
         MetadataRefusal.ReplicasChanged => $"the segment is held by {result.Segment?.Replicas}",
         MetadataRefusal.ReplicasDisjoint => "no node that holds the segment would remain a replica",
-        _ => "the command was rejected",
+        _ => "it was refused",
     };
 }

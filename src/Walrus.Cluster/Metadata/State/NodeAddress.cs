@@ -30,7 +30,8 @@ public readonly record struct NodeAddress
     public int Port { get; }
 
     /// <summary>
-    /// False when the host is empty, longer than <see cref="Limits.NodeHostCharsMax"/> or not printable ASCII, or the port is not 1 to 65535.
+    /// False when the host is empty, longer than <see cref="Limits.NodeHostCharsMax"/> or not printable ASCII, or the port is not 1 to
+    /// 65535.
     /// </summary>
     public static bool TryCreate([NotNullWhen(true)] string? host, int port, out NodeAddress address)
     {

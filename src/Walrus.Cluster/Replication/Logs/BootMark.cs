@@ -19,7 +19,7 @@ internal sealed record BootMark(bool IsEach, string BootId)
         new(fsync.IsEach, bootId.Length > Limits.BootIdCharsMax ? bootId[..Limits.BootIdCharsMax] : bootId);
 
     /// <summary>True if all writes acknowledged in the previous run are known to have survived. False without a previous mark.</summary>
-    public static bool Vouches(BootMark? before, bool wasClean, string bootId) =>
+    public static bool ProvesNoLoss(BootMark? before, bool wasClean, string bootId) =>
         before is not null && (before.IsEach || wasClean || (before.BootId.Length > 0 && string.Equals(before.BootId, bootId, StringComparison.Ordinal)));
 
     /// <summary>Encodes the version, the flush flag and the UTF-8 boot ID.</summary>

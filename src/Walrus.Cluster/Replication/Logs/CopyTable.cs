@@ -35,7 +35,7 @@ internal sealed class CopyTable(HostContext parts, SegmentWork work, Cancellatio
         _notes = await PromiseLog.OpenAsync(parts.Engine, note => Recall(note, orphans), cancellationToken);
         orphans.ForEach(id => _ = _notes.Forget(id));
         BootMark? before = BootMark.TryDecode(parts.Engine.FindValue(BootMark.Name));
-        if (!BootMark.Vouches(before, parts.Engine.Recovery.WasClean, now.BootId))
+        if (!BootMark.ProvesNoLoss(before, parts.Engine.Recovery.WasClean, now.BootId))
         {
             await DoubtAsync(cancellationToken);
         }

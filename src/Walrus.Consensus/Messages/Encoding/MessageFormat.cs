@@ -1,6 +1,8 @@
 namespace Walrus.Consensus;
 
-/// <summary>Sizes and flags that <see cref="MessageWriter"/> and <see cref="MessageReader"/> share. See docs/formats/raft-messages.md.</summary>
+/// <summary>
+/// Sizes and flags that <see cref="MessageWriter"/> and <see cref="MessageReader"/> share. See docs/formats/raft-messages.md.
+/// </summary>
 internal static class MessageFormat
 {
     /// <summary>The wire format version. Messages of other versions are dropped and counted.</summary>

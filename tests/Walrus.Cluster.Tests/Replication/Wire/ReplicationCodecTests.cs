@@ -94,12 +94,12 @@ public sealed class ReplicationCodecTests
     [Fact]
     public void BootMark_DecidesWhatIsVouchedFor()
     {
-        BootMark.Vouches(null, wasClean: true, "a").ShouldBeFalse();
-        BootMark.Vouches(new BootMark(true, "a"), wasClean: false, "b").ShouldBeTrue();
-        BootMark.Vouches(new BootMark(false, "a"), wasClean: false, "b").ShouldBeFalse();
-        BootMark.Vouches(new BootMark(false, "a"), wasClean: false, "a").ShouldBeTrue();
-        BootMark.Vouches(new BootMark(false, "a"), wasClean: true, "b").ShouldBeTrue();
-        BootMark.Vouches(new BootMark(false, string.Empty), wasClean: false, string.Empty).ShouldBeFalse();
+        BootMark.ProvesNoLoss(null, wasClean: true, "a").ShouldBeFalse();
+        BootMark.ProvesNoLoss(new BootMark(true, "a"), wasClean: false, "b").ShouldBeTrue();
+        BootMark.ProvesNoLoss(new BootMark(false, "a"), wasClean: false, "b").ShouldBeFalse();
+        BootMark.ProvesNoLoss(new BootMark(false, "a"), wasClean: false, "a").ShouldBeTrue();
+        BootMark.ProvesNoLoss(new BootMark(false, "a"), wasClean: true, "b").ShouldBeTrue();
+        BootMark.ProvesNoLoss(new BootMark(false, string.Empty), wasClean: false, string.Empty).ShouldBeFalse();
         BootMark.Of(Walrus.Storage.FsyncSchedule.SyncEach, new string('x', 100)).BootId.Length.ShouldBe(Limits.BootIdCharsMax);
         BootMark.TryDecode(new byte[] { 2, 0 }).ShouldBeNull();
         BootMark.TryDecode(new BootMark(true, "a1").Encode()).ShouldBe(new BootMark(true, "a1"));

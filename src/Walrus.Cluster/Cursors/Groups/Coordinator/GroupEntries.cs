@@ -29,7 +29,8 @@ internal sealed class GroupEntries(CursorOwnership owner, TopicId topic)
 
         PartitionRead read = await _reads.ReadAsync(partition, at, Limits.GroupAnswerBytes, cancellationToken);
 
-        // The rest of the previous read is acknowledged or in flight, so its last entry will never be looked up: drop it even if there is nothing new yet.
+        // The rest of the previous read is acknowledged or in flight, so its last entry will never be looked up: drop it even if there is
+        // nothing new yet.
         Forget(partition);
         if (read.Fate != ReadFate.Entries)
         {

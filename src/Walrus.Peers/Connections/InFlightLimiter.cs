@@ -1,7 +1,7 @@
 namespace Walrus.Peers;
 
 /// <summary>Limits in-flight operations by count and bytes, and lets shutdown wait for them. Thread-safe.</summary>
-public sealed class Occupancy(int countMax, long bytesMax = long.MaxValue)
+public sealed class InFlightLimiter(int countMax, long bytesMax = long.MaxValue)
 {
     private readonly Lock _gate = new();
     private readonly QueueAccount _account = new(countMax, bytesMax);
