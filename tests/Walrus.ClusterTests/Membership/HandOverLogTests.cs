@@ -25,6 +25,6 @@ public sealed class HandOverLogTests
         (await cluster.StopAsync(2)).ShouldBe(0);
 
         node.Log.Split('\n').Where(static line => line.Contains("LeaderDrains", StringComparison.Ordinal)).ShouldHaveSingleItem()
-            .ShouldMatch(@"Node 2 \(orders-b\) hands over what it leads; \d+ segments continue on nodes 1 \(orders-a\) and 3 \(orders-c\)");
+            .ShouldMatch(@"Node 2 \(orders-b\) is transferring its leaderships; \d+ segments continue on nodes 1 \(orders-a\) and 3 \(orders-c\)");
     }
 }

@@ -30,7 +30,7 @@ public sealed class LevelTests
 
         Verdict verdict = _roster.JudgeHello(old, static _ => false);
         verdict.Refusal.ShouldBe(HandshakeRefusal.Level);
-        verdict.Text.ShouldBe($"the cluster is at level {FormatLevel.Newest}, and the build of node 2 at node2:6000 knows level 0: install a newer release there");
+        verdict.Text.ShouldBe($"the cluster is at level {FormatLevel.Newest}, and the build of node 2 at node2:6000 supports only level 0: install a newer release there");
         _roster.JudgeWelcome(old, new NodeId(2), static _ => false).Refusal.ShouldBe(HandshakeRefusal.Level);
         _roster.JudgeHello(Hello(Identity(3, FormatLevel.Newest)), static _ => false).IsAccepted.ShouldBeTrue();
     }

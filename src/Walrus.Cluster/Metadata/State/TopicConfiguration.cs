@@ -46,7 +46,7 @@ public sealed record TopicConfiguration
         Kept.KeepsEverything ? RetentionBounds.Keep : RetentionOver(defaults.Retention));
 
     /// <summary>True if the topic sets this limit itself, even to the value of the default.</summary>
-    public bool Sets(RetentionLimits limit) => Retention is not null && (InheritedRetention & limit) == 0;
+    public bool Sets(RetentionLimits limit) => Retention is not null && (InheritedRetention & limit) == RetentionLimits.None;
 
     /// <summary>The configured retention limits, whether or not the cleanup policy applies them.</summary>
     public RetentionBounds RetentionOver(RetentionBounds defaults) => Retention is null ? defaults : InheritedRetention switch
