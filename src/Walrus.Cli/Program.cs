@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Spectre.Console;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Shell;
 using Walrus.Cli.Terminal;
 

@@ -60,7 +60,7 @@ public sealed partial class WalrusClient
             && int.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
             && long.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out long offset)
             ? new ProducedEntry(partition, offset)
-            : throw new ProtocolViolationException("The broker's answer to APPEND is no place.");
+            : throw new ProtocolViolationException("The broker's response to APPEND is malformed.");
     }
 
     /// <summary>The state of a topic, which is made when it is missing. Unlike REGISTER, this needs the right to create it only then.</summary>
@@ -83,13 +83,13 @@ public sealed partial class WalrusClient
     /// </summary>
     /// <exception cref="BrokerTooOldException">The broker gives text only.</exception>
     /// <exception cref="WalrusException">See the type's remarks.</exception>
-    internal async Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> ReadBlockAsync(
+    async Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> IReadRequests.ReadBlockAsync(
         TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, int bytesMax, CancellationToken cancellationToken)
     {
         FetchedEntry? read = await Submit(_pipeline.Rent().AsRead(topic, id, segment, index, partition, bytesMax), cancellationToken).AsFetchedTask().ConfigureAwait(false);
         return read is not { } answer ? null
             : RecordBatchReader.TryRead(answer.Payload) is { Count: > 0 } records ? (new Offset(answer.Next), records)
-            : throw new ProtocolViolationException("The broker's answer to READ is no record batch.");
+            : throw new ProtocolViolationException("The broker's response to READ is malformed.");
     }
 
     private ValueTask PutTextAsync(TopicName topic, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <content>Consumer groups. All of it extensions of the protocol.</content>
-public sealed partial class WalrusClient
+public sealed partial class WalrusClient : IGroupRequests
 {
     private const int BatchEntriesDefault = 16;
 
@@ -123,12 +123,14 @@ public sealed partial class WalrusClient
     public Task ForgetGroupAsync(string topic, string group, CancellationToken cancellationToken = default) => Submit(
         _pipeline.Rent().AsGroup(RequestKind.Forget, NameOf(topic), new GroupRequest { Group = GroupOf(group) }), cancellationToken).AsTask().AsTask();
 
+    IGroupRequests IGroupRequests.CreateDedicated() => new WalrusClient(_settings);
+
     /// <summary>One TAKE or RECEIVE; no entries when there are none.</summary>
-    internal async Task<IReadOnlyList<DeliveredEntry>> ReadGroupAsync(RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
+    async Task<IReadOnlyList<DeliveredEntry>> IGroupRequests.ReadGroupAsync(RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
     {
         byte[] answer = await Submit(_pipeline.Rent().AsGroup(kind, NameOf(topic), request), cancellationToken).AsJsonTask().ConfigureAwait(false);
         IReadOnlyList<DeliveredEntry> entries = answer.Length == 0 ? [] : DeliveredEntries.TryParse(answer)
-            ?? throw new ProtocolViolationException($"The broker's answer to {RequestKinds.WordOf(kind)} is none.");
+            ?? throw new ProtocolViolationException($"The broker's response to {RequestKinds.WordOf(kind)} is malformed.");
         ClientTelemetry.Received(topic, request.Group.Value, entries.Count);
         return entries;
     }
@@ -138,7 +140,7 @@ public sealed partial class WalrusClient
         ArgumentNullException.ThrowIfNull(receipts);
         bool isGood = receipts.Count is > 0 and <= Limits.GroupReceiptsMax
             && receipts.All(receipt => receipt.Length is > 0 and <= Limits.ReceiptCharsMax && receipt.All(static letter => letter is > ' ' and < (char)127));
-        return isGood ? receipts : throw new ArgumentException($"Receipts are 1 to {Limits.GroupReceiptsMax} words as deliveries have them.", nameof(receipts));
+        return isGood ? receipts : throw new ArgumentException($"Pass 1 to {Limits.GroupReceiptsMax} receipts, each taken unchanged from a delivery.", nameof(receipts));
     }
 
     private GroupRequest RequestOf(string group, int entriesMax, TimeSpan? visibility, TimeSpan wait)
@@ -159,7 +161,7 @@ public sealed partial class WalrusClient
 
     private async Task<IReadOnlyList<Delivery>> ReadBatchAsync(RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
     {
-        IReadOnlyList<DeliveredEntry> entries = await ReadGroupAsync(kind, topic, request, cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<DeliveredEntry> entries = await ((IGroupRequests)this).ReadGroupAsync(kind, topic, request, cancellationToken).ConfigureAwait(false);
         return [.. entries.Select(entry => new Delivery(this, topic, request.Group.Value, entry))];
     }
 
@@ -187,7 +189,7 @@ public sealed partial class WalrusClient
     private async Task<SettledReceipts> SettleAsync(RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
     {
         byte[] answer = await Submit(_pipeline.Rent().AsGroup(kind, NameOf(topic), request), cancellationToken).AsJsonTask().ConfigureAwait(false);
-        return SettledReceipts.TryParse(answer) ?? throw new ProtocolViolationException($"The broker's answer to {RequestKinds.WordOf(kind)} is none.");
+        return SettledReceipts.TryParse(answer) ?? throw new ProtocolViolationException($"The broker's response to {RequestKinds.WordOf(kind)} is malformed.");
     }
 
     private Task<byte[]> AskGroupAsync(RequestKind kind, string topic, string? group, CancellationToken cancellationToken)

@@ -96,7 +96,7 @@ public sealed partial class WalrusClient
         ReadOnlyMemory<byte>? answer = await Submit(request, cancellationToken).AsEntryTask().ConfigureAwait(false);
         return RemovalProgress.TryParse(new ReadOnlySequence<byte>(answer ?? default), out RemovalProgress progress)
             ? progress
-            : throw new ProtocolViolationException("The broker's answer to REMOVE is none.");
+            : throw new ProtocolViolationException("The broker's response to REMOVE is malformed.");
     }
 
     /// <summary>Lets a node lead and hold nothing new, and moves away what it has.</summary>

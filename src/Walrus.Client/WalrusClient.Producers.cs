@@ -15,7 +15,7 @@ public sealed partial class WalrusClient
         byte[] text = await Submit(_pipeline.Rent().As(RequestKind.Producer), cancellationToken).AsJsonTask().ConfigureAwait(false);
         return ProducerGrant.TryParse(new ReadOnlySequence<byte>(text), out ProducerGrant grant)
             ? grant
-            : throw new ProtocolViolationException("The broker's answer to PRODUCER is no producer id.");
+            : throw new ProtocolViolationException("The broker's response to PRODUCER is malformed.");
     }
 
     /// <summary>Sends the frame of a PRODUCE or an APPEND, in the order of the calls; completes with the first entry's offset.</summary>
@@ -30,6 +30,6 @@ public sealed partial class WalrusClient
         byte[] text = await Submit(_pipeline.Rent().AsFrame(kind, topic, frame), cancellationToken).AsJsonTask().ConfigureAwait(false);
         return long.TryParse(Encoding.ASCII.GetString(text), NumberStyles.None, CultureInfo.InvariantCulture, out long offset)
             ? offset
-            : throw new ProtocolViolationException("The broker's answer to PRODUCE is no offset.");
+            : throw new ProtocolViolationException("The broker's response to PRODUCE is malformed.");
     }
 }

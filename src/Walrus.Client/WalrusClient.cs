@@ -128,11 +128,11 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
         ArgumentOutOfRangeException.ThrowIfNegative(segment);
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
-        return FetchAsync(NameOf(topic), TopicId.None, new SegmentNumber(segment), index, partition, cancellationToken);
+        return ((IReadRequests)this).FetchAsync(NameOf(topic), TopicId.None, new SegmentNumber(segment), index, partition, cancellationToken);
     }
 
     /// <summary>The same, of the topic with this id only: when it was deleted and made anew, it is unknown.</summary>
-    internal ValueTask<FetchedEntry?> FetchAsync(
+    ValueTask<FetchedEntry?> IReadRequests.FetchAsync(
         TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, CancellationToken cancellationToken) =>
         Submit(_pipeline.Rent().AsFetch(topic, id, segment, index, partition), cancellationToken).AsFetchedTask();
 
@@ -205,11 +205,11 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <summary>
     /// Goes to the next server, if there is one, because the present one cannot do what was asked. What is on its way ends as with any lost connection.
     /// </summary>
-    internal void TryAnotherServer()
+    void IGroupRequests.TryAnotherServer()
     {
         if (_pipeline.Link.HasOthers)
         {
-            _pipeline.Link.Abort(new IOException("another server is asked"));
+            _pipeline.Link.Abort(new IOException("switching to another server"));
         }
     }
 
@@ -235,7 +235,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
         }
         catch (JsonException cause)
         {
-            throw new ProtocolViolationException($"The broker's JSON is not the answer that was asked for: {cause.Message}", cause);
+            throw new ProtocolViolationException($"The broker's JSON response is malformed: {cause.Message}", cause);
         }
     }
 

@@ -15,10 +15,10 @@ public static class DurableKafka
     public static Task<DurableProducer> OpenAsync(DurableProducerOptions options, ClientConfig kafka, CancellationToken cancellationToken = default) =>
         OpenAsync(options, kafka, KafkaPatience.Default, cancellationToken);
 
-    internal static Task<DurableProducer> OpenAsync(DurableProducerOptions options, ClientConfig kafka, KafkaPatience patience, CancellationToken cancellationToken)
+    internal static Task<DurableProducer> OpenAsync(DurableProducerOptions options, ClientConfig kafka, KafkaPatience timeouts, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(kafka);
-        return DurableProducer.OpenAsync(options, log => new KafkaTarget(kafka, log, patience, options.Time), cancellationToken);
+        return DurableProducer.OpenAsync(options, log => new KafkaTarget(kafka, log, timeouts, options.Time), cancellationToken);
     }
 }

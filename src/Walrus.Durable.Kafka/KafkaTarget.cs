@@ -17,17 +17,17 @@ internal sealed class KafkaTarget : IDurableTarget
     private readonly Lock _gate = new();
     private readonly ClientConfig _config;
     private readonly Guid _log;
-    private readonly KafkaPatience _patience;
+    private readonly KafkaPatience _timeouts;
     private readonly TimeProvider _time;
     private ProducerLife? _life;
     private long _quietSince;
     private volatile string? _problem;
 
-    public KafkaTarget(ClientConfig config, Guid log, KafkaPatience patience, TimeProvider time)
+    public KafkaTarget(ClientConfig config, Guid log, KafkaPatience timeouts, TimeProvider time)
     {
         _config = Copy(config);
         _log = log;
-        _patience = patience;
+        _timeouts = timeouts;
         _time = time;
         _quietSince = time.GetTimestamp();
     }
@@ -70,7 +70,7 @@ internal sealed class KafkaTarget : IDurableTarget
         if (state is not null)
         {
             // What a dead producer has sent may still be carried out.
-            TimeSpan late = _patience.LateMax - _time.GetElapsedTime(Volatile.Read(ref _quietSince));
+            TimeSpan late = _timeouts.LateMax - _time.GetElapsedTime(Volatile.Read(ref _quietSince));
             await Task.Delay(late > TimeSpan.Zero ? late : TimeSpan.Zero, _time, cancellationToken).ConfigureAwait(false);
         }
 
@@ -91,7 +91,7 @@ internal sealed class KafkaTarget : IDurableTarget
             }
 
             Task all = Task.WhenAll(sent);
-            if (await Task.WhenAny(all, life.Ended).WaitAsync(_patience.SilenceMax, _time, cancellationToken).ConfigureAwait(false) == life.Ended)
+            if (await Task.WhenAny(all, life.Ended).WaitAsync(_timeouts.SilenceMax, _time, cancellationToken).ConfigureAwait(false) == life.Ended)
             {
                 throw new TargetException($"{place}: the producer had to be replaced.", mustLook: true);
             }
@@ -104,7 +104,7 @@ internal sealed class KafkaTarget : IDurableTarget
         {
             // The entries behind it must not arrive before it. The producer is disposed when a failure in another partition has replaced it.
             Replace(life);
-            string reason = (failure as KafkaException)?.Error.Reason ?? _problem ?? "the brokers do not answer.";
+            string reason = (failure as KafkaException)?.Error.Reason ?? _problem ?? "the brokers do not respond.";
             throw new TargetException($"{place}: {reason}", mustLook: true, failure);
         }
     }

@@ -1,5 +1,7 @@
 using System.Text;
+using Walrus.Protocol;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 
@@ -62,7 +64,7 @@ public sealed class BatchTests
         PutBatchResult result = await batch;
         result.Acknowledged.ShouldBe(1);
         result.AcknowledgedAfterError.ShouldBe(answers.Count(a => a == "OK"));
-        result.FirstError.ShouldBeOfType<ServerErrorException>().Message.ShouldBe("invalid utf-8");
+        result.FirstError.ShouldBeOfType<ServerErrorException>().Code.ShouldBe(ServerErrorCode.InvalidUtf8);
         Should.Throw<ServerErrorException>(result.ThrowIfFailed);
         await after;
     }

@@ -1,4 +1,6 @@
+using Walrus.Protocol;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 
@@ -71,7 +73,7 @@ public sealed class ChangedTopicTests
         broker.Put([.. Enumerable.Range(0, newEntries).Select(i => $"of another topic {i}")]);
         time.Advance(follow.PollDelayMin);
 
-        (await Should.ThrowAsync<ServerErrorException>(() => next)).Message.ShouldBe("unknown topic logs");
+        (await Should.ThrowAsync<ServerErrorException>(() => next)).Code.ShouldBe(ServerErrorCode.UnknownTopic);
     }
 
     [Fact]
@@ -93,6 +95,6 @@ public sealed class ChangedTopicTests
         await using IAsyncEnumerator<LogEntry> entries = client.ReadAsync("logs", ReadFrom.Start).GetAsyncEnumerator();
         (await entries.MoveNextAsync().Soon()).ShouldBeTrue();
 
-        (await Should.ThrowAsync<ServerErrorException>(() => entries.MoveNextAsync().Soon())).Message.ShouldBe("unknown topic logs");
+        (await Should.ThrowAsync<ServerErrorException>(() => entries.MoveNextAsync().Soon())).Code.ShouldBe(ServerErrorCode.UnknownTopic);
     }
 }

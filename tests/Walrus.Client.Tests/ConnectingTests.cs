@@ -1,4 +1,6 @@
+using Walrus.Protocol;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 
@@ -141,7 +143,7 @@ public sealed class ConnectingTests
         foreach (Task request in requests)
         {
             ServerErrorException full = await Should.ThrowAsync<ServerErrorException>(() => request);
-            (full.Message, full.IsTransient).ShouldBe(("too many connections", true));
+            (full.Code, full.IsTransient).ShouldBe((ServerErrorCode.TooManyConnections, true));
         }
     }
 

@@ -1,3 +1,5 @@
+using Walrus.Testing.Network;
+
 namespace Walrus.Client.Tests;
 
 public sealed class DocumentsTests

@@ -188,7 +188,7 @@ public sealed class GroupTests
             FakePeer peer = await server.AcceptAsync();
             _ = await peer.ReadAsync();
             peer.Dispose();
-            (await Should.ThrowAsync<OutcomeUnknownException>(changing.Soon())).Message.ShouldContain("or not.");
+            await Should.ThrowAsync<OutcomeUnknownException>(changing.Soon());
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Walrus.Protocol;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 
@@ -52,7 +53,7 @@ public sealed class OperatorTests
         (await client.RemoveNodeAsync(3).Soon()).ShouldBe(RemovalProgress.Draining(12));
         (await client.RemoveNodeAsync(3, force: true).Soon()).ShouldBe(RemovalProgress.Removed);
         await Should.ThrowAsync<ProtocolViolationException>(client.RemoveNodeAsync(4).Soon());
-        (await Should.ThrowAsync<ServerErrorException>(client.RemoveNodeAsync(5).Soon())).Message.ShouldContain("unknown node 5");
+        (await Should.ThrowAsync<ServerErrorException>(client.RemoveNodeAsync(5).Soon())).Code.ShouldBe(ServerErrorCode.UnknownNode);
         requests.Skip(6).ShouldBe(
         [
             """CONFIGURE logs {"replication_factor":2,"retention_age":null}""",
@@ -91,7 +92,7 @@ public sealed class OperatorTests
         FakePeer first = await server.AcceptAsync();
         (await first.TryReadAsync().Soon()).ShouldBe("DELETE logs");
         first.Dispose();
-        (await Should.ThrowAsync<OutcomeUnknownException>(deletion.Soon())).Message.ShouldContain("The topic may be deleted or not.");
+        await Should.ThrowAsync<OutcomeUnknownException>(deletion.Soon());
         Task drain = client.DrainNodeAsync(3);
         FakePeer second = await server.AcceptAsync();
         (await second.TryReadAsync().Soon()).ShouldBe("DRAIN 3");

@@ -1,3 +1,6 @@
+using Walrus.Protocol;
+using Walrus.Testing.Network;
+
 namespace Walrus.Client.Tests;
 
 public sealed class PipeliningTests
@@ -83,7 +86,7 @@ public sealed class PipeliningTests
         await using FakeServer server = new FakeServer().Serve(request => request.StartsWith("PUT no", StringComparison.Ordinal) ? "ERR unknown topic no" : "OK");
         await using WalrusClient client = new(server.Options);
         ServerErrorException error = await Should.ThrowAsync<ServerErrorException>(() => client.PutAsync("no", "x").Soon());
-        error.Message.ShouldBe("unknown topic no");
+        error.Code.ShouldBe(ServerErrorCode.UnknownTopic);
         error.IsTransient.ShouldBeFalse();
         await client.PutAsync("logs", "x").Soon();
     }
@@ -104,7 +107,7 @@ public sealed class PipeliningTests
         await using FakeServer server = new FakeServer().Serve(_ => "ERR outcome unknown: the leader died");
         await using WalrusClient client = new(server.Options);
         OutcomeUnknownException unknown = await Should.ThrowAsync<OutcomeUnknownException>(() => client.PutAsync("logs", "x").Soon());
-        unknown.Message.ShouldBe("PUT logs: outcome unknown: the leader died");
+        unknown.InnerException.ShouldBeOfType<ServerErrorException>().Code.ShouldBe(ServerErrorCode.OutcomeUnknown);
         unknown.IsTransient.ShouldBeFalse();
         PutBatchResult batch = await client.PutBatchAsync("logs", [new byte[] { 65 }]).Soon();
         batch.FirstError.ShouldBeOfType<OutcomeUnknownException>();

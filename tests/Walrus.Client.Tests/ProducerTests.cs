@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Walrus.Protocol;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 
@@ -263,7 +265,7 @@ public sealed class ProducerTests
         await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(1), PutTarget.Partition(2)).Soon());
         (await producer.PutAsync("logs", Text(2), PutTarget.Partition(1)).Soon()).ShouldBe(new ProducedEntry(1, 0));
         broker.Instead = _ => "ERR unknown topic logs";
-        (await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(3)).Soon())).Message.ShouldContain("unknown topic");
+        (await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(3)).Soon())).Code.ShouldBe(ServerErrorCode.UnknownTopic);
     }
 
     [Fact]
@@ -282,7 +284,7 @@ public sealed class ProducerTests
             await (number < 5 ? (Task)put.Soon() : Should.ThrowAsync<ServerErrorException>(() => put.Soon()));
         }
 
-        (await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(20)).Soon())).Message.ShouldBe("invalid frame length");
+        (await Should.ThrowAsync<ServerErrorException>(() => producer.PutAsync("logs", Text(20)).Soon())).Code.ShouldBe(ServerErrorCode.InvalidFrameLength);
         broker.Entries().ShouldBe(["0", "1", "2", "3", "4"]);
     }
 

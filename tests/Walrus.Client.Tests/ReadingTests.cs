@@ -1,4 +1,6 @@
+using Walrus.Protocol;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 
@@ -70,7 +72,7 @@ public sealed class ReadingTests
         await using FakeServer server = new FakeServer().Serve(new MiniBroker().Answer);
         await using WalrusClient client = new(server.Options);
         (await Should.ThrowAsync<ServerErrorException>(() => ReadAllAsync(client, ReadFrom.Start, new ReadOptions { Partition = 1 })))
-            .Message.ShouldBe("unknown partition 1 of topic logs");
+            .Code.ShouldBe(ServerErrorCode.UnknownPartition);
     }
 
     [Fact]
@@ -153,7 +155,7 @@ public sealed class ReadingTests
         broker.Trim();
         await using FakeServer server = new FakeServer().Serve(broker.Answer);
         await using WalrusClient client = new(server.Options);
-        (await Should.ThrowAsync<ServerErrorException>(() => TextsAsync(client, ReadFrom.At(1, 0)))).Message.ShouldBe("unknown segment 1 of topic logs");
+        (await Should.ThrowAsync<ServerErrorException>(() => TextsAsync(client, ReadFrom.At(1, 0)))).Code.ShouldBe(ServerErrorCode.UnknownSegment);
     }
 
     [Fact]

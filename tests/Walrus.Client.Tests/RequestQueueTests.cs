@@ -39,7 +39,7 @@ public sealed class RequestQueueTests
         Accept();
         Accept();
         Accept();
-        _queue.NextAnswered().ShouldBeNull("a batch between two portions waits for no answer");
+        _queue.NextAnswered().ShouldBeNull("a batch between two portions waits for no response");
         Written().ShouldBe(["PUT logs b2", "PUT logs b3", "PUT logs 1"]);
         batch.Task.IsCompleted.ShouldBeFalse();
         Accept();

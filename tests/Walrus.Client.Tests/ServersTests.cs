@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using Walrus.Protocol;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 
@@ -78,7 +80,7 @@ public sealed class ServersTests
 
         UnknownTopicException missing = await Should.ThrowAsync<UnknownTopicException>(() => client.PutAsync("orders", "x").AsTask().Soon());
 
-        (missing.Topic, missing.IsTransient, missing.Message).ShouldBe(("orders", false, "unknown topic orders"));
+        (missing.Topic, missing.IsTransient, missing.Code).ShouldBe(("orders", false, ServerErrorCode.UnknownTopic));
         missing.ShouldBeAssignableTo<ServerErrorException>("programs that caught this before go on");
     }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 

@@ -1,4 +1,5 @@
 using Walrus.Testing;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests;
 

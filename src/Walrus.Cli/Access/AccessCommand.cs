@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Access;
@@ -10,9 +11,9 @@ internal static class AccessCommand
     /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
-        var mode = new Argument<string?>("MODE") { Description = "required: only clients that log in are served, within their grants; open: all", Arity = ArgumentArity.ZeroOrOne };
+        var mode = new Argument<string?>("MODE") { Description = "required: clients must log in and need grants. open: anonymous clients have full access. Omit to show the mode", Arity = ArgumentArity.ZeroOrOne };
         mode.AcceptOnlyFromAmong("open", "required");
-        var command = new Command("access", "Show which clients are served, or change it") { mode };
+        var command = new Command("access", "Show or change whether clients must log in") { mode };
         runner.BindConnected(command, async (session, result, cancellationToken) =>
         {
             if (result.GetValue(mode) is { } wanted)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Walrus.Cli.Common;
 
 namespace Walrus.Cli.Access;
 
@@ -27,7 +28,7 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
     {
         if (File.Exists(AuthorityKey))
         {
-            throw new CliException(ExitCode.Refused, $"{AuthorityKey} exists: `certs node` makes more certificates of that authority; another one needs another folder");
+            throw new CliException(ExitCode.Refused, $"{AuthorityKey} exists: use `certs node` to issue more certificates, or choose another directory for a new CA");
         }
 
         Directory.CreateDirectory(directory);

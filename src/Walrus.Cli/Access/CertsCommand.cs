@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Access;
 
@@ -11,20 +12,20 @@ internal static class CertsCommand
     public static Command Create(CommandRunner runner)
     {
         var (newDirectory, newNodes) = (Directory(), Nodes(ArgumentArity.ZeroOrMore));
-        var create = new Command("new", "Make an authority, and a folder of files for each node: `certs new certs --node 1=node1.example --node 2=node2.example,10.0.0.2`") { newDirectory, newNodes };
+        var create = new Command("new", "Create a certificate authority (CA) and node certificates: `certs new certs --node 1=node1.example,10.0.0.1`") { newDirectory, newNodes };
         runner.Bind(create, (session, result, _) => Make(session, result.GetRequiredValue(newDirectory), authority => authority.Create(), result.GetValue(newNodes) ?? []));
         var (directory, nodes) = (Directory(), Nodes(ArgumentArity.OneOrMore));
-        var node = new Command("node", "Make files for further nodes, or new ones before the old expire; nodes read them again by themselves") { directory, nodes };
+        var node = new Command("node", "Issue or renew node certificates. Running nodes reload them automatically") { directory, nodes };
         runner.Bind(node, (session, result, _) => Make(session, result.GetRequiredValue(directory), static _ => { }, result.GetValue(nodes) ?? []));
         var clientDirectory = Directory();
-        var user = new Argument<string>("USER") { Description = "The user that the certificate stands for" };
-        var client = new Command("client", "Make a certificate that a user can log in with") { clientDirectory, user };
+        var user = new Argument<string>("USER") { Description = "User name to put in the certificate" };
+        var client = new Command("client", "Issue a client certificate for mutual TLS login") { clientDirectory, user };
         runner.Bind(client, (session, result, _) =>
         {
             session.Output.WriteLine(new CertificateFolder(result.GetRequiredValue(clientDirectory), session.Time).IssueClient(result.GetRequiredValue(user)));
             return Task.FromResult(ExitCode.Done);
         });
-        return new Command("certs", "Make certificates for TLS") { create, node, client };
+        return new Command("certs", "Create TLS certificates") { create, node, client };
     }
 
     private static Task<ExitCode> Make(CommandSession session, string directory, Action<CertificateFolder> begin, string[] nodes)
@@ -40,11 +41,11 @@ internal static class CertsCommand
         return Task.FromResult(ExitCode.Done);
     }
 
-    private static Argument<string> Directory() => new("DIRECTORY") { Description = "Where the authority's files are; keep its key there, away from the nodes" };
+    private static Argument<string> Directory() => new("DIRECTORY") { Description = "Directory of the CA. Do not copy its private key to the nodes" };
 
     private static Option<string[]> Nodes(ArgumentArity arity)
     {
-        var nodes = new Option<string[]>("--node") { Description = "A node's id, and the names and addresses that clients and nodes reach it by", HelpName = "ID=HOST,...", Arity = arity, AllowMultipleArgumentsPerToken = true };
+        var nodes = new Option<string[]>("--node") { Description = "Node id with the host names and IP addresses for its certificate. Repeatable", HelpName = "ID=HOST,...", Arity = arity, AllowMultipleArgumentsPerToken = true };
         nodes.Validators.Add(result =>
         {
             foreach (var token in result.Tokens)

@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
 using Spectre.Console;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Access;
@@ -12,13 +13,13 @@ internal static class GrantsCommand
     /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
-        var add = Change(runner, "add", "Allow a user something: `add shop produce 'orders*'`, `add billing consume orders --group billing`, `add ops alter-configs orders`", static grants => new AccessPatch { Grants = grants });
-        var remove = Change(runner, "remove", "Take a grant back: the same words that gave it", static grants => new AccessPatch { DropGrants = grants });
-        var user = new Option<string?>("--of") { Description = "Only of this user", HelpName = "NAME" };
-        var topic = new Option<string?>("--topic") { Description = "Only those that hold for this topic", HelpName = "TOPIC" };
+        var add = Change(runner, "add", "Add a grant: `add shop produce 'orders*'`, `add billing consume orders --group billing`", static grants => new AccessPatch { Grants = grants });
+        var remove = Change(runner, "remove", "Remove a grant. Pass the same arguments as for `grants add`", static grants => new AccessPatch { DropGrants = grants });
+        var user = new Option<string?>("--of") { Description = "List only this user's grants (default: all users)", HelpName = "NAME" };
+        var topic = new Option<string?>("--topic") { Description = "List only grants that apply to this topic (default: all)", HelpName = "TOPIC" };
         var list = new Command("list", "List the grants") { user, topic };
         runner.BindConnected(list, (session, result, cancellationToken) => ListAsync(session, result.GetValue(user), result.GetValue(topic), cancellationToken));
-        return new Command("grants", "Say which user may do what") { add, list, remove };
+        return new Command("grants", "Manage grants (ACLs)") { add, list, remove };
     }
 
     /// <summary>What a short word stands for: a line of Kafka's for each.</summary>
@@ -38,14 +39,14 @@ internal static class GrantsCommand
 
     private static Command Change(CommandRunner runner, string name, string description, Func<IReadOnlyList<GrantDocument>, AccessPatch> change)
     {
-        var user = new Argument<string>("USER") { Description = "The user, or * for every one" };
+        var user = new Argument<string>("USER") { Description = "User name, or * for all users" };
         var verb = new Argument<string>("VERB") { Description = "produce, consume, or one of Kafka's operations: read, write, create, delete, alter, describe, describe-configs, alter-configs, all" };
-        var what = new Argument<string>("NAME") { Description = "A topic; with * at its end all that begin so; * alone for all", DefaultValueFactory = _ => "*" };
-        var group = new Option<string?>("--group") { Description = "With consume: the consumer group that it may use", HelpName = "GROUP" };
-        var resource = new Option<string>("--on") { Description = "What NAME names, when it is no topic", HelpName = "topic|group|cluster|transactional-id", DefaultValueFactory = _ => "topic" };
+        var what = new Argument<string>("NAME") { Description = "Resource name. A trailing * matches a prefix, and * alone matches all", DefaultValueFactory = _ => "*" };
+        var group = new Option<string?>("--group") { Description = "Also grant read access to this consumer group (default: none)", HelpName = "GROUP" };
+        var resource = new Option<string>("--on") { Description = "Type of the resource that NAME refers to", HelpName = "topic|group|cluster|transactional-id", DefaultValueFactory = _ => "topic" };
         resource.AcceptOnlyFromAmong("topic", "group", "cluster", "transactional-id");
-        var host = new Option<string>("--from") { Description = "Only from this address", HelpName = "ADDRESS", DefaultValueFactory = _ => "*" };
-        var deny = new Option<bool>("--deny") { Description = "Forbid it, whatever else is granted" };
+        var host = new Option<string>("--from") { Description = "Client IP address that the grant applies to, or * for any", HelpName = "ADDRESS", DefaultValueFactory = _ => "*" };
+        var deny = new Option<bool>("--deny") { Description = "Deny the operation. A deny overrides every allow" };
         var command = new Command(name, description) { user, verb, what, group, resource, host, deny };
         runner.BindConnected(command, async (session, result, cancellationToken) =>
         {

@@ -2,7 +2,8 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Spectre.Console;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Terminal;
 using Walrus.Protocol;
@@ -18,11 +19,11 @@ internal static class UsersCommand
     /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
-        var role = new Option<string?>("--role") { Description = "admin may do everything; without it a user may do what it is granted", HelpName = "admin" };
+        var role = new Option<string?>("--role") { Description = "admin allows every operation (default: only granted operations)", HelpName = "admin" };
         role.AcceptOnlyFromAmong("admin");
         var created = Name();
-        var (createFile, createGenerate, certificate) = (NewPassword(), Generate(), new Option<bool>("--no-password") { Description = "The user logs in with a certificate or a token only" });
-        var create = new Command("create", "Make a user; its password is asked for") { created, role, createFile, createGenerate, certificate };
+        var (createFile, createGenerate, certificate) = (NewPassword(), Generate(), new Option<bool>("--no-password") { Description = "Create the user without a password, for certificate or token login" });
+        var create = new Command("create", "Create a user. Prompts for the password") { created, role, createFile, createGenerate, certificate };
         runner.BindConnected(create, (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(created);
@@ -32,7 +33,7 @@ internal static class UsersCommand
 
         var changed = Name();
         var (changeFile, changeGenerate) = (NewPassword(), Generate());
-        var password = new Command("password", "Give a user another password; connections that stand go on") { changed, changeFile, changeGenerate };
+        var password = new Command("password", "Change a user's password. Open connections stay logged in") { changed, changeFile, changeGenerate };
         runner.BindConnected(password, (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(changed);
@@ -40,9 +41,9 @@ internal static class UsersCommand
         });
 
         var limited = Name();
-        var sent = Arguments.Number("--send", "Bytes a second that the user's connections to a node may send; 0 for no bound", "BYTES", 0, Limits.MetadataNumberMax);
-        var received = Arguments.Number("--receive", "Bytes a second that they may be sent; 0 for no bound", "BYTES", 0, Limits.MetadataNumberMax);
-        var limit = new Command("limit", "Bound what a user sends and reads, so that others are not slowed") { limited, sent, received };
+        var sent = Arguments.Number("--send", "Bytes per second that the user may send to each node; 0 is unlimited (default: unchanged)", "BYTES", 0, Limits.MetadataNumberMax);
+        var received = Arguments.Number("--receive", "Bytes per second that the user may receive from each node; 0 is unlimited (default: unchanged)", "BYTES", 0, Limits.MetadataNumberMax);
+        var limit = new Command("limit", "Set a user's byte rate quotas") { limited, sent, received };
         runner.BindConnected(limit, (session, result, cancellationToken) => ChangeAsync(
             session, new UserPatch(result.GetRequiredValue(limited)) { IsNew = false, SentBytesMax = result.GetValue(sent), ReceivedBytesMax = result.GetValue(received) }, cancellationToken));
 
@@ -57,7 +58,7 @@ internal static class UsersCommand
 
         var list = new Command("list", "List the users");
         runner.BindConnected(list, ListAsync);
-        return new Command("users", "Make, change and delete users") { create, list, password, limit, delete };
+        return new Command("users", "Manage users") { create, list, password, limit, delete };
     }
 
     /// <summary>Lists the users.</summary>
@@ -107,7 +108,7 @@ internal static class UsersCommand
             return generated;
         }
 
-        var first = session.Context.AskSecret($"new password of {user}: ") ?? throw new CliException(ExitCode.Usage, "there is no terminal to ask for the new password: give it with --new-password-file, or take --generate");
+        var first = session.Context.AskSecret($"new password of {user}: ") ?? throw new CliException(ExitCode.Usage, "cannot prompt for a password without a terminal: use --new-password-file or --generate");
         return session.Context.AskSecret("again: ") == first ? first : throw new CliException(ExitCode.Usage, "the two passwords differ; nothing was changed");
     }
 
@@ -122,7 +123,7 @@ internal static class UsersCommand
 
     private static Argument<string> Name() => new("NAME") { Description = "The user's name" };
 
-    private static Option<string?> NewPassword() => new("--new-password-file") { Description = "The new password is the first line of this file", HelpName = "FILE" };
+    private static Option<string?> NewPassword() => new("--new-password-file") { Description = "Read the new password from the first line of this file (default: prompt)", HelpName = "FILE" };
 
-    private static Option<bool> Generate() => new("--generate") { Description = "Make a password up and print it" };
+    private static Option<bool> Generate() => new("--generate") { Description = "Generate a random password and print it" };
 }

@@ -39,7 +39,7 @@ internal sealed class BackupFolder : IDisposable
     public static BackupFolder Read(string path)
     {
         var folder = new BackupFolder(path, held: null);
-        return folder.IsThere ? folder : throw new BackupException($"{path} holds no backups: make one with `backup {path}`") { IsUsage = true };
+        return folder.IsThere ? folder : throw new BackupException($"{path} holds no backups: create one with `backup {path}`") { IsUsage = true };
     }
 
     /// <summary>Opens a folder to back up into it, alone; makes it when it is not there.</summary>
@@ -50,7 +50,7 @@ internal sealed class BackupFolder : IDisposable
         {
             if (File.Exists(path) || (Directory.Exists(path) && !new BackupFolder(path, null).IsThere && Directory.EnumerateFileSystemEntries(path).Any(entry => System.IO.Path.GetFileName(entry) is not (LockName or ManifestsName or "lost+found"))))
             {
-                throw new BackupException($"{path} holds something else than backups: name a new or an empty folder") { IsUsage = true };
+                throw new BackupException($"{path} contains other files: choose a new or empty directory") { IsUsage = true };
             }
 
             MakeOwn(path);
@@ -160,7 +160,7 @@ internal sealed class BackupFolder : IDisposable
 
     /// <summary>What a full or broken disk is answered with.</summary>
     public static BackupException Unwritable(string path, Exception exception) =>
-        new($"cannot write the backup to {path}: {exception.Message.ReplaceLineEndings(" ")}; earlier backups there are as they were", exception);
+        new($"cannot write the backup to {path}: {exception.Message.ReplaceLineEndings(" ")}; earlier backups there are unchanged", exception);
 
     private static BackupFile Create(string path) => new(path, path + PartSuffix);
 
@@ -171,14 +171,14 @@ internal sealed class BackupFolder : IDisposable
         var json = bytes.AsSpan(0, Math.Max(0, bytes.Length - ChecksumChars));
         if (!bytes.AsSpan(json.Length).SequenceEqual(System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\n{Crc32C.Compute(json):x8}"))))
         {
-            problem = "is damaged: it does not match its checksum";
+            problem = "is corrupt: it does not match its checksum";
             return false;
         }
 
         try
         {
             manifest = JsonSerializer.Deserialize(json, BackupJson.Default.BackupManifest);
-            problem = "is of a newer version: use that one's walrus-cli";
+            problem = "was written by a newer version: use that version's walrus-cli";
             manifest = manifest?.Version == BackupManifest.CurrentVersion ? manifest : null;
         }
         catch (JsonException exception)
@@ -197,7 +197,7 @@ internal sealed class BackupFolder : IDisposable
         }
         catch (IOException exception) when (exception is not (DirectoryNotFoundException or PathTooLongException) && File.Exists(path) && !IsFull(exception))
         {
-            throw new BackupException($"another backup to {System.IO.Path.GetDirectoryName(path)} is running: wait for its end", exception);
+            throw new BackupException($"another backup to {System.IO.Path.GetDirectoryName(path)} is running: wait until it finishes", exception);
         }
     }
 

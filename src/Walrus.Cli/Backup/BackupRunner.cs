@@ -7,7 +7,7 @@ namespace Walrus.Cli.Backup;
 /// Makes a backup of a running cluster. Positions are written down first, then where partitions begin and end, and then entries are copied up to there: so no
 /// position is beyond its data. What an interrupted backup has copied counts for the next one.
 /// </summary>
-internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, ICopyProgress progress)
+internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, ICopyProgress progress)
 {
     /// <summary>Partitions that are copied at the same time: enough to keep a disk busy, few enough to leave the cluster to its clients.</summary>
     private const int PartitionsAtOnce = 4;
@@ -21,7 +21,7 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
     public async Task<BackupManifest> RunAsync(DateTimeOffset time, CancellationToken cancellationToken)
     {
         var positions = await PositionsAsync(cancellationToken);
-        var cluster = await patient.AskAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
+        var cluster = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
         var topics = new Dictionary<string, Extent>(StringComparer.Ordinal);
         foreach (var topic in cluster.Topics)
         {
@@ -58,11 +58,11 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
         var cursors = new List<SavedCursorDocument>();
         var groups = new List<SavedGroupDocument>();
         var commits = new List<SavedCommitDocument>();
-        var shares = (await patient.AskAsync(client => client.SaveAsync(cancellationToken), cancellationToken)).Shares;
+        var shares = (await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken)).Shares;
         for (var share = 0; share < shares; share++)
         {
             var number = share;
-            var some = await patient.AskAsync(client => client.SavePositionsAsync(number, cancellationToken), cancellationToken);
+            var some = await retrying.RetryAsync(client => client.SavePositionsAsync(number, cancellationToken), cancellationToken);
             cursors.AddRange(some.Cursors);
             groups.AddRange(some.Groups);
             commits.AddRange(some.KafkaGroups);
@@ -76,8 +76,8 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
     {
         try
         {
-            var state = await patient.AskAsync(client => client.KnownStateAsync(topic.Name, cancellationToken), cancellationToken);
-            var description = await patient.AskAsync(client => client.DescribeAsync(topic.Name, cancellationToken), cancellationToken);
+            var state = await retrying.RetryAsync(client => client.KnownStateAsync(topic.Name, cancellationToken), cancellationToken);
+            var description = await retrying.RetryAsync(client => client.DescribeAsync(topic.Name, cancellationToken), cancellationToken);
             if (state.Id.Value != topic.Id || description.Id != topic.Id)
             {
                 return null; // Made anew meanwhile: the next backup has it.
@@ -117,7 +117,7 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
             while (at < Math.Min(missing.Segment.End, end))
             {
                 var place = new Place(topic, partition.Number, missing.Segment, partition.BaseOf(missing.Segment), at);
-                var step = await patient.AskAsync(client => StepAsync(client, place, cancellationToken), cancellationToken);
+                var step = await retrying.RetryAsync(client => StepAsync(client, place, cancellationToken), cancellationToken);
                 if (step.Run is { } run)
                 {
                     runs.Add(run);
@@ -137,7 +137,7 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
         BackupRun[] ordered = [.. runs.Where(run => run.End > start).OrderBy(run => run.First).ThenBy(run => run.Segment)];
         var whole = new BackupPartition(partition.Number, start, Math.Max(end, ordered is [.., var last] ? last.End : start), ordered);
         return whole.FirstMissing is not { } gap ? whole
-            : throw new BackupException($"partition {partition.Number} of topic '{topic.Name}' changed at offset {gap} while it was copied: run the backup again; earlier backups are as they were");
+            : throw new BackupException($"partition {partition.Number} of topic '{topic.Name}' changed at offset {gap} while it was copied: run the backup again; earlier backups are unchanged");
     }
 
     /// <summary>
@@ -173,7 +173,7 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
             var before = builder.End;
             if (!builder.TryAdd(batches.Span))
             {
-                throw new ProtocolViolationException($"The broker's entries of topic {place.Topic.Name} behind offset {before} are damaged.");
+                throw new ProtocolViolationException($"The broker's entries of topic {place.Topic.Name} after offset {before} are corrupt.");
             }
 
             var isOver = builder.End.Value >= place.Segment.End || builder.BatchBytes >= FileBytesMax;
@@ -197,12 +197,12 @@ internal sealed class BackupRunner(PatientClient patient, BackupFolder folder, I
     {
         try
         {
-            return await patient.AskAsync(
+            return await retrying.RetryAsync(
                 client => client.ReadBatchesAsync(
                     new TopicName(place.Topic.Name), new TopicId(place.Topic.Id), place.Partition, new SegmentNumber(place.Segment.Number), offset - place.Base, Limits.SegmentPieceBytesMax, cancellationToken),
                 cancellationToken);
         }
-        catch (ServerErrorException gone) when (gone.Message == ErrorTexts.UnknownSegment(new TopicName(place.Topic.Name), new SegmentNumber(place.Segment.Number)))
+        catch (ServerErrorException gone) when (gone.Code == ServerErrorCode.UnknownSegment)
         {
             return null;
         }

@@ -28,7 +28,7 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
     {
         var from = logEnd ?? FirstOffset;
         progress.Add(Math.Max(from - partition.Start, 0), 0);
-        var grant = await cluster.AskAsync(client => client.NewProducerAsync(cancellationToken), cancellationToken);
+        var grant = await cluster.RetryAsync(client => client.NewProducerAsync(cancellationToken), cancellationToken);
         var batches = new BatchRegrouper(from, partition.End, new ProducerStamp(grant.Id, grant.Epoch, SequenceNumber.First), BatchBytes)
         {
             NeedsPlaceholder = from < partition.Start,
@@ -49,14 +49,14 @@ internal sealed class PartitionRestore(BackupFolder folder, BackupTopic topic, B
         await SendAsync(1);
         if (FirstOffset < partition.Start)
         {
-            await cluster.AskAsync(client => DeletePlaceholderAsync(client, cancellationToken), cancellationToken);
+            await cluster.RetryAsync(client => DeletePlaceholderAsync(client, cancellationToken), cancellationToken);
         }
 
         async Task SendAsync(int countMin)
         {
             while (batches.Completed.Count >= countMin)
             {
-                await cluster.AskAsync(client => AppendAsync(client, batches.Completed, progress, cancellationToken), cancellationToken);
+                await cluster.RetryAsync(client => AppendAsync(client, batches.Completed, progress, cancellationToken), cancellationToken);
             }
         }
     }

@@ -17,7 +17,7 @@ internal sealed class PatientClient(WalrusClient client, TimeProvider time, Time
     public WalrusClient Client => client;
 
     /// <summary>Retries a request that has no result.</summary>
-    public Task AskAsync(Func<WalrusClient, Task> send, CancellationToken cancellationToken) => AskAsync(
+    public Task RetryAsync(Func<WalrusClient, Task> send, CancellationToken cancellationToken) => RetryAsync(
         async target =>
         {
             await send(target);
@@ -27,7 +27,7 @@ internal sealed class PatientClient(WalrusClient client, TimeProvider time, Time
 
     /// <summary>The answer.</summary>
     /// <exception cref="WalrusException">None came in time, or it is one that will not change.</exception>
-    public async Task<T> AskAsync<T>(Func<WalrusClient, Task<T>> ask, CancellationToken cancellationToken)
+    public async Task<T> RetryAsync<T>(Func<WalrusClient, Task<T>> ask, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
         for (var pause = PauseMin; ; pause = pause * 2 < Limits.ImportRetryPauseMax ? pause * 2 : Limits.ImportRetryPauseMax)

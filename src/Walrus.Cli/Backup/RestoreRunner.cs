@@ -14,7 +14,7 @@ internal sealed record RestoreRequest(BackupManifest Backup, IReadOnlyList<strin
 /// <summary>
 /// Puts a backup into a running cluster, with the offsets that entries had. What was changed on the way is told to <paramref name="note"/> in words.
 /// </summary>
-internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, ICopyProgress progress, Action<string> note)
+internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder, ICopyProgress progress, Action<string> note)
 {
     /// <summary>Positions in one request, and ranges of entries that are done with.</summary>
     private const int PositionsAtOnce = 200;
@@ -62,7 +62,7 @@ internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, 
         TopicState state;
         try
         {
-            state = await patient.AskAsync(client => client.KnownStateAsync(name, cancellationToken), cancellationToken);
+            state = await retrying.RetryAsync(client => client.KnownStateAsync(name, cancellationToken), cancellationToken);
         }
         catch (UnknownTopicException)
         {
@@ -76,7 +76,7 @@ internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, 
         }
 
         return state.Partitions.All(partition => partition.EndOffset == 0) ? new Present(Begun: null, IsUnused: true) : throw new BackupException(
-            $"topic '{name}' is there and has entries: restore this one beside it with --as NAME, delete it with `topics delete {name}`, or go on with an interrupted restore with --resume; nothing was changed");
+            $"topic '{name}' exists and has entries: use --as NAME, run `topics delete {name}`, or continue an interrupted restore with --resume; nothing was changed");
     }
 
     /// <summary>
@@ -87,7 +87,7 @@ internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, 
     {
         if (present.IsUnused)
         {
-            await patient.Client.DeleteAsync(name, cancellationToken);
+            await retrying.Client.DeleteAsync(name, cancellationToken);
         }
 
         var partitions = PartitionsOf(topic, name);
@@ -96,11 +96,11 @@ internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, 
             present.Begun is null ? [.. partitions.Select(partition => partition.FirstOffset)] : [],
             topic.Saved.Settings with { RetentionAge = 0, RetentionBytes = 0 },
             AnyBatch);
-        await patient.Client.RestoreAsync(new RestorePatch { Topic = permissive }, cancellationToken);
+        await retrying.Client.RestoreAsync(new RestorePatch { Topic = permissive }, cancellationToken);
 
         var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, partitions.Length, options, async (number, token) =>
-            await partitions[number].RunAsync(patient, present.Begun?.Partitions[number].EndOffset, progress, token));
+            await partitions[number].RunAsync(retrying, present.Begun?.Partitions[number].EndOffset, progress, token));
 
         await SendAsync(new RestorePatch { Topic = new RestoredTopicDocument(name, [], topic.Saved.Settings, topic.Saved.Kept) }, cancellationToken);
     }
@@ -148,7 +148,7 @@ internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, 
 
     /// <summary>Sends a patch that is safe to repeat.</summary>
     private Task SendAsync(RestorePatch patch, CancellationToken cancellationToken) =>
-        patient.AskAsync(client => client.RestoreAsync(patch, cancellationToken), cancellationToken);
+        retrying.RetryAsync(client => client.RestoreAsync(patch, cancellationToken), cancellationToken);
 
     private long Bounded(BackupTopic topic, int partition, long position, string whose)
     {
@@ -167,21 +167,21 @@ internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, 
         var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(cluster.Defaults, ProtocolJson.Default.OwnSettingsDocument);
         if (SettingsPatchJson.TryRead(new System.Buffers.ReadOnlySequence<byte>(json), out var defaults, out _))
         {
-            await DefaultsChange.ApplyAsync(patient.Client, defaults, note, cancellationToken);
+            await DefaultsChange.ApplyAsync(retrying.Client, defaults, note, cancellationToken);
         }
 
-        var there = await patient.Client.AccessAsync(cancellationToken);
+        var there = await retrying.Client.AccessAsync(cancellationToken);
         var access = cluster.Access;
         UserPatch[] users = [.. (access.Users ?? []).Where(user => there.Users.All(known => known.Name != user.Name))];
         foreach (var known in (access.Users ?? []).Except(users))
         {
-            note($"user {known.Name} was there already, and keeps its password");
+            note($"user {known.Name} already exists and keeps its password");
         }
 
         var revoked = (access.RevokedUsers ?? []).Except(there.Users.Select(static user => user.Name), StringComparer.Ordinal);
         foreach (var names in revoked.Chunk(Limits.AccessChangesMax))
         {
-            await patient.Client.ChangeAccessAsync(new AccessPatch { RevokedUsers = names }, cancellationToken);
+            await retrying.Client.ChangeAccessAsync(new AccessPatch { RevokedUsers = names }, cancellationToken);
         }
 
         GrantDocument[] grants = [.. (access.Grants ?? []).Except(there.Grants)];
@@ -194,7 +194,7 @@ internal sealed class RestoreRunner(PatientClient patient, BackupFolder folder, 
 
         if (users.Length > 0 || grants.Length > 0 || mode is not null)
         {
-            await patient.Client.ChangeAccessAsync(new AccessPatch { Users = users, Grants = grants, Mode = mode }, cancellationToken);
+            await retrying.Client.ChangeAccessAsync(new AccessPatch { Users = users, Grants = grants, Mode = mode }, cancellationToken);
         }
     }
 

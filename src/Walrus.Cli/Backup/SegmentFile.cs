@@ -29,12 +29,12 @@ internal static class SegmentFile
         using var file = Open(path);
         if (RandomAccess.GetLength(file) is var length && length != run.Bytes)
         {
-            throw Damaged(path, $"it has {length} bytes in place of {run.Bytes}");
+            throw Damaged(path, $"it has {length} bytes instead of {run.Bytes}");
         }
 
         if (Look(file) is not var (segment, trailer) || segment != expected || trailer.End.Value != run.End)
         {
-            throw Damaged(path, "its header or its end is not right");
+            throw Damaged(path, "its header or trailer is invalid");
         }
 
         var builder = new PortableSegmentBuilder(segment);
@@ -115,5 +115,5 @@ internal static class SegmentFile
         }
     }
 
-    private static BackupException Damaged(string path, string why) => new($"{path} is damaged: {why}");
+    private static BackupException Damaged(string path, string why) => new($"{path} is corrupt: {why}");
 }

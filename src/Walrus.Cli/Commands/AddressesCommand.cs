@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
@@ -10,7 +12,7 @@ internal static class AddressesCommand
     public static Command Create(CommandRunner runner)
     {
         var (saved, deleted) = (Name(), Name());
-        var address = new Argument<string>("HOST:PORT,...") { Description = "As --addr takes it" };
+        var address = new Argument<string>("HOST:PORT,...") { Description = "Broker addresses or a walrus:// connection string" };
         address.Validators.Add(result =>
         {
             try
@@ -22,11 +24,11 @@ internal static class AddressesCommand
                 result.AddError(fault.Message);
             }
         });
-        var save = new Command("save", "Save an address under a name, for --addr NAME; under the name default it holds without --addr") { saved, address };
+        var save = new Command("save", "Save an address for use as --addr NAME. The name `default` applies when --addr is omitted") { saved, address };
         runner.Bind(save, (session, result, _) => Keep(session, result.GetRequiredValue(saved), result.GetRequiredValue(address)));
-        var delete = new Command("delete", "Forget a name") { deleted };
+        var delete = new Command("delete", "Delete a saved address") { deleted };
         runner.Bind(delete, (session, result, _) => Keep(session, result.GetRequiredValue(deleted), address: null));
-        var list = new Command("addresses", "List the addresses that were saved, save one, or forget one") { save, delete };
+        var list = new Command("addresses", "List, save or delete named broker addresses") { save, delete };
         runner.Bind(list, (session, _, _) =>
         {
             foreach (var (name, servers) in session.Context.Addresses.All)
@@ -41,12 +43,12 @@ internal static class AddressesCommand
 
     private static Argument<string> Name()
     {
-        var name = new Argument<string>("NAME") { Description = "A word without a colon" };
+        var name = new Argument<string>("NAME") { Description = "Name of the address, without spaces, colons or commas" };
         name.Validators.Add(result =>
         {
             if (result.Tokens[0].Value is var word && (word.Length == 0 || word.Any(static letter => letter is ':' or ',' || char.IsWhiteSpace(letter))))
             {
-                result.AddError($"'{word}' is no name: a word without colon and comma is wanted");
+                result.AddError($"'{word}' is not a valid name: omit spaces, colons and commas");
             }
         });
         return name;

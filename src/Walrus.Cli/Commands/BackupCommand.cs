@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Globalization;
 using Spectre.Console;
 using Walrus.Cli.Backup;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Commands;
@@ -18,11 +20,11 @@ internal static class BackupCommand
     public static Command Create(CommandRunner runner)
     {
         var target = Target();
-        var keep = Arguments.Number("--keep", $"How many backups stay in the folder, this one included ({KeptDefault})", "N", 1, int.MaxValue);
-        var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to try again when the cluster does not answer (1m)");
+        var keep = Arguments.Number("--keep", $"Number of backups to keep, including this one (default: {KeptDefault})", "N", 1, int.MaxValue);
+        var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
         var quiet = Quiet();
         var json = Json();
-        var command = new Command("backup", "Back up a running broker or cluster: topics, settings, users, grants, and where consumers are") { target, keep, retryFor, quiet, json };
+        var command = new Command("backup", "Back up a running cluster: topics, settings, users, grants and consumer offsets") { target, keep, retryFor, quiet, json };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             new Request(result.GetRequiredValue(target), (int)(result.GetValue(keep) ?? KeptDefault), result.GetValue(retryFor) ?? RetryForDefault, result.GetValue(quiet), IsJson(session, result.GetValue(json))),
@@ -33,20 +35,20 @@ internal static class BackupCommand
     }
 
     /// <summary>The folder of the backups.</summary>
-    public static Argument<string> Target() => new("TARGET") { Description = "The folder with the backups" };
+    public static Argument<string> Target() => new("TARGET") { Description = "Backup directory" };
 
     /// <summary><c>--json</c>, which says the same as <c>--output json</c>.</summary>
-    public static Option<bool> Json() => new("--json") { Description = "The result as JSON, as --output json" };
+    public static Option<bool> Json() => new("--json") { Description = "Print JSON. Same as --output json" };
 
     /// <summary><c>--quiet</c></summary>
-    public static Option<bool> Quiet() => new("--quiet", "-q") { Description = "No progress and no summary" };
+    public static Option<bool> Quiet() => new("--quiet", "-q") { Description = "Suppress progress and the summary" };
 
     /// <summary>Whether results are to be JSON.</summary>
     public static bool IsJson(CommandSession session, bool json) => json || session.Settings.Format == OutputFormat.Json;
 
     /// <summary>A client that says when it has to wait.</summary>
-    public static PatientClient Patient(CommandSession session, TimeSpan retryFor, CopyDisplay display) =>
-        new(session.Client, session.Time, retryFor, failure => display.Note($"no answer ({FailureText.Cause(failure)}): trying again for up to {Quantity.Duration(retryFor)}"));
+    public static PatientClient WithRetries(CommandSession session, TimeSpan retryFor, CopyDisplay display) =>
+        new(session.Client, session.Time, retryFor, failure => display.Note($"no response ({FailureText.Cause(failure)}): retrying for up to {Quantity.Duration(retryFor)}"));
 
     /// <summary>A backup's moment, as it is shown and typed.</summary>
     public static string TimeText(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
@@ -59,7 +61,7 @@ internal static class BackupCommand
         BackupManifest made;
         try
         {
-            made = await new BackupRunner(Patient(session, request.RetryFor, progress), folder, progress).RunAsync(now, cancellationToken);
+            made = await new BackupRunner(WithRetries(session, request.RetryFor, progress), folder, progress).RunAsync(now, cancellationToken);
             folder.Prune(made, request.Keep);
         }
         finally
@@ -92,7 +94,7 @@ internal static class BackupCommand
     {
         var target = Target();
         var quiet = Quiet();
-        var command = new Command("verify", "Read all backups of a folder against their checksums; needs no broker") { target, quiet };
+        var command = new Command("verify", "Verify the checksums of all backups in a directory. Needs no broker") { target, quiet };
         runner.Bind(command, (session, result, cancellationToken) =>
         {
             using var folder = BackupFolder.Read(result.GetRequiredValue(target));
@@ -125,9 +127,9 @@ internal static class BackupCommand
     private static Command List(CommandRunner runner)
     {
         var target = Target();
-        var topics = new Option<bool>("--topics") { Description = "Show the topics of the newest one" };
+        var topics = new Option<bool>("--topics") { Description = "List the topics of the newest backup" };
         var json = Json();
-        var command = new Command("list", "Show the backups of a folder, and for which moment each is; needs no broker") { target, topics, json };
+        var command = new Command("list", "List the backups in a directory. Needs no broker") { target, topics, json };
         runner.Bind(command, (session, result, _) =>
         {
             using var folder = BackupFolder.Read(result.GetRequiredValue(target));

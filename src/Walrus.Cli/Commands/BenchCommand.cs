@@ -3,7 +3,9 @@ using System.CommandLine.Parsing;
 using Walrus.Cli.Bench.Plan;
 using Walrus.Cli.Bench.Report;
 using Walrus.Cli.Bench.Run;
+using Walrus.Cli.Common;
 using Walrus.Cli.Export;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Commands;
@@ -16,10 +18,10 @@ internal static class BenchCommand
     {
         var options = new BenchOptions();
         var workload = new Argument<BenchWorkload>("WORKLOAD") { HelpName = "WORKLOAD", Description = "produce, consume, end-to-end or mixed", CustomParser = ParseWorkload };
-        var plot = new Option<string?>("--plot") { Description = "Write the latencies as a picture, over percentiles and over time", HelpName = "FILE.svg" };
-        var json = new Option<bool>("--json") { Description = "The report as JSON, as --output json" };
-        var quiet = new Option<bool>("--quiet", "-q") { Description = "No progress" };
-        var command = new Command("bench", "Load a broker or a cluster and measure throughput and latency") { workload, plot, json, quiet };
+        var plot = new Option<string?>("--plot") { Description = "Write an SVG chart of latency by percentile and over time (default: no chart)", HelpName = "FILE.svg" };
+        var json = new Option<bool>("--json") { Description = "Print JSON. Same as --output json" };
+        var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress progress" };
+        var command = new Command("bench", "Measure the throughput and latency of a cluster") { workload, plot, json, quiet };
         options.AddTo(command);
         runner.Bind(command, (session, result, cancellationToken) => RunAsync(
             session,
@@ -74,7 +76,7 @@ internal static class BenchCommand
             }
         }
 
-        result.AddError($"'{result.Tokens[0].Value}' is no workload: produce, consume, end-to-end or mixed");
+        result.AddError($"'{result.Tokens[0].Value}' is not a valid workload: produce, consume, end-to-end or mixed");
         return default;
     }
 

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
-using Walrus.Cli.Settings;
 using Walrus.Cli.Topics;
 using Walrus.Protocol;
 
@@ -14,16 +15,16 @@ internal static class ClusterCommand
     /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
-        var status = new Command("status", "Show the cluster: its leader, its nodes and what they hold");
+        var status = new Command("status", "Show the Raft leader, the nodes and replication health. Exits with 4 if the cluster is unhealthy");
         runner.BindConnected(status, (session, _, cancellationToken) => StatusAsync(session, cancellationToken));
         var settings = Arguments.Settings(ArgumentArity.ZeroOrMore);
         var dryRun = new Option<bool>("--dry-run") { Description = "Only list the topics whose retention the change would shorten" };
-        var defaults = new Command("defaults", "Show or change what topics follow that have no settings of their own") { settings, dryRun };
+        var defaults = new Command("defaults", "Show or change the default topic settings") { settings, dryRun };
         runner.BindConnected(defaults, (session, result, cancellationToken) =>
             Arguments.PatchOf(result.GetValue(settings)) is var change && change is not null && result.GetValue(dryRun)
                 ? PreviewAsync(session, change, cancellationToken)
                 : DefaultsAsync(session, change, cancellationToken));
-        var target = new Argument<long?>("LEVEL") { Description = "The level to raise the cluster to; without it, what is in force", Arity = ArgumentArity.ZeroOrOne };
+        var target = new Argument<long?>("LEVEL") { Description = "Format level to raise the cluster to. Omit to show the current level", Arity = ArgumentArity.ZeroOrOne };
         target.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0 && !ushort.TryParse(result.Tokens[0].Value, NumberStyles.None, CultureInfo.InvariantCulture, out _))
@@ -31,9 +32,9 @@ internal static class ClusterCommand
                 result.AddError($"LEVEL: '{result.Tokens[0].Value}' is not a number from 0 to {ushort.MaxValue}");
             }
         });
-        var level = new Command("level", "Show the level of the formats in force, or raise it once every node has the new build; older builds cannot come back then") { target };
+        var level = new Command("level", "Show the format level, or raise it after all nodes are upgraded. Raising it prevents a downgrade") { target };
         runner.BindConnected(level, (session, result, cancellationToken) => LevelAsync(session, (int?)result.GetValue(target), cancellationToken));
-        return new Command("cluster", "Look at the cluster, and change its defaults") { status, defaults, level };
+        return new Command("cluster", "Show cluster status, and manage defaults and the format level") { status, defaults, level };
     }
 
     /// <summary>Shows the cluster, and says in the end what is wrong with it.</summary>

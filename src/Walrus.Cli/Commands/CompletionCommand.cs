@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Commands;
 
@@ -24,7 +26,7 @@ internal static class CompletionCommand
     {
         var shell = new Argument<string>("SHELL") { Description = "bash, zsh or fish" }.AcceptOnlyFromAmong("bash", "zsh", "fish");
         var line = new Argument<string>("LINE");
-        var words = new Command("words", "What may follow at the end of a command line") { line };
+        var words = new Command("words", "List completions for a command line") { line };
         words.Hidden = true;
         runner.Bind(words, (session, result, _) =>
         {

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
@@ -15,7 +17,7 @@ internal static class ConsumeCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var group = new Option<string>("--group", "-g") { Description = "The consumer group; made when it does not exist", HelpName = "GROUP", Required = true };
+        var group = new Option<string>("--group", "-g") { Description = "Consumer group. Created if it does not exist", HelpName = "GROUP", Required = true };
         group.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0)
@@ -23,11 +25,11 @@ internal static class ConsumeCommand
                 Arguments.CheckGroup(result.Tokens[0].Value, result.AddError);
             }
         });
-        var ack = new Option<bool>("--ack") { Description = "Acknowledge each entry once it is written out, so that none is lost when the program ends" };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for further entries instead of stopping at the end" };
-        var count = Arguments.Number("--count", "How many entries (all there are, or with --follow no end)", "N", 1, long.MaxValue, "-n");
-        var visibility = GlobalOptions.DurationOption("--visibility", "With --ack: when an entry that is not acknowledged is handed out again (30s)");
-        var command = new Command("consume", "Take entries for a consumer group: each goes to one of its consumers") { topic, group, ack, follow, count, visibility };
+        var ack = new Option<bool>("--ack") { Description = "Acknowledge each entry after printing it, for at-least-once delivery (default: at most once)" };
+        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new entries instead of stopping at the end" };
+        var count = Arguments.Number("--count", "Maximum number of entries (default: unlimited)", "N", 1, long.MaxValue, "-n");
+        var visibility = GlobalOptions.DurationOption("--visibility", "With --ack, the time after which an unacknowledged entry is redelivered (default: 30s)");
+        var command = new Command("consume", "Consume entries as a member of a consumer group") { topic, group, ack, follow, count, visibility };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             (result.GetRequiredValue(topic), result.GetRequiredValue(group)),
@@ -53,7 +55,7 @@ internal static class ConsumeCommand
             await session.Output.FlushAsync(cancellationToken);
             if (acknowledges && !await AcknowledgeAsync(session, delivery, options.Visibility, cancellationToken))
             {
-                session.Note($"the entry at offset {delivery.Offset} of partition {delivery.Partition} was handed out again before it was acknowledged: choose a longer --visibility");
+                session.Note($"the entry at offset {delivery.Offset} of partition {delivery.Partition} was redelivered before it was acknowledged: choose a longer --visibility");
             }
 
             if (++consumed == wanted)

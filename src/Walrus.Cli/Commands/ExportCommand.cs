@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
 using Walrus.Cli.Export;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Inspect;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Terminal;
@@ -15,14 +17,14 @@ internal static class ExportCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var file = new Argument<string>("FILE") { Description = "Where to; - for standard output", DefaultValueFactory = _ => StandardOutput };
-        var quiet = new Option<bool>("--quiet", "-q") { Description = "No summary" };
+        var file = new Argument<string>("FILE") { Description = "Output file, or - for standard output", DefaultValueFactory = _ => StandardOutput };
+        var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress the summary" };
         var directory = new Option<string?>("--data-dir")
         {
-            Description = "Read the folder of a broker that is stopped, damaged or not; topics have the names that inspect lists",
+            Description = "Read a stopped broker's data directory, even if corrupt. Use the topic names from `inspect` (default: read from the broker)",
             HelpName = "DIR",
         };
-        var command = new Command("export", "Write every entry of a topic, each with a newline; no cursor moves") { topic, file, quiet, directory };
+        var command = new Command("export", "Export all entries of a topic, one per line, without consuming them") { topic, file, quiet, directory };
         runner.Bind(command, async (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(topic);

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
@@ -10,11 +12,11 @@ internal static class FetchCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var segment = Arguments.Place("SEGMENT", "The segment, from 1", 1, int.MaxValue);
-        var index = Arguments.Place("INDEX", "The entry's place in the segment, from 0", 0, long.MaxValue);
-        var partition = Arguments.Number("--partition", "The partition, from 0", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
-        var count = Arguments.Number("--count", "How many entries of the segment (1)", "N", 1, long.MaxValue, "-n");
-        var command = new Command("fetch", "Read entries of a segment in place; no cursor moves") { topic, segment, index, partition, count };
+        var segment = Arguments.Place("SEGMENT", "Segment number, starting at 1", 1, int.MaxValue);
+        var index = Arguments.Place("INDEX", "Index of the entry in the segment, starting at 0", 0, long.MaxValue);
+        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+        var count = Arguments.Number("--count", "Maximum number of entries (default: 1)", "N", 1, long.MaxValue, "-n");
+        var command = new Command("fetch", "Read entries by segment and index without consuming them") { topic, segment, index, partition, count };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             result.GetRequiredValue(topic),

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
@@ -10,9 +12,9 @@ internal static class GetCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var count = Arguments.Number("--count", "How many entries (1, or with --follow no end)", "N", 1, long.MaxValue, "-n");
-        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for further entries instead of stopping at EMPTY" };
-        var command = new Command("get", "Take entries from the topic's shared cursor, which moves on") { topic, count, follow };
+        var count = Arguments.Number("--count", "Maximum number of entries (default: 1, or unlimited with --follow)", "N", 1, long.MaxValue, "-n");
+        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new entries instead of stopping at the end" };
+        var command = new Command("get", "Consume entries through the topic's shared cursor, at most once") { topic, count, follow };
         runner.BindConnected(command, (session, result, cancellationToken) =>
             RunAsync(session, result.GetRequiredValue(topic), result.GetValue(count), result.GetValue(follow), cancellationToken));
         return command;

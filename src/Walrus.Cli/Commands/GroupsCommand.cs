@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text.Json;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Client;
 using Walrus.Protocol;
@@ -18,13 +20,13 @@ internal static class GroupsCommand
         var list = new Command("list", "List a topic's consumer groups") { listed };
         runner.BindConnected(list, (session, result, cancellationToken) => ListAsync(session, result.GetRequiredValue(listed), cancellationToken));
         var (describedTopic, described) = (Arguments.Topic(), Arguments.Group());
-        var describe = new Command("describe", "Show where a group is, and how far behind") { describedTopic, described };
+        var describe = new Command("describe", "Show a group's offsets and lag") { describedTopic, described };
         runner.BindConnected(describe, (session, result, cancellationToken) =>
             DescribeAsync(session, result.GetRequiredValue(describedTopic), result.GetRequiredValue(described), cancellationToken));
         var (soughtTopic, sought) = (Arguments.Topic(), Arguments.Group());
         var place = new Argument<(SeekPlace Place, long Offset)>("PLACE") { Description = "start, end, or an offset", CustomParser = ParsePlace };
-        var partition = Arguments.Number("--partition", "Only this partition; needed for an offset when there are several", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
-        var seek = new Command("seek", "Put a group somewhere, made when it does not exist; its consumers' entries are forgotten") { soughtTopic, sought, place, partition };
+        var partition = Arguments.Number("--partition", "Partition to reset. Required for an offset if the topic has several (default: all)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+        var seek = new Command("seek", "Reset a group's offsets and discard its in-flight deliveries. Creates the group if needed") { soughtTopic, sought, place, partition };
         runner.BindConnected(seek, (session, result, cancellationToken) => SeekAsync(
             session,
             result.GetRequiredValue(soughtTopic),
@@ -33,15 +35,15 @@ internal static class GroupsCommand
             (int?)result.GetValue(partition),
             cancellationToken));
         var (deletedTopic, deleted) = (Arguments.Topic(), Arguments.Group());
-        var delete = new Command("delete", "Forget a group") { deletedTopic, deleted };
+        var delete = new Command("delete", "Delete a consumer group") { deletedTopic, deleted };
         runner.BindConnected(delete, (session, result, cancellationToken) =>
             DeleteAsync(session, result.GetRequiredValue(deletedTopic), result.GetRequiredValue(deleted), cancellationToken));
         var (retriedTopic, retried) = (Arguments.Topic(), Arguments.Group());
-        var letters = new Option<string?>("--from") { Description = "Where the entries lie (default: TOPIC.GROUP.dead)", HelpName = "TOPIC" };
-        var retry = new Command("retry", "Send the entries that a group's hosted consumers gave up back to the topic, for that group only") { retriedTopic, retried, letters };
+        var letters = new Option<string?>("--from") { Description = "Dead-letter topic (default: TOPIC.GROUP.dead)", HelpName = "TOPIC" };
+        var retry = new Command("retry", "Return a group's dead letters to the topic. Hosted consumers of other groups skip them") { retriedTopic, retried, letters };
         runner.BindConnected(retry, (session, result, cancellationToken) => RetryAsync(
             session, result.GetValue(letters) ?? $"{result.GetRequiredValue(retriedTopic)}.{result.GetRequiredValue(retried)}.dead", cancellationToken));
-        return new Command("groups", "List consumer groups, look at one, put it elsewhere or delete it, or try again what it gave up") { list, describe, seek, delete, retry };
+        return new Command("groups", "Manage native consumer groups") { list, describe, seek, delete, retry };
     }
 
     /// <summary>Lists a topic's groups.</summary>
@@ -103,7 +105,7 @@ internal static class GroupsCommand
         {
             if (delivery.IsToBeAcknowledged && session.Settings.Format == OutputFormat.Text)
             {
-                session.Note($"receipt {delivery.Entry.Receipt}, handed out {delivery.Count} times");
+                session.Note($"receipt {delivery.Entry.Receipt}, delivered {delivery.Count} times");
             }
 
             session.Results.Delivered(topic, delivery.Entry);
@@ -139,7 +141,7 @@ internal static class GroupsCommand
         var text = result.Tokens[0].Value;
         if (PlaceOf(text) is not { } place)
         {
-            result.AddError($"'{text}' is no place: start, end, or an offset from 0 on");
+            result.AddError($"'{text}' is not a valid position: start, end, or an offset from 0 on");
             return default;
         }
 

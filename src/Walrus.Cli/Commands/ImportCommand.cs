@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
 using Walrus.Cli.Import;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Commands;
@@ -12,8 +14,8 @@ internal static class ImportCommand
     /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
-        var file = new Argument<string>("FILE") { Description = "The lines to import; - for standard input" };
-        var topic = new Option<string>("--topic", "-t") { Description = "Where to; created when it does not exist", HelpName = "TOPIC", Required = true };
+        var file = new Argument<string>("FILE") { Description = "File to import, or - for standard input" };
+        var topic = new Option<string>("--topic", "-t") { Description = "Target topic. Created if it does not exist", HelpName = "TOPIC", Required = true };
         topic.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0)
@@ -21,11 +23,11 @@ internal static class ImportCommand
                 Arguments.CheckTopic(result.Tokens[0].Value, result.AddError);
             }
         });
-        var resume = new Option<bool>("--resume") { Description = "Keep a state file, and go on from it when there is one" };
-        var stateFile = new Option<string?>("--state-file") { Description = "The state file (FILE.walrus-import)", HelpName = "PATH" };
-        var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to try again when the connection breaks (30s)");
-        var frameBytes = Arguments.Number("--max-frame-bytes", $"The broker's frame limit ({Limits.FrameBytesDefault})", "BYTES", Limits.NameCharsMax + 16, Limits.FrameBytesMax);
-        var quiet = new Option<bool>("--quiet", "-q") { Description = "No progress and no summary" };
+        var resume = new Option<bool>("--resume") { Description = "Record progress in a state file, and resume from it if it exists" };
+        var stateFile = new Option<string?>("--state-file") { Description = "Path of the state file. Implies --resume (default: FILE.walrus-import)", HelpName = "PATH" };
+        var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry after a connection failure (default: 30s)");
+        var frameBytes = Arguments.Number("--max-frame-bytes", $"The broker's frame size limit (default: {Limits.FrameBytesDefault})", "BYTES", Limits.NameCharsMax + 16, Limits.FrameBytesMax);
+        var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress progress and the summary" };
         var command = new Command("import", "Append each line of a file as an entry, byte for byte") { file, topic, resume, stateFile, retryFor, frameBytes, quiet };
         runner.Bind(command, (session, result, cancellationToken) => RunAsync(
             session,

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Commands;
@@ -9,7 +11,7 @@ internal static class MetricsCommand
     /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
-        var command = new Command("metrics", "Show the cluster as this broker sees it");
+        var command = new Command("metrics", "Show the Raft state of the connected node");
         runner.BindConnected(command, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         return command;
     }

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Commands;
@@ -9,20 +11,20 @@ internal static class NodeCommand
     /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
-        var force = new Option<bool>("--force") { Description = "Remove it at once, with whatever only it holds: for a node that will not come back" };
+        var force = new Option<bool>("--force") { Description = "Remove the node without draining it. Data with no other replica is lost" };
         var removed = Node();
-        var remove = new Command("remove", "Drain a node, wait until it holds nothing, and remove it from the cluster") { removed, force };
+        var remove = new Command("remove", "Drain a node, then remove it from the cluster") { removed, force };
         runner.BindConnected(remove, (session, result, cancellationToken) =>
             RemoveAsync(session, result.GetRequiredValue(removed), result.GetValue(force), cancellationToken));
         var drained = Node();
-        var drain = new Command("drain", "Move away what a node leads and holds, and give it nothing new") { drained };
+        var drain = new Command("drain", "Move leadership and replicas off a node, and assign it no new ones") { drained };
         runner.BindConnected(drain, (session, result, cancellationToken) =>
             DrainAsync(session, result.GetRequiredValue(drained), isDraining: true, cancellationToken));
         var undrained = Node();
-        var undrain = new Command("undrain", "Take back a drain: the node gets work again") { undrained };
+        var undrain = new Command("undrain", "Cancel a drain, so that the node receives replicas again") { undrained };
         runner.BindConnected(undrain, (session, result, cancellationToken) =>
             DrainAsync(session, result.GetRequiredValue(undrained), isDraining: false, cancellationToken));
-        return new Command("node", "Remove nodes, or move their work away") { remove, drain, undrain };
+        return new Command("node", "Drain or remove nodes") { remove, drain, undrain };
     }
 
     /// <summary>Drains or undrains a node.</summary>
@@ -61,7 +63,7 @@ internal static class NodeCommand
         {
             session.Note(lastLeft == 0
                 ? $"nothing is left on node {node}, and it may be removed already: let it run, and remove it again to see when it is gone"
-                : $"node {node} goes on draining, and stays a member: remove it again to go on, or `node undrain {node}` to keep it");
+                : $"node {node} is still draining: run `node remove {node}` again to finish, or `node undrain {node}` to keep it");
             throw;
         }
     }

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Text;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Terminal;
 using Walrus.Client;
 
@@ -15,16 +17,16 @@ internal static class PutCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var payload = new Argument<string?>("PAYLOAD") { Description = "The entry; - reads it from standard input, byte for byte", Arity = ArgumentArity.ZeroOrOne };
+        var payload = new Argument<string?>("PAYLOAD") { Description = "Value of the entry, or - to read it from standard input", Arity = ArgumentArity.ZeroOrOne };
         var key = new Option<string[]>("--key", "-k")
         {
-            Description = "The entry's key; equal keys go to the same partition. With --cert, a --key that names a PEM key is the TLS key",
+            Description = "Entry key, which selects the partition. With --cert, a --key that names a PEM key is the TLS key (default: none)",
             HelpName = "KEY",
             Arity = ArgumentArity.OneOrMore,
         };
-        var headers = new Option<string[]>("--header", "-H") { Description = "A header; may be given several times", HelpName = "NAME=VALUE" };
-        var isNull = new Option<bool>("--null") { Description = "An entry without a value, in place of PAYLOAD: a tombstone" };
-        var retryFor = GlobalOptions.DurationOption("--retry-for", "Try again for so long when the broker fails, without storing the entry twice; Walrus itself does not know how");
+        var headers = new Option<string[]>("--header", "-H") { Description = "Entry header. Repeatable (default: none)", HelpName = "NAME=VALUE" };
+        var isNull = new Option<bool>("--null") { Description = "Append a tombstone (null value) instead of PAYLOAD" };
+        var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry with an idempotent producer, which writes no duplicates (default: no retries)");
         var command = new Command("put", "Append an entry") { topic, payload, key, headers, isNull, retryFor };
         command.Validators.Add(result =>
         {
@@ -53,14 +55,14 @@ internal static class PutCommand
     {
         if (entry.Value is { Length: > Limits.FrameBytesMax })
         {
-            throw new CliException(ExitCode.Refused, $"the payload is longer than any broker takes ({Limits.FrameBytesMax} bytes): cut it, or use `import` for a file of lines");
+            throw new CliException(ExitCode.Refused, $"the payload exceeds the maximum of {Limits.FrameBytesMax} bytes: split it, or use `import` for a file of lines");
         }
 
         // A plain one by the words that every broker knows.
         var plain = entry is { Key: null, Headers.Count: 0 } ? entry.Value : null;
-        if (retryFor is { } patience)
+        if (retryFor is { } timeout)
         {
-            await using var producer = new WalrusProducer(session.ProducerOptions(patience));
+            await using var producer = new WalrusProducer(session.ProducerOptions(timeout));
             _ = await (plain is { } payload ? producer.PutAsync(topic, payload, PutTarget.InTurn, cancellationToken) : producer.PutAsync(topic, entry, PutTarget.InTurn, cancellationToken));
         }
         else if (plain is { } payload)

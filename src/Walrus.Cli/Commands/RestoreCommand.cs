@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Walrus.Cli.Backup;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Commands;
@@ -12,8 +14,8 @@ internal static class RestoreCommand
     public static Command Create(CommandRunner runner)
     {
         var target = BackupCommand.Target();
-        var topics = new Argument<string[]>("TOPIC") { Description = "Only these topics, with the positions of their consumers; without any, all that the backup has", Arity = ArgumentArity.ZeroOrMore };
-        var name = new Option<string?>("--as") { Description = "Another name for the one topic: so it can stand beside today's", HelpName = "NAME" };
+        var topics = new Argument<string[]>("TOPIC") { Description = "Topics to restore, with their consumer offsets (default: the whole backup)", Arity = ArgumentArity.ZeroOrMore };
+        var name = new Option<string?>("--as") { Description = "Restore a single topic under this name (default: its original name)", HelpName = "NAME" };
         name.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0)
@@ -21,17 +23,17 @@ internal static class RestoreCommand
                 Arguments.CheckTopic(result.Tokens[0].Value, result.AddError);
             }
         });
-        var at = new Option<string?>("--at") { Description = "The newest backup that is not later, as `backup list` shows times; without it the newest", HelpName = "TIME" };
-        var resume = new Option<bool>("--resume") { Description = "Go on with topics that an interrupted restore has begun" };
-        var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to try again when the cluster does not answer (1m)");
+        var at = new Option<string?>("--at") { Description = "Use the newest backup taken at or before this time (default: the newest)", HelpName = "TIME" };
+        var resume = new Option<bool>("--resume") { Description = "Resume an interrupted restore" };
+        var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
         var quiet = BackupCommand.Quiet();
         var json = BackupCommand.Json();
-        var command = new Command("restore", "Put a backup into an empty broker or cluster, or some of its topics into any") { target, topics, name, at, resume, retryFor, quiet, json };
+        var command = new Command("restore", "Restore a whole backup into an empty cluster, or selected topics into any cluster") { target, topics, name, at, resume, retryFor, quiet, json };
         command.Validators.Add(result =>
         {
             if (result.GetValue(name) is not null && result.GetValue(topics) is not { Length: 1 })
             {
-                result.AddError("--as names one topic: say which");
+                result.AddError("--as requires exactly one TOPIC");
             }
         });
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
@@ -52,7 +54,7 @@ internal static class RestoreCommand
         IReadOnlyList<BackupTopic> restored;
         try
         {
-            var runner = new RestoreRunner(BackupCommand.Patient(session, request.RetryFor, progress), folder, progress, note =>
+            var runner = new RestoreRunner(BackupCommand.WithRetries(session, request.RetryFor, progress), folder, progress, note =>
             {
                 notes.Add(note);
                 progress.Note(note);
@@ -91,7 +93,7 @@ internal static class RestoreCommand
         var last = DateTimeOffset.MaxValue;
         if (at is not null && !DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out last))
         {
-            throw new CliException(ExitCode.Usage, $"--at: '{at}' is no time such as 2026-01-31T12:00:00Z");
+            throw new CliException(ExitCode.Usage, $"--at: '{at}' is not a timestamp such as 2026-01-31T12:00:00Z");
         }
 
         return folder.Load(note).LastOrDefault(backup => backup.Time <= last)

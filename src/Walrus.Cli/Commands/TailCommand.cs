@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Topics;
 using Walrus.Client;
 
@@ -13,11 +15,11 @@ internal static class TailCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for further entries" };
-        var from = Arguments.Number("--from", "Begin at this entry, counted from 0 through all segments", "OFFSET", 0);
-        var lines = Arguments.Number("--lines", $"How many entries: the last ones ({LinesDefault}), or with --from the first ones there", "N", 0, long.MaxValue, "-n");
-        var partition = Arguments.Number("--partition", "The partition, from 0", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
-        var command = new Command("tail", "Show the last entries of a topic; no cursor moves") { topic, follow, from, lines, partition };
+        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new entries instead of stopping at the end" };
+        var from = Arguments.Number("--from", "Offset to start at (default: show the last entries)", "OFFSET", 0);
+        var lines = Arguments.Number("--lines", $"Number of entries to show (default: {LinesDefault}, or all with --from)", "N", 0, long.MaxValue, "-n");
+        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+        var command = new Command("tail", "Show the last entries of a topic without consuming them") { topic, follow, from, lines, partition };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             new TailRequest(

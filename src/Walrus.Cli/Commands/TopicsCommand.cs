@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Protocol;
 
@@ -13,23 +15,23 @@ internal static class TopicsCommand
         var list = new Command("list", "List the topics");
         runner.BindConnected(list, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         var described = Arguments.Topic();
-        var describe = new Command("describe", "Show a topic's settings, and where its segments are") { described };
+        var describe = new Command("describe", "Show a topic's settings, segments and replicas") { described };
         runner.BindConnected(describe, (session, result, cancellationToken) => DescribeAsync(session, result.GetRequiredValue(described), cancellationToken));
         var deleted = Arguments.Topic();
-        var delete = new Command("delete", "Delete a topic with all its entries, for good") { deleted };
+        var delete = new Command("delete", "Permanently delete a topic and its entries") { deleted };
         runner.BindConnected(delete, (session, result, cancellationToken) => DeleteAsync(session, result.GetRequiredValue(deleted), cancellationToken));
         var trimmed = Arguments.Topic();
-        var first = Arguments.Place("SEGMENT", "The first segment that stays, as describe shows it", 1, int.MaxValue);
-        var partition = Arguments.Number("--partition", "The partition, from 0", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
-        var trim = new Command("trim", "Give up what a topic has before a segment, for good; also what is lost and keeps consumers waiting") { trimmed, first, partition };
+        var first = Arguments.Place("SEGMENT", "First segment to keep, as listed by `topics describe`", 1, int.MaxValue);
+        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+        var trim = new Command("trim", "Permanently delete earlier segments, including lost segments that block consumers") { trimmed, first, partition };
         runner.BindConnected(trim, (session, result, cancellationToken) =>
             TrimAsync(session, result.GetRequiredValue(trimmed), (int)result.GetRequiredValue(first), (int)(result.GetValue(partition) ?? 0), cancellationToken));
         var configured = Arguments.Topic();
         var settings = Arguments.Settings(ArgumentArity.OneOrMore);
-        var configure = new Command("configure", "Change a topic's settings; those that are not named stay") { configured, settings };
+        var configure = new Command("configure", "Change a topic's settings. Omitted settings stay unchanged") { configured, settings };
         runner.BindConnected(configure, (session, result, cancellationToken) =>
             ConfigureAsync(session, result.GetRequiredValue(configured), Arguments.PatchOf(result.GetValue(settings))!, cancellationToken));
-        var command = new Command("topics", "List the topics, look at one, configure, trim or delete it") { list, describe, delete, trim, configure };
+        var command = new Command("topics", "List or manage topics") { list, describe, delete, trim, configure };
         runner.BindConnected(command, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         return command;
     }
@@ -72,7 +74,7 @@ internal static class TopicsCommand
         session.Results.Done(topic);
         if (before is not null && before == await FindStartAsync(session, topic, partition, cancellationToken))
         {
-            session.Note($"walrus-cli: nothing lay before segment {firstSegment}, so nothing was freed. A bound frees what is in later ones ('topics configure {topic} retention_bytes=1GiB'), and so does 'topics delete {topic}'");
+            session.Note($"walrus-cli: no data precedes segment {firstSegment}, so nothing was freed. To free later segments, run 'topics configure {topic} retention_bytes=1GiB' or 'topics delete {topic}'");
         }
 
         return ExitCode.Done;

@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Client;
 
@@ -81,7 +82,7 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
                 if (!isTryingAgain)
                 {
                     isTryingAgain = true;
-                    note($"no success ({FailureText.Cause(exception)}): trying again for up to {Quantity.Duration(retryFor)}");
+                    note($"request failed ({FailureText.Cause(exception)}): retrying for up to {Quantity.Duration(retryFor)}");
                 }
 
                 await session.ReconnectAsync();
@@ -99,7 +100,7 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"ERR {result.FirstError!.Message} for line {batch.FirstLine + Present + 1}; {Quantity.Lines(result.AcknowledgedAfterError)} after it were taken all the same, so the topic has a gap there");
+                $"ERR {result.FirstError!.Message} for line {batch.FirstLine + Present + 1}; {Quantity.Lines(result.AcknowledgedAfterError)} after it were still stored, so the topic has a gap there");
         }
 
         if (result.FirstError is { } error)
@@ -141,7 +142,7 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
                 case ReconcileOutcome.OtherEntry:
                     throw new CliException(
                         ExitCode.Refused,
-                        $"topic '{topic}' holds another entry where line {batch.FirstLine + Present + 1} belongs (offset {from + (Present - seen)}): another program writes to it, so it cannot be told what is missing");
+                        $"topic '{topic}' holds another entry where line {batch.FirstLine + Present + 1} belongs (offset {from + (Present - seen)}): another program writes to it, so the missing lines cannot be determined");
                 case ReconcileOutcome.AcknowledgedMissing:
                     throw new CliException(
                         ExitCode.Refused,
@@ -164,7 +165,7 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
         {
             throw new CliException(
                 ExitCode.NoConnection,
-                $"the answer was lost ({FailureText.Cause(exception)}), and with several partitions it cannot be told which of the lines sent last have landed: compare topic '{topic}' with the source from the line named below on",
+                $"the response was lost ({FailureText.Cause(exception)}), and with several partitions the import cannot determine which lines were stored: compare topic '{topic}' with the source",
                 exception);
         }
     }
@@ -173,7 +174,7 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
     {
         if (producer.MayStillLand)
         {
-            return new CliException(ExitCode.NoConnection, $"no success ({FailureText.Cause(exception)}), and trying again did not help", exception);
+            return new CliException(ExitCode.NoConnection, $"request failed ({FailureText.Cause(exception)}), and retries failed", exception);
         }
 
         var (code, message) = FailureText.Describe(exception, session.Settings.Address)!.Value;

@@ -1,4 +1,3 @@
-using Walrus.Cli.Rendering;
 using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Import;

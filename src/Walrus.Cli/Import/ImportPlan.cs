@@ -70,7 +70,7 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
 
         if (state.Lines == 0 && !string.Equals(state.Address, address, StringComparison.Ordinal))
         {
-            return $"it belongs to an import to {state.Address}, not {address}, and has no line yet by which the topic could be known again";
+            return $"it belongs to an import to {state.Address}, not {address}, and has no line yet that identifies the topic";
         }
 
         if (source.Size < state.Bytes)

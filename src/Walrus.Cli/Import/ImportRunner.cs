@@ -1,4 +1,5 @@
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Topics;
 using Walrus.Client;
@@ -118,7 +119,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             return request.Resume
                 ? throw new CliException(
                     ExitCode.Usage,
-                    $"--resume needs a topic with one partition, and '{request.Topic}' has {state.Partitions.Count}: in which order lines landed there cannot be told; import without --resume")
+                    $"--resume needs a topic with one partition, and '{request.Topic}' has {state.Partitions.Count}: the order across partitions is unknown; import without --resume")
                 : null;
         }
 
@@ -198,7 +199,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             case BatchEnd.LineTooLong:
                 throw new CliException(
                     ExitCode.Refused,
-                    $"line {line} is longer than {request.LineBytesMax} bytes, the most that a frame of {request.FrameBytesMax} bytes takes: cut it, or raise the broker's --max-frame-bytes and say so with --max-frame-bytes here");
+                    $"line {line} is longer than {request.LineBytesMax} bytes, the most that a frame of {request.FrameBytesMax} bytes allows: shorten it, or raise the broker's --max-frame-bytes and pass the same value here");
             case BatchEnd.LineNotUtf8 when form.IsUtf16:
                 throw new CliException(ExitCode.Refused, "the source is UTF-16, and lines have to be UTF-8: convert it with `iconv -f utf-16 -t utf-8`");
             case BatchEnd.LineNotUtf8:
@@ -236,7 +237,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         Save();
         if (hasOpenLine)
         {
-            display.Note("the last line has no end yet and waits: go on with --resume when it is complete, or import without --resume to take it as it is");
+            display.Note("the last line has no newline and was skipped: use --resume once it is complete, or import without --resume to include it");
         }
     }
 
@@ -263,12 +264,12 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
     private Exception Explain(Exception exception, ImportRun run, bool mayStillLand, bool wasInterrupted)
     {
         var imported = run.Lines > 0 ? $"imported so far: {Quantity.Lines(run.Lines)}" : wasInterrupted ? "no line is acknowledged yet" : "nothing is imported";
-        var hint = mayStillLand ? $"; the lines sent last may still land, which the topic does not show{(_isSaved ? ": --resume is safe only once the replicas can store again" : string.Empty)}"
-            : _isSaved ? $"; go on with --resume{(request.StateFile is null ? string.Empty : $" --state-file {request.StateFile}")}"
+        var hint = mayStillLand ? $"; the lines sent last may still be stored, which the topic does not show{(_isSaved ? ": --resume is safe only once the replicas can store again" : string.Empty)}"
+            : _isSaved ? $"; continue with --resume{(request.StateFile is null ? string.Empty : $" --state-file {request.StateFile}")}"
             : string.Empty;
         if (wasInterrupted && exception is OperationCanceledException)
         {
-            var more = _state is null ? ", and lines sent last may have landed" : string.Empty;
+            var more = _state is null ? ", and lines sent last may have been stored" : string.Empty;
             return new CliException(ExitCode.Interrupted, $"interrupted: {imported}{more}{hint}", exception);
         }
 

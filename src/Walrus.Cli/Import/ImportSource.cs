@@ -1,3 +1,4 @@
+using Walrus.Cli.Common;
 using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Import;

@@ -1,3 +1,5 @@
+using Walrus.Cli.Common;
+
 namespace Walrus.Cli.Import;
 
 /// <summary>The state file on disk: written whole or not at all.</summary>

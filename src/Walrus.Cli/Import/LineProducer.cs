@@ -1,4 +1,4 @@
-using Walrus.Cli.Commands;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -30,7 +30,7 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
         if (!_takesPutsOnly && lines.All(line => line.Length <= _lineBytesMax))
         {
             var result = await ProduceAsync(lines, cancellationToken);
-            if (result.FirstError is not ServerErrorException error || (error.Message != ErrorTexts.UnknownCommand && !error.Message.StartsWith(ErrorTexts.InvalidFrameLength, StringComparison.Ordinal)))
+            if (result.FirstError is not ServerErrorException { Code: ServerErrorCode.UnknownCommand or ServerErrorCode.InvalidFrameLength })
             {
                 return result;
             }

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
@@ -12,11 +13,11 @@ internal static class InspectCommand
     {
         var directory = OfflineOptions.Directory();
         var json = OfflineOptions.Json();
-        var topic = new Option<string?>("--topic", "-t") { Description = "Show this topic only, with its segments and runs; the checks cover all", HelpName = "TOPIC" };
+        var topic = new Option<string?>("--topic", "-t") { Description = "Show only this topic, with its segments and runs. All topics are still checked (default: all)", HelpName = "TOPIC" };
         topic.Validators.Add(result => Arguments.CheckTopic(result.Tokens[0].Value, result.AddError));
-        var batches = new Option<bool>("--batches") { Description = "List every batch too" };
-        var verify = new Option<bool>("--verify") { Description = "Read and check every batch of every pack too" };
-        var command = new Command("inspect", "Show what a store's folder holds and what is damaged in it; no broker, nothing is changed")
+        var batches = new Option<bool>("--batches") { Description = "Also list every record batch" };
+        var verify = new Option<bool>("--verify") { Description = "Also verify every record batch in the pack files" };
+        var command = new Command("inspect", "Show the contents of a data directory and report corruption. Read-only; needs no broker")
         {
             directory, json, topic, batches, verify,
         };

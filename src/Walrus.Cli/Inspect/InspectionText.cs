@@ -45,7 +45,7 @@ internal sealed class InspectionText(SpectreText render)
         }
         else
         {
-            _ = text.AppendLine("what can be saved: walrus-cli repair DIR --to NEW makes a new store of it and says what is lost");
+            _ = text.AppendLine("to recover the intact data and list the losses, run: walrus-cli repair DIR --to NEW");
         }
 
         return text.ToString();
@@ -86,7 +86,7 @@ internal sealed class InspectionText(SpectreText render)
     {
         if (opening.Report is not { } report)
         {
-            return opening.Opens ? "what opening would make of it can not be told: it was written while it was read" : $"opening would be refused: {opening.Refusal}";
+            return opening.Opens ? "the recovery result is unknown: the store changed while it was read" : $"opening would be refused: {opening.Refusal}";
         }
 
         var how = report.WasClean ? "closed properly" : "not closed properly";

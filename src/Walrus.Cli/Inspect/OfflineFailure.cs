@@ -1,3 +1,4 @@
+using Walrus.Cli.Common;
 using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Inspect;
 
@@ -7,10 +8,10 @@ namespace Walrus.Cli.Inspect;
 internal static class OfflineOptions
 {
     /// <summary>The store's folder.</summary>
-    public static Argument<string> Directory() => new("DIR") { Description = "The store's folder: what --data-dir of the broker names" };
+    public static Argument<string> Directory() => new("DIR") { Description = "Data directory of the broker (its --data-dir)" };
 
     /// <summary><c>--json</c>, which says the same as <c>--output json</c>.</summary>
-    public static Option<bool> Json() => new("--json") { Description = "One JSON object, as with --output json" };
+    public static Option<bool> Json() => new("--json") { Description = "Print JSON. Same as --output json" };
 
     /// <summary>Whether JSON was asked for, in either way.</summary>
     public static bool IsJson(CommandSession session, bool json) => json || session.Settings.Format == OutputFormat.Json;

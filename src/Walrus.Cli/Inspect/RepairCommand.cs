@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
@@ -11,10 +12,10 @@ internal static class RepairCommand
     public static Command Create(CommandRunner runner)
     {
         var directory = OfflineOptions.Directory();
-        var to = new Option<string>("--to") { Description = "Where the new store is made: a folder that is empty or not there", HelpName = "NEW", Required = true };
+        var to = new Option<string>("--to") { Description = "Directory for the repaired store. Must be empty or missing", HelpName = "NEW", Required = true };
         var keep = new Option<RepairKeep>("--keep")
         {
-            Description = "Which part of a partition with a hole keeps the topic's name (oldest); the others get topics of their own",
+            Description = "Which side of an offset gap keeps the topic name. Other parts become separate topics (default: oldest)",
             HelpName = "oldest|newest",
             CustomParser = result =>
             {
@@ -31,7 +32,7 @@ internal static class RepairCommand
             },
         };
         var json = OfflineOptions.Json();
-        var command = new Command("repair", "Save what can be believed of a damaged store into a new one, and say what is lost; the old one is not changed")
+        var command = new Command("repair", "Copy the intact data of a corrupt store to a new directory and report losses. The source is not modified")
         {
             directory, to, keep, json,
         };

@@ -56,7 +56,7 @@ internal sealed class RepairText(SpectreText render)
                     topic.Name.Value.EscapeMarkup(),
                     partition.Number.ToString(CultureInfo.InvariantCulture),
                     partition.Before.ToString(),
-                    partition.Kept.Count == 0 ? $"none, goes on at {partition.Kept.To}" : partition.Kept.ToString(),
+                    partition.Kept.Count == 0 ? $"none, continues at {partition.Kept.To}" : partition.Kept.ToString(),
                     saved.Length == 0 ? "-" : saved.EscapeMarkup(),
                     partition.Lost.Count == 0 ? "-" : $"[red]{string.Join(", ", partition.Lost)}[/]");
             }

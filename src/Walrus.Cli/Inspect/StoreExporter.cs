@@ -1,4 +1,5 @@
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Terminal;
 using Walrus.Storage;
 

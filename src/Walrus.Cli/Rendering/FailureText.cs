@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Walrus.Cli.Backup;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
 using Walrus.Cli.Terminal;
 using Walrus.Client;
 using Walrus.Protocol;
@@ -16,24 +16,24 @@ internal static class FailureText
         CliException failure => (failure.ExitCode, failure.Message),
         BackupException failure => (failure.IsUsage ? ExitCode.Usage : ExitCode.Refused, failure.Message),
         BrokenOutputException broken => (ExitCode.Refused, $"cannot write the output: {OneLine(broken.Message)}"),
-        ServerErrorException error => (ExitCode.Refused, $"ERR {error.Message}{Advice(error.Message)}"),
-        LoginFailedException refused => (ExitCode.Refused, $"no login at {address}: {OneLine(refused.Reason)}"),
+        ServerErrorException error => (ExitCode.Refused, $"ERR {error.Message}{Advice(error)}"),
+        LoginFailedException refused => (ExitCode.Refused, $"login failed at {address}: {OneLine(refused.Reason)}"),
         ConnectionFailedException failed => (ExitCode.NoConnection,
-            $"cannot connect to {address}{Reason(failed)}: is a broker running? start one with `make run` or `walrus`, or name it with --addr HOST:PORT"),
+            $"cannot connect to {address}{Reason(failed)}: start a broker with `walrus`, or set --addr"),
         OutcomeUnknownException { InnerException: ServerErrorException error } => (ExitCode.NoConnection,
-            $"ERR {OneLine(error.Message)}; it may or may not have been done: look with `state` or `tail` before you repeat it"),
+            $"ERR {OneLine(error.Message)}; it may or may not have taken effect: check with `state` or `tail` before you retry"),
         OutcomeUnknownException => (ExitCode.NoConnection,
-            $"the connection to {address} broke before the answer came, so the request may or may not have been done: look with `state` or `tail` before you repeat it"),
+            $"the connection to {address} broke before the response arrived, so the request may or may not have taken effect: check with `state` or `tail` before you retry"),
         RequestTimeoutException { InnerException: ServerErrorException error } timeout => (timeout.IsOutcomeUnknown ? ExitCode.NoConnection : ExitCode.Refused,
-            $"ERR {error.Message}, and trying again did not help{(timeout.IsOutcomeUnknown ? "; it may be done all the same: look with `state` or `tail` before you repeat it" : string.Empty)}"),
+            $"ERR {error.Message}, and retries failed{(timeout.IsOutcomeUnknown ? "; it may still take effect: check with `state` or `tail` before you retry" : string.Empty)}"),
         RequestTimeoutException { IsOutcomeUnknown: true, InnerException: OutcomeUnknownException { InnerException: ServerErrorException } last } => Describe(last, address),
         RequestTimeoutException { IsOutcomeUnknown: false, InnerException: ConnectionFailedException failed } => Describe(failed, address),
         RequestTimeoutException { IsOutcomeUnknown: true } => (ExitCode.NoConnection,
-            $"{address} did not answer in time, so the request may or may not have been done: look with `state` or `tail` before you repeat it, or wait longer with --timeout"),
+            $"{address} did not respond in time, so the request may or may not have taken effect: check with `state` or `tail` before you retry, or wait longer with --timeout"),
         RequestTimeoutException => (ExitCode.NoConnection,
-            $"{address} did not answer in time: is it busy, or is something else listening there? wait longer with --timeout, or name another broker with --addr"),
+            $"{address} did not respond in time: raise --timeout, or check --addr"),
         ProtocolViolationException => (ExitCode.NoConnection,
-            $"what listens on {address} does not speak Walrus's client protocol: name the broker's client port with --addr (8080 unless set, not its Raft or HTTP port)"),
+            $"the server at {address} does not speak Walrus's client protocol: name the broker's client port with --addr (8080 unless set, not its Raft or HTTP port)"),
         OffsetOutOfRangeException gone => (ExitCode.Refused, $"{OneLine(gone.Message)} Begin there with --from {gone.Start}"),
         NotSupportedException => (ExitCode.Refused, OneLine(exception.Message)),
         WalrusException other => (ExitCode.NoConnection, OneLine(other.Message)),
@@ -49,7 +49,7 @@ internal static class FailureText
         RequestTimeoutException { InnerException: WalrusException last } => Cause(last),
         OutcomeUnknownException { InnerException: ServerErrorException error } => Cause(error),
         ServerErrorException error => OneLine(error.Message),
-        RequestTimeoutException => "no answer in time",
+        RequestTimeoutException => "no response in time",
         _ => "the connection broke",
     };
 
@@ -58,35 +58,20 @@ internal static class FailureText
         SocketException { SocketErrorCode: SocketError.ConnectionRefused } => " (connection refused)",
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } => " (unknown host)",
         SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable } => " (host unreachable)",
-        SocketException { SocketErrorCode: SocketError.TimedOut } or TimeoutException or OperationCanceledException => " (no answer)",
+        SocketException { SocketErrorCode: SocketError.TimedOut } or TimeoutException or OperationCanceledException => " (no response)",
         SocketException socket => $" ({OneLine(socket.Message)})",
         _ => string.Empty,
     };
 
-    private static string Advice(string error)
+    private static string Advice(ServerErrorException error) => error switch
     {
-        if (error.StartsWith("unknown topic ", StringComparison.Ordinal))
-        {
-            return $": create it with `register {error["unknown topic ".Length..]}`, or list the topics with `topics`";
-        }
-
-        if (error.StartsWith("unknown node ", StringComparison.Ordinal))
-        {
-            return ": list the nodes with `cluster status`";
-        }
-
-        if (error.StartsWith(AccessErrors.NotAuthenticated, StringComparison.Ordinal))
-        {
-            return string.Empty; // It says what to do.
-        }
-
-        return error switch
-        {
-            ErrorTexts.InvalidFrameLength => ": the entry is longer than the broker's --max-frame-bytes allows", // Older brokers say no more.
-            ErrorTexts.UnknownCommand => ": the broker does not know this command, it may be an older one",
-            _ => string.Empty,
-        };
-    }
+        BrokerTooOldException => string.Empty,
+        UnknownTopicException unknown => $": create it with `register {unknown.Topic}`, or list the topics with `topics`",
+        { Code: ServerErrorCode.UnknownNode } => ": list the nodes with `cluster status`",
+        { Code: ServerErrorCode.InvalidFrameLength } => ": send a smaller entry, or raise the broker's --max-frame-bytes",
+        { Code: ServerErrorCode.UnknownCommand } => ": the broker does not support this command; it may be an older version",
+        _ => string.Empty,
+    };
 
     private static string OneLine(string message) => message.ReplaceLineEndings(" ");
 }

@@ -1,4 +1,4 @@
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
@@ -13,7 +13,7 @@ internal static class LevelText
 
     /// <summary>What is left to do after an upgrade; null when nothing is.</summary>
     public static string? Reminder(ClusterDocument cluster) => Possible(cluster) is var possible && possible > (cluster.Level ?? 0)
-        ? $"level {cluster.Level}, and every node knows {possible}: `walrus-cli cluster level {possible}` allows what the new build stores; until then the build before can come back"
+        ? $"level {cluster.Level}, and every node knows {possible}: `walrus-cli cluster level {possible}` enables the new formats; until then you can downgrade"
         : null;
 
     /// <summary>The highest level that every member knows; the one in force while a member does not answer.</summary>

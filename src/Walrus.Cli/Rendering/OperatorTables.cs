@@ -1,6 +1,5 @@
 using System.Globalization;
 using Spectre.Console;
-using Walrus.Cli.Settings;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
@@ -26,7 +25,7 @@ internal static class OperatorTables
             .. cluster.Nodes.Where(node => node is { IsLive: true, Lacking: > 0 }).Select(LackingLine),
         ];
         var removed = cluster.Nodes.Where(node => node.Status == "removed").Select(node => node.Id).ToArray();
-        var table = render.Table("node", "name", "status", "live", "raft", "leads", "replicas", "clients", "peers", "life");
+        var table = render.Table("node", "name", "status", "live", "raft", "leads", "replicas", "clients", "peers", "incarnation");
         foreach (var node in cluster.Nodes.Where(node => node.Status != "removed"))
         {
             table.AddRow(
@@ -73,12 +72,12 @@ internal static class OperatorTables
 
     private static string[] RepairLine(ClusterRepairDocument? repair) => repair is null
         ? []
-        : [$"repair: {Quantity.Count(repair.Done)} of {Quantity.Count(repair.Done + repair.UnderWay + repair.Waiting)} copies made, {Quantity.Count(repair.UnderWay)} under way, {Quantity.Count(repair.Waiting)} waiting ({Quantity.Bytes(repair.BytesCopied)} copied)"];
+        : [$"repair: {Quantity.Count(repair.Done)} of {Quantity.Count(repair.Done + repair.UnderWay + repair.Waiting)} replicas created, {Quantity.Count(repair.UnderWay)} in progress, {Quantity.Count(repair.Waiting)} waiting ({Quantity.Bytes(repair.BytesCopied)} copied)"];
 
     private static string LackingLine(ClusterNodeDocument node)
     {
-        var damaged = node.Damaged > 0 ? $", [red]{Quantity.Count(node.Damaged.Value)} damaged[/]" : string.Empty;
-        return $"node {Cell(node.Id)}: [yellow]{Quantity.Count(node.Lacking ?? 0)}[/] of {Quantity.Count(node.Replicas)} segments are not whole there{damaged}";
+        var damaged = node.Damaged > 0 ? $", [red]{Quantity.Count(node.Damaged.Value)} corrupt[/]" : string.Empty;
+        return $"node {Cell(node.Id)}: [yellow]{Quantity.Count(node.Lacking ?? 0)}[/] of {Quantity.Count(node.Replicas)} segments are incomplete{damaged}";
     }
 
     private static string StatusOf(ClusterNodeDocument node) => node.Status switch

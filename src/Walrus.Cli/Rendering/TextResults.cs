@@ -64,7 +64,7 @@ internal sealed class TextResults(ByteOutput output, Action<string> notes, Spect
     {
         if (groups.Count == 0)
         {
-            notes($"'{topic}' has no consumer groups: `consume {topic} --group NAME` makes one");
+            notes($"'{topic}' has no consumer groups: `consume {topic} --group NAME` creates one");
         }
 
         foreach (var group in groups)

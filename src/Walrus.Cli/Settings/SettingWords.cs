@@ -41,7 +41,7 @@ internal static class SettingWords
     {
         if (!word.Contains('=', StringComparison.Ordinal) || !SettingNames.All.Contains(name, StringComparer.Ordinal))
         {
-            return $"'{(word.Length > 60 ? word[..60] + "..." : word)}' is no setting: {Usage}";
+            return $"'{(word.Length > 60 ? word[..60] + "..." : word)}' is not a valid setting: {Usage}";
         }
 
         if (name == SettingNames.Acks)

@@ -1,5 +1,6 @@
 using RadLine;
 using Spectre.Console;
+using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Shell;
 

@@ -1,4 +1,5 @@
 using Walrus.Cli.Commands;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
 namespace Walrus.Cli.Shell;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Walrus.Cli.Commands;
+using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Shell;
 

@@ -21,9 +21,9 @@ internal static class ShellHelp
         }
 
         return render.Render(table)
-            + "Commands may be written in small letters. A line that starts with # is a comment.\n"
-            + "A payload in double quotes loses them; inside, \\\" \\\\ \\n \\r \\t stand for the characters.\n"
+            + "Commands are case-insensitive. A line that starts with # is a comment.\n"
+            + "Double quotes around a payload are removed; inside, \\\" \\\\ \\n \\r \\t stand for the characters.\n"
             + "Any other payload is kept as typed.\n"
-            + "Commands of the program work here, too, in small letters: tail logs, topics describe logs. walrus-cli --help lists them.\n";
+            + "walrus-cli commands also work here, in lower case: tail logs, topics describe logs. See walrus-cli --help.\n";
     }
 }

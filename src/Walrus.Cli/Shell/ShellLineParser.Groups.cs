@@ -1,4 +1,5 @@
 using Walrus.Cli.Commands;
+using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Shell;
 
@@ -15,12 +16,12 @@ internal static partial class ShellLineParser
         var words = Words(rest);
         if (words.Length == 0 || !CursorName.TryParse(words[0], out _))
         {
-            return Mistake($"{info.Word} requires a group: {info.Usage}");
+            return Invalid($"{info.Word} requires a group: {info.Usage}");
         }
 
         return IsGroupLine(info.Verb, words)
             ? new ShellLine(new ShellCommand(info.Verb, name, Words: words), Error: null)
-            : Mistake($"{info.Word} does not take that: {info.Usage}");
+            : Invalid($"{info.Word} does not take that: {info.Usage}");
     }
 
     /// <summary>True when what stands behind the group is what the command takes.</summary>

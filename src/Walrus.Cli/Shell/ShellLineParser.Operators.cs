@@ -14,7 +14,7 @@ internal static partial class ShellLineParser
 
         return SettingWords.TryParse(Words(rest), out var patch, out var error)
             ? new ShellLine(new ShellCommand(info.Verb, name, Settings: patch), Error: null)
-            : Mistake(error);
+            : Invalid(error);
     }
 
     private static ShellLine ParseDefaults(ShellVerbInfo info, ReadOnlySpan<char> rest)
@@ -27,7 +27,7 @@ internal static partial class ShellLineParser
 
         return SettingWords.TryParse(words, out var patch, out var error)
             ? new ShellLine(new ShellCommand(info.Verb, Settings: patch), Error: null)
-            : Mistake(error);
+            : Invalid(error);
     }
 
     private static ShellLine ParseNode(ShellVerbInfo info, ReadOnlySpan<char> rest)
@@ -38,7 +38,7 @@ internal static partial class ShellLineParser
         var isForced = info.Verb == ShellVerb.Remove && further.Equals("force", StringComparison.OrdinalIgnoreCase);
         return (further.IsEmpty || isForced) && TryNumber(node, 1, Limits.MetadataNumberMax, out var number)
             ? new ShellLine(new ShellCommand(info.Verb, Node: number, IsForced: isForced), Error: null)
-            : Mistake($"{info.Word} requires a node (from 1): {info.Usage}");
+            : Invalid($"{info.Word} requires a node (from 1): {info.Usage}");
     }
 
     private static string[] Words(ReadOnlySpan<char> rest) =>

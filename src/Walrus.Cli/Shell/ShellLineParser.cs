@@ -22,7 +22,7 @@ internal static partial class ShellLineParser
         var word = TakeWord(ref rest);
         if (!ShellVerbs.TryFind(word, out var info))
         {
-            return Mistake(UnknownWord(word.ToString()));
+            return Invalid(UnknownWord(word.ToString()));
         }
 
         return info.Verb switch
@@ -39,7 +39,7 @@ internal static partial class ShellLineParser
             ShellVerb.Help => ParseHelp(rest),
             _ => rest.Trim().IsEmpty
                 ? new ShellLine(new ShellCommand(info.Verb), Error: null)
-                : Mistake($"{info.Word} takes no argument"),
+                : Invalid($"{info.Word} takes no argument"),
         };
     }
 
@@ -63,7 +63,7 @@ internal static partial class ShellLineParser
         // A blank left behind by accident must not append an empty entry.
         if (rest.Length <= 1)
         {
-            return Mistake($"PUT requires a payload: {info.Usage} (\"\" for an empty one)");
+            return Invalid($"PUT requires a payload: {info.Usage} (\"\" for an empty one)");
         }
 
         var payload = rest[1..];
@@ -85,7 +85,7 @@ internal static partial class ShellLineParser
 
         return TryNumber(count, 1, Limits.TopicPartitionsMax, out var partitions)
             ? new ShellLine(new ShellCommand(info.Verb, name, Partitions: (int)partitions), Error: null)
-            : Mistake($"partitions must be a number from 1 to {Limits.TopicPartitionsMax}: {info.Usage}");
+            : Invalid($"partitions must be a number from 1 to {Limits.TopicPartitionsMax}: {info.Usage}");
     }
 
     private static ShellLine ParseFetch(ShellVerbInfo info, ReadOnlySpan<char> rest)
@@ -102,7 +102,7 @@ internal static partial class ShellLineParser
         var partition = rest.Trim();
         if (!TryNumber(segment, 1, int.MaxValue, out var segmentNumber) || !TryNumber(index, 0, long.MaxValue, out var indexNumber))
         {
-            return Mistake($"FETCH requires a segment (from 1) and an index (from 0): {info.Usage}");
+            return Invalid($"FETCH requires a segment (from 1) and an index (from 0): {info.Usage}");
         }
 
         return InPartition(info, new ShellCommand(info.Verb, name, Segment: (int)segmentNumber, Index: indexNumber), partition);
@@ -118,7 +118,7 @@ internal static partial class ShellLineParser
         rest = rest.TrimStart();
         return TryNumber(TakeWord(ref rest), 1, int.MaxValue, out var first)
             ? InPartition(info, new ShellCommand(info.Verb, name, Segment: (int)first), rest.Trim())
-            : Mistake($"TRIM requires the first segment that stays (from 1): {info.Usage}");
+            : Invalid($"TRIM requires the first segment that stays (from 1): {info.Usage}");
     }
 
     private static ShellLine InPartition(ShellVerbInfo info, ShellCommand command, ReadOnlySpan<char> partition)
@@ -126,7 +126,7 @@ internal static partial class ShellLineParser
         var number = 0L;
         return partition.IsEmpty || TryNumber(partition, 0, Limits.TopicPartitionsMax - 1, out number)
             ? new ShellLine(command with { Partition = (int)number }, Error: null)
-            : Mistake($"partition must be a number from 0 to {Limits.TopicPartitionsMax - 1}: {info.Usage}");
+            : Invalid($"partition must be a number from 0 to {Limits.TopicPartitionsMax - 1}: {info.Usage}");
     }
 
     private static ShellLine ParseTopicOnly(ShellVerbInfo info, ReadOnlySpan<char> rest)
@@ -147,7 +147,7 @@ internal static partial class ShellLineParser
 
         return ShellVerbs.TryFind(word, out var info)
             ? new ShellLine(new ShellCommand(ShellVerb.Help, info.Word), Error: null)
-            : Mistake(UnknownWord(word.ToString()));
+            : Invalid(UnknownWord(word.ToString()));
     }
 
     /// <summary>Takes the first argument off the line: the topic.</summary>
@@ -163,13 +163,13 @@ internal static partial class ShellLineParser
         mistake = default;
         if (topic.IsEmpty)
         {
-            mistake = Mistake($"{info.Word} requires a topic: {info.Usage}");
+            mistake = Invalid($"{info.Word} requires a topic: {info.Usage}");
             return false;
         }
 
         if (!TopicName.TryParse(name, out _))
         {
-            mistake = Mistake($"'{(name.Length > 60 ? name[..60] + "..." : name)}' is not a topic name: 1 to {Limits.NameCharsMax} bytes without white space and control characters");
+            mistake = Invalid($"'{(name.Length > 60 ? name[..60] + "..." : name)}' is not a topic name: 1 to {Limits.NameCharsMax} bytes without white space and control characters");
             return false;
         }
 
@@ -232,5 +232,5 @@ internal static partial class ShellLineParser
     private static bool TryNumber(ReadOnlySpan<char> text, long min, long max, out long number) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number >= min && number <= max;
 
-    private static ShellLine Mistake(string message) => new(Command: null, message);
+    private static ShellLine Invalid(string message) => new(Command: null, message);
 }

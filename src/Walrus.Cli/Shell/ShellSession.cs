@@ -1,5 +1,6 @@
 using Spectre.Console;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Terminal;
 using Walrus.Client;
@@ -165,7 +166,7 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
         {
             // Answers come in order: the next command must not wait behind the one that was given up.
             await session.ReconnectAsync();
-            return Fail(ExitCode.Interrupted, "interrupted: what was asked may have been done all the same");
+            return Fail(ExitCode.Interrupted, "interrupted: the request may still have taken effect");
         }
         catch (Exception exception) when (exception is not BrokenOutputException && FailureText.Describe(exception, session.Settings.Address) is { } failure)
         {

@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.Unicode;
+using Walrus.Cli.Common;
 using Walrus.Cli.Import;
+using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Shell;
 

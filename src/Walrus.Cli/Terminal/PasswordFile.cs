@@ -1,3 +1,5 @@
+using Walrus.Cli.Common;
+
 namespace Walrus.Cli.Terminal;
 
 /// <summary>A file with a password in its first line.</summary>

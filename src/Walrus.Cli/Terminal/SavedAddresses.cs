@@ -1,4 +1,4 @@
-using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
 using Walrus.Client;
 
 namespace Walrus.Cli.Terminal;

@@ -18,7 +18,7 @@ internal static class StandardStreams
 
     /// <summary>The shell's history file.</summary>
     public static string? HistoryPath() =>
-        Shell.ShellHistory.PathFrom(Environment.GetEnvironmentVariable("XDG_STATE_HOME"), Environment.GetEnvironmentVariable("HOME"));
+        ShellHistory.PathFrom(Environment.GetEnvironmentVariable("XDG_STATE_HOME"), Environment.GetEnvironmentVariable("HOME"));
 
     /// <summary>Asks at the terminal without showing what is typed; null when standard input is none.</summary>
     public static string? AskSecret(string question)

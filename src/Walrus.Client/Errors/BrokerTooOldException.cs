@@ -1,3 +1,5 @@
+using Walrus.Protocol;
+
 namespace Walrus.Client;
 
 /// <summary>
@@ -8,7 +10,7 @@ public sealed class BrokerTooOldException : ServerErrorException
 {
     /// <summary>Says what to do.</summary>
     public BrokerTooOldException()
-        : base("This broker takes text only: keys, headers, times and values that are no UTF-8 need one that is newer than 0.1, and a cluster of level 1 (walrus-cli cluster level 1).")
+        : base("This broker supports only text values. Keys, headers, timestamps and binary values need a version above 0.1 and format level 1 (walrus-cli cluster level 1).", ServerErrorCode.UnknownCommand)
     {
     }
 }

@@ -8,7 +8,7 @@ public sealed class LoginFailedException : WalrusException
     /// <param name="reason">Why, as half a sentence.</param>
     /// <param name="innerException">What TLS said, if it was that.</param>
     public LoginFailedException(ServerAddress address, string reason, Exception? innerException = null)
-        : base($"No login at {address}: {reason}.", innerException) => Reason = reason;
+        : base($"Login failed at {address}: {reason}.", innerException) => Reason = reason;
 
     /// <summary>Why, as half a sentence.</summary>
     public string Reason { get; }

@@ -7,7 +7,7 @@ public sealed class OffsetOutOfRangeException : WalrusException
     /// <param name="offset">What was asked for.</param>
     /// <param name="start">The first offset that can still be read.</param>
     public OffsetOutOfRangeException(long offset, long start)
-        : base($"Offset {offset} is gone; the first that can be read is {start}.")
+        : base($"Offset {offset} was deleted; the log start offset is {start}.")
     {
         Offset = offset;
         Start = start;

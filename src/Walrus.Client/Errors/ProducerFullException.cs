@@ -8,7 +8,7 @@ public sealed class ProducerFullException : WalrusException
 {
     /// <summary>Says how much waits.</summary>
     public ProducerFullException(long bytesWaiting)
-        : base($"{bytesWaiting} bytes of entries wait to be stored; await some of them before putting more.")
+        : base($"The producer's buffer is full ({bytesWaiting} bytes). Await earlier puts before adding more.")
     {
     }
 

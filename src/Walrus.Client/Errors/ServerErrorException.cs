@@ -13,15 +13,25 @@ public class ServerErrorException : WalrusException
     public ServerErrorException(string message)
         : base(message)
     {
+        Code = ServerErrors.Classify(Message);
     }
+
+    private protected ServerErrorException(string message, ServerErrorCode code)
+        : base(message)
+    {
+        Code = code;
+    }
+
+    /// <summary>The kind of error. Branch on this code instead of the message text.</summary>
+    public ServerErrorCode Code { get; }
 
     /// <summary>The exception for an answer: a more exact one where there is one.</summary>
     internal static ServerErrorException Of(string message) =>
-        message.StartsWith(UnknownTopicException.Start, StringComparison.Ordinal) ? new UnknownTopicException(message[UnknownTopicException.Start.Length..]) : new ServerErrorException(message);
+        ServerErrors.Classify(message) == ServerErrorCode.UnknownTopic ? new UnknownTopicException(message[UnknownTopicException.Start.Length..]) : new ServerErrorException(message);
 
     /// <summary>
     /// True when the broker says that it cannot do it at the moment: there is no leader, or it serves too many connections. Otherwise the same request is
     /// refused again, until an operator registers the topic, makes room, and so on.
     /// </summary>
-    public override bool IsTransient => ProducerTexts.IsUnavailable(Message) || Message == ErrorTexts.TooManyConnections;
+    public override bool IsTransient => Code is ServerErrorCode.Unavailable or ServerErrorCode.TooManyConnections;
 }

@@ -1,3 +1,5 @@
+using Walrus.Protocol;
+
 namespace Walrus.Client;
 
 /// <summary>There is no topic of that name: it was not registered yet, or was deleted. <see cref="WalrusClient.RegisterAsync"/> makes it.</summary>
@@ -8,7 +10,7 @@ public sealed class UnknownTopicException : ServerErrorException
     /// <summary>Names the topic.</summary>
     /// <param name="topic">Its name.</param>
     public UnknownTopicException(string topic)
-        : base(Start + topic) => Topic = topic;
+        : base(Start + topic, ServerErrorCode.UnknownTopic) => Topic = topic;
 
     /// <summary>The topic's name.</summary>
     public string Topic { get; }

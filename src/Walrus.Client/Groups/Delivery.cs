@@ -5,11 +5,11 @@ namespace Walrus.Client;
 /// <summary>An entry that a consumer group handed out, and the way to say what became of it.</summary>
 public sealed class Delivery
 {
-    private readonly WalrusClient _client;
+    private readonly IGroupRequests _client;
     private readonly string _topic;
     private readonly string _group;
 
-    internal Delivery(WalrusClient client, string topic, string group, DeliveredEntry entry, EntryData? data = null)
+    internal Delivery(IGroupRequests client, string topic, string group, DeliveredEntry entry, EntryData? data = null)
     {
         Data = data ?? new EntryData(entry.Payload);
         _client = client;
@@ -66,5 +66,5 @@ public sealed class Delivery
     public async Task<bool> ExtendAsync(TimeSpan visibility, CancellationToken cancellationToken = default) =>
         (await _client.ExtendAsync(_topic, _group, [Receipt], visibility, cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
-    private string Receipt => IsToBeAcknowledged ? Entry.Receipt : throw new InvalidOperationException("The entry was taken for good: there is nothing to acknowledge.");
+    private string Receipt => IsToBeAcknowledged ? Entry.Receipt : throw new InvalidOperationException("The entry was consumed with TAKE (at most once) and has no receipt.");
 }

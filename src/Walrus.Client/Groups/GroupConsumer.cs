@@ -7,7 +7,7 @@ namespace Walrus.Client;
 /// Consumes for a group, batch after batch. Requests that wait have a connection of their own, because answers come in the order of requests: what is said
 /// about entries would have to wait, too.
 /// </summary>
-internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions settings, RequestKind kind, GroupOptions options)
+internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions settings, RequestKind kind, GroupOptions options)
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
@@ -17,16 +17,16 @@ internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions set
     /// <summary>The entries; enumerated once. What was received and not looked at is given back when the caller stops.</summary>
     public async IAsyncEnumerable<Delivery> ConsumeAsync(string topic, GroupRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        WalrusClient receiving = new(settings);
+        IGroupRequests receiving = client.CreateDedicated();
         await using (receiving.ConfigureAwait(false))
         {
             // Entries of TAKE are not handed out again, so a consumer that stops still waits for them. But a request that waits at the broker may have nothing
             // on its way.
-            using CancellationTokenSource patience = new(Timeout.InfiniteTimeSpan, settings.TimeProvider);
+            using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, settings.TimeProvider);
             TimeSpan last = request.Wait > TimeSpan.Zero ? Limits.GroupLookMin : Limits.ClientLastEntryWait;
             using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
-                _ => patience.CancelAfter(receiving.IsConnected ? last : TimeSpan.Zero), state: null);
-            CancellationToken asking = kind == RequestKind.Take ? patience.Token : cancellationToken;
+                _ => timeout.CancelAfter(receiving.IsConnected ? last : TimeSpan.Zero), state: null);
+            CancellationToken asking = kind == RequestKind.Take ? timeout.Token : cancellationToken;
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
@@ -84,7 +84,7 @@ internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions set
         failure.IsTransient || (kind == RequestKind.Receive && failure is OutcomeUnknownException);
 
     /// <summary>Asks again, also another server, while what fails may pass.</summary>
-    private async Task<T> PersistAsync<T>(WalrusClient receiving, Func<Task<T>> ask, CancellationToken cancellationToken)
+    private async Task<T> PersistAsync<T>(IGroupRequests receiving, Func<Task<T>> ask, CancellationToken cancellationToken)
     {
         long began = settings.TimeProvider.GetTimestamp();
         while (true)
@@ -113,10 +113,10 @@ internal sealed class GroupConsumer(WalrusClient client, WalrusClientOptions set
             return;
         }
 
-        using CancellationTokenSource patience = new(Limits.ClientLastEntryWait, settings.TimeProvider);
+        using CancellationTokenSource timeout = new(Limits.ClientLastEntryWait, settings.TimeProvider);
         try
         {
-            _ = await client.ReleaseAsync(topic, request.Group.Value, receipts, patience.Token).ConfigureAwait(false);
+            _ = await client.ReleaseAsync(topic, request.Group.Value, receipts, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception gone) when (gone is WalrusException or ObjectDisposedException or OperationCanceledException)
         {

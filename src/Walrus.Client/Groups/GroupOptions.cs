@@ -42,17 +42,17 @@ public sealed record GroupOptions
     {
         if (Visibility < Limits.GroupVisibilityMin || Visibility > Limits.GroupVisibilityMax)
         {
-            throw new ArgumentException($"{nameof(Visibility)} is from {Limits.GroupVisibilityMin} to {Limits.GroupVisibilityMax}, not {Visibility}.");
+            throw new ArgumentException($"{nameof(Visibility)} must be from {Limits.GroupVisibilityMin} to {Limits.GroupVisibilityMax}, not {Visibility}.");
         }
 
         if (BatchEntries is < 1 or > Limits.GroupEntriesMax)
         {
-            throw new ArgumentException($"{nameof(BatchEntries)} is from 1 to {Limits.GroupEntriesMax}, not {BatchEntries}.");
+            throw new ArgumentException($"{nameof(BatchEntries)} must be from 1 to {Limits.GroupEntriesMax}, not {BatchEntries}.");
         }
 
         if (Wait < TimeSpan.Zero || RetryFor < TimeSpan.Zero)
         {
-            throw new ArgumentException($"{nameof(Wait)} and {nameof(RetryFor)} are not below zero.");
+            throw new ArgumentException($"{nameof(Wait)} and {nameof(RetryFor)} must not be negative.");
         }
     }
 }

@@ -12,7 +12,7 @@ internal static class WholeEntries
     /// to add to them.
     /// </summary>
     /// <exception cref="WalrusException">See the client's remarks; asking again does no harm.</exception>
-    public static async Task<EntryData?[]> ReadAsync(WalrusClient client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
+    public static async Task<EntryData?[]> ReadAsync(IReadRequests client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
     {
         try
         {
@@ -24,7 +24,7 @@ internal static class WholeEntries
         }
     }
 
-    private static async Task<EntryData?[]> FindAsync(WalrusClient client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
+    private static async Task<EntryData?[]> FindAsync(IReadRequests client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
     {
         EntryData?[] whole = new EntryData?[entries.Count];
         int[] order = [.. Enumerable.Range(0, entries.Count).OrderBy(index => entries[index].Partition).ThenBy(index => entries[index].Offset)];
@@ -48,13 +48,13 @@ internal static class WholeEntries
         return whole;
     }
 
-    private static async Task<IReadOnlyList<BatchRecord>> ReadAsync(WalrusClient client, TopicName topic, DeliveredEntry first, int bytes, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<BatchRecord>> ReadAsync(IReadRequests client, TopicName topic, DeliveredEntry first, int bytes, CancellationToken cancellationToken)
     {
         try
         {
             return (await client.ReadBlockAsync(topic, TopicId.None, new SegmentNumber(0), first.Offset, first.Partition, bytes, cancellationToken).ConfigureAwait(false))?.Records ?? [];
         }
-        catch (ServerErrorException refused) when (refused.Message == ErrorTexts.UnknownSegment(topic, new SegmentNumber(0)))
+        catch (ServerErrorException refused) when (refused.Code == ServerErrorCode.UnknownSegment)
         {
             return [];
         }

@@ -133,12 +133,12 @@ internal sealed partial class HostedConsumer<THandler>(
         }
     }
 
-    [LoggerMessage(20, LogLevel.Warning, "The consumer of {Topic} for {Group} goes on after a failure: {Reason}")]
+    [LoggerMessage(20, LogLevel.Warning, "The consumer of {Topic} in group {Group} continues after an error: {Reason}")]
     private partial void LogInterrupted(string topic, string group, string reason);
 
     [LoggerMessage(21, LogLevel.Warning, "The handler of {Topic} for {Group} failed at partition {Partition}, offset {Offset}, try {Count}")]
     private partial void LogFailed(string topic, string group, int partition, long offset, int count, Exception failure);
 
-    [LoggerMessage(22, LogLevel.Error, "Partition {Partition}, offset {Offset} of {Topic} was given up for {Group} and lies in {DeadLetters}")]
+    [LoggerMessage(22, LogLevel.Error, "Partition {Partition}, offset {Offset} of {Topic} failed too often in group {Group} and was moved to {DeadLetters}")]
     private partial void LogDead(string topic, string group, int partition, long offset, string deadLetters);
 }

@@ -19,7 +19,7 @@ public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
             ClusterMetrics metrics = await client.MetricsAsync(cancellationToken).ConfigureAwait(false);
             return metrics.CurrentLeader is null
                 ? new HealthCheckResult(context.Registration.FailureStatus, $"Node {metrics.Id} knows no leader of its cluster at the moment.")
-                : HealthCheckResult.Healthy($"Node {metrics.Id} answers.");
+                : HealthCheckResult.Healthy($"Node {metrics.Id} is reachable.");
         }
         catch (WalrusException failure)
         {

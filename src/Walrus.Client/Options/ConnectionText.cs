@@ -48,7 +48,7 @@ internal static class ConnectionText
                     files[parts[0]] = value;
                     break;
                 default:
-                    error = $"'{setting}' is no setting: there are tls=true, ca=FILE, cert=FILE and key=FILE.";
+                    error = $"'{setting}' is not a valid setting: there are tls=true, ca=FILE, cert=FILE and key=FILE.";
                     return false;
             }
         }

@@ -57,14 +57,14 @@ public readonly record struct ServerAddress
         error = null;
         if (string.IsNullOrEmpty(text))
         {
-            error = "The address is empty: HOST:PORT is wanted, such as 127.0.0.1:8080.";
+            error = "The address is empty: expected HOST:PORT, such as 127.0.0.1:8080.";
             return false;
         }
 
         int colon = text.LastIndexOf(':');
         if (colon < 0 || text.EndsWith(']'))
         {
-            error = $"'{text}' has no port: HOST:PORT is wanted, such as {text}:8080.";
+            error = $"'{text}' has no port: expected HOST:PORT, such as {text}:8080.";
             return false;
         }
 
@@ -72,21 +72,21 @@ public readonly record struct ServerAddress
         bool isBracketed = host is ['[', .., ']'];
         if (!isBracketed && host.Contains(':'))
         {
-            error = $"'{text}' is ambiguous: an IPv6 address stands in brackets, such as [::1]:8080.";
+            error = $"'{text}' is ambiguous: an IPv6 address must be in brackets, such as [::1]:8080.";
             return false;
         }
 
         string bare = isBracketed ? host[1..^1] : host;
         if (!IsHost(bare) || (isBracketed && !IsIPv6(bare)))
         {
-            error = host.Length == 0 ? $"'{text}' has no host: HOST:PORT is wanted." : $"'{host}' is not a host name or address.";
+            error = host.Length == 0 ? $"'{text}' has no host: expected HOST:PORT." : $"'{host}' is not a host name or address.";
             return false;
         }
 
         if (!int.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out int port)
             || port is < 1 or > IPEndPoint.MaxPort)
         {
-            error = $"'{text[(colon + 1)..]}' is not a port: a number from 1 to 65535 is wanted.";
+            error = $"'{text[(colon + 1)..]}' is not a port: expected a number from 1 to 65535.";
             return false;
         }
 

@@ -96,7 +96,7 @@ public sealed class WalrusClientOptions
     {
         if (Servers.Count > Limits.ClientServersMax)
         {
-            throw new ArgumentException($"{nameof(Servers)} has 1 to {Limits.ClientServersMax} addresses.", nameof(Servers));
+            throw new ArgumentException($"{nameof(Servers)} must have 1 to {Limits.ClientServersMax} addresses.", nameof(Servers));
         }
 
         RequirePositive(ConnectTimeout, nameof(ConnectTimeout));
@@ -119,7 +119,7 @@ public sealed class WalrusClientOptions
     {
         if (value <= TimeSpan.Zero || value > Limits.ClientWaitMax)
         {
-            throw new ArgumentOutOfRangeException(name, value, $"{name} is above zero and at most {Limits.ClientWaitMax}.");
+            throw new ArgumentOutOfRangeException(name, value, $"{name} must be above zero and at most {Limits.ClientWaitMax}.");
         }
     }
 
@@ -127,7 +127,7 @@ public sealed class WalrusClientOptions
     {
         if (value < 1 || value > max)
         {
-            throw new ArgumentOutOfRangeException(name, value, $"{name} is from 1 to {max}.");
+            throw new ArgumentOutOfRangeException(name, value, $"{name} must be from 1 to {max}.");
         }
     }
 }

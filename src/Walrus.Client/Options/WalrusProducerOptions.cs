@@ -60,7 +60,7 @@ public sealed class WalrusProducerOptions
         ArgumentNullException.ThrowIfNull(Servers);
         if (Servers.Count is < 1 or > Limits.ClientServersMax)
         {
-            throw new ArgumentException($"{nameof(Servers)} has 1 to {Limits.ClientServersMax} addresses.", nameof(Servers));
+            throw new ArgumentException($"{nameof(Servers)} must have 1 to {Limits.ClientServersMax} addresses.", nameof(Servers));
         }
 
         RequireTime(DeliveryTimeout, Limits.ProducerDeliveryMax, nameof(DeliveryTimeout));
@@ -92,7 +92,7 @@ public sealed class WalrusProducerOptions
     {
         if (value <= TimeSpan.Zero || value > max)
         {
-            throw new ArgumentOutOfRangeException(name, value, $"{name} is above zero and at most {max}.");
+            throw new ArgumentOutOfRangeException(name, value, $"{name} must be above zero and at most {max}.");
         }
     }
 }

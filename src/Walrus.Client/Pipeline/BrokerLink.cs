@@ -70,7 +70,11 @@ internal sealed class BrokerLink : IAsyncDisposable
         Task attempt;
         lock (_lock)
         {
-            ObjectDisposedException.ThrowIf(_isStopping, typeof(WalrusClient));
+            if (_isStopping)
+            {
+                throw Disposed();
+            }
+
             if (_death is not null)
             {
                 throw Dead(_death);
@@ -167,7 +171,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
         finally
         {
-            TakeAttempt()?.TrySetException(_death is null ? new ObjectDisposedException(nameof(WalrusClient)) : Dead(_death));
+            TakeAttempt()?.TrySetException(_death is null ? Disposed() : Dead(_death));
         }
     }
 
@@ -241,7 +245,7 @@ internal sealed class BrokerLink : IAsyncDisposable
                 return (connection, null);
             }
 
-            string reason = failure is OperationCanceledException ? $"no answer within {_connectTimeout}" : failure!.Message;
+            string reason = failure is OperationCanceledException ? $"no response within {_connectTimeout}" : failure!.Message;
             ConnectionFailedException failed = new(address, reason, failure);
             GoToNext();
             if (tried >= _servers.Count || _isStopping)
@@ -340,19 +344,21 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
     }
 
+    private static ObjectDisposedException Disposed() => new(nameof(WalrusClient));
+
     private static InvalidOperationException Dead(Exception cause) =>
         new("The client's connection loop died; the inner exception is its cause.", cause);
 
     /// <summary>For a request whose bytes may have been sent when the connection ended.</summary>
     internal static OutcomeUnknownException UnknownOutcome(ServerAddress address, PendingRequest request, Exception cause) => new(
-        $"{request.Description}: the connection to {address} ended before the answer came ({cause.Message}). "
+        $"{request.Description}: the connection to {address} ended before the response arrived ({cause.Message}). "
         + request.Kind switch
         {
             Protocol.RequestKind.Get or Protocol.RequestKind.Take => "The cursor may have moved past an entry.",
-            Protocol.RequestKind.Delete => "The topic may be deleted or not.",
-            Protocol.RequestKind.Seek => "The group may be there or not.",
-            Protocol.RequestKind.Forget => "The group may be forgotten or not.",
-            _ => "The entry may be stored or not.",
+            Protocol.RequestKind.Delete => "The topic may have been deleted.",
+            Protocol.RequestKind.Seek => "The group's offsets may have been reset.",
+            Protocol.RequestKind.Forget => "The group may have been deleted.",
+            _ => "The entry may have been stored.",
         },
         cause);
 }

@@ -144,7 +144,7 @@ internal sealed class Connection : IDisposable
                 if (received == 0)
                 {
                     return new IOException(
-                        frames.IsMidFrame ? "the broker closed the connection in the middle of an answer" : "the broker closed the connection");
+                        frames.IsMidFrame ? "the broker closed the connection in the middle of a response" : "the broker closed the connection");
                 }
 
                 long now = _time.GetTimestamp();
@@ -179,7 +179,7 @@ internal sealed class Connection : IDisposable
                     break;
                 default:
                     throw new ProtocolViolationException(
-                        $"The peer announced an answer of no valid length (1 to {Limits.DroppedFrameBytesMax} bytes): it is no Walrus broker.");
+                        $"The response length is not between 1 and {Limits.DroppedFrameBytesMax} bytes. The peer is not a Walrus broker.");
             }
         }
     }
@@ -192,15 +192,15 @@ internal sealed class Connection : IDisposable
         }
 
         PendingRequest? request = _queue.NextAnswered()
-            ?? throw new ProtocolViolationException("The peer sent an answer that nothing was asked for.");
+            ?? throw new ProtocolViolationException("The peer sent an unsolicited response.");
         Response response = ResponseParser.Parse(request.Kind, body);
         if (response.Kind == ResponseKind.Malformed)
         {
-            throw new ProtocolViolationException($"The peer answered {request.Description} with what is no answer to it.");
+            throw new ProtocolViolationException($"The peer sent a malformed response to {request.Description}.");
         }
 
         HasAnswered = true;
-        bool needsLogin = response.Kind == ResponseKind.Error && response.ErrorMessage == AccessErrors.LogIn;
+        bool needsLogin = response.Kind == ResponseKind.Error && ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.NotAuthenticated;
         if (needsLogin && _security.Token is not null)
         {
             throw new LoginEndedException();
@@ -217,6 +217,6 @@ internal sealed class Connection : IDisposable
     private static bool IsRefusal(in ReadOnlySequence<byte> body)
     {
         Response response = ResponseParser.Parse(RequestKind.Put, body); // An error is the same for all.
-        return response.Kind == ResponseKind.Error && response.ErrorMessage == ErrorTexts.TooManyConnections;
+        return response.Kind == ResponseKind.Error && ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.TooManyConnections;
     }
 }

@@ -5,6 +5,8 @@ namespace Walrus.Client;
 /// <summary>What the client logs: connections, never payloads.</summary>
 internal static partial class Log
 {
+    public const string Category = "Walrus.Client.WalrusClient";
+
     [LoggerMessage(1, LogLevel.Information, "Connected to {Address}")]
     public static partial void Connected(ILogger logger, ServerAddress address);
 

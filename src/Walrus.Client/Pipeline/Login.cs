@@ -26,7 +26,7 @@ internal static class Login
             }
         }
 
-        throw new LoginFailedException(address, problem == ErrorTexts.UnknownCommand ? "the broker is of a version without logins" : problem!);
+        throw new LoginFailedException(address, ServerErrors.Classify(problem!) == ServerErrorCode.UnknownCommand ? "this broker version does not support logins" : problem!);
     }
 
     /// <summary>Shows a token.</summary>
@@ -53,11 +53,11 @@ internal static class Login
 
         if (scram.Prove(answer) is not { } proof)
         {
-            return "the broker's answer cannot be used";
+            return "the broker's SCRAM challenge is invalid";
         }
 
         (answer, problem) = await AskAsync(wire, LoginWords.Continue, proof, cancellationToken).ConfigureAwait(false);
-        return answer is null ? problem : scram.Trusts(answer) ? null : "the broker does not know the password: it may be a stranger in its place";
+        return answer is null ? problem : scram.Trusts(answer) ? null : "the broker's SCRAM signature is invalid: it may be an impostor";
     }
 
     private static async Task<(byte[]? Answer, string? Problem)> AskAsync(Wire wire, string word, byte[] message, CancellationToken cancellationToken)
@@ -78,7 +78,7 @@ internal static class Login
         {
             ResponseKind.Ok when Convert.TryFromBase64String(text, bytes, out int length) => (bytes[..length], null),
             ResponseKind.Error => (null, response.ErrorMessage),
-            _ => (null, "what listens there does not speak Walrus's client protocol"),
+            _ => (null, "the server does not speak Walrus's client protocol"),
         };
     }
 

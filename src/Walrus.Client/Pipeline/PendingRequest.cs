@@ -110,13 +110,13 @@ internal abstract class PendingRequest
     /// <summary>What an <c>ERR</c> means: that nothing was done, or that the outcome is unknown.</summary>
     protected WalrusException FailureOf(in Answer answer)
     {
-        if (Kind is RequestKind.Append or RequestKind.Read && answer.ErrorMessage is ErrorTexts.UnknownCommand or ErrorTexts.InvalidUtf8)
+        ServerErrorException error = ServerErrorException.Of(answer.ErrorMessage);
+        if (Kind is RequestKind.Append or RequestKind.Read && error.Code is ServerErrorCode.UnknownCommand or ServerErrorCode.InvalidUtf8)
         {
             return new BrokerTooOldException();
         }
 
-        ServerErrorException error = ServerErrorException.Of(answer.ErrorMessage);
-        return ErrorTexts.IsOutcomeUnknown(error.Message) ? new OutcomeUnknownException($"{Description}: {error.Message}", error) : error;
+        return error.Code is ServerErrorCode.OutcomeUnknown or ServerErrorCode.UnknownProducer ? new OutcomeUnknownException($"{Description}: {error.Message}", error) : error;
     }
 
     /// <summary>Begins writing again, for what can be written again.</summary>

@@ -24,7 +24,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
         _time = options.TimeProvider;
         _timeout = options.RequestTimeout;
         _queue = new RequestQueue(options.MaxInFlight, (long)(options.RequestTimeout.TotalSeconds * options.TimeProvider.TimestampFrequency));
-        ILogger logger = options.LoggerFactory?.CreateLogger(typeof(WalrusClient).FullName!) ?? NullLogger.Instance;
+        ILogger logger = options.LoggerFactory?.CreateLogger(Log.Category) ?? NullLogger.Instance;
         _link = new BrokerLink(options, _queue, logger);
         _cancel = (state, token) => _queue.Cancel((PendingRequest)state!, token);
         _timer = _time.CreateTimer(
@@ -122,9 +122,9 @@ internal sealed class RequestPipeline : IAsyncDisposable
         }
 
         bool isUnknown = mayBeSent && !request.IsRepeatable;
-        string what = mayBeSent ? "no answer" : "could not be sent";
+        string what = mayBeSent ? "no response" : "could not be sent";
         return new RequestTimeoutException(
-            $"{request.Description}: {what} within {_timeout} ({_link.Address})." + (isUnknown ? " It may have been done all the same." : string.Empty),
+            $"{request.Description}: {what} within {_timeout} ({_link.Address})." + (isUnknown ? " It may still have taken effect." : string.Empty),
             isUnknown);
     }
 }

@@ -158,7 +158,7 @@ internal sealed class RequestQueue
         bool isSettled;
         lock (_lock)
         {
-            request = Head() ?? throw new InvalidOperationException("An answer without a question.");
+            request = Head() ?? throw new InvalidOperationException("Received a response with no request in flight.");
             _framesInFlight--;
             isSettled = request.Accept(answer);
             if (isSettled && request.IsWaiting)

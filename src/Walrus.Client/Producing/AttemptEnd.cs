@@ -33,20 +33,20 @@ internal readonly record struct AttemptEnd(AttemptFate Fate, WalrusException? Ca
     /// <summary>Reads an exception of the client.</summary>
     public static AttemptEnd Of(WalrusException cause) => cause switch
     {
-        BrokerTooOldException => new AttemptEnd(AttemptFate.Refused, cause),
-        ConnectionFailedException => new AttemptEnd(AttemptFate.NotNow, cause),
-        RequestTimeoutException { IsOutcomeUnknown: false } => new AttemptEnd(AttemptFate.NotNow, cause),
-        OutcomeUnknownException { InnerException: ServerErrorException error } when ProducerTexts.IsUnknownProducer(error.Message) => new AttemptEnd(AttemptFate.OutOfOrder, cause),
-        ServerErrorException error when ProducerTexts.TryReadOutOfOrder(error.Message, out _) => new AttemptEnd(AttemptFate.OutOfOrder, cause),
-        ServerErrorException error when ProducerTexts.IsUnavailable(error.Message) || error.Message is ProducerTexts.TooManyProducers or ErrorTexts.TooManyConnections =>
-            new AttemptEnd(AttemptFate.NotNow, cause),
-        ServerErrorException error when IsRefusal(error.Message) => new AttemptEnd(AttemptFate.Refused, cause),
-        _ => new AttemptEnd(AttemptFate.Unknown, cause), // The outcome is unknown, or the store failed on the way.
+        ConnectionFailedException or RequestTimeoutException { IsOutcomeUnknown: false } => new AttemptEnd(AttemptFate.NotNow, cause),
+        OutcomeUnknownException { InnerException: ServerErrorException { Code: ServerErrorCode.UnknownProducer } } =>
+            new AttemptEnd(AttemptFate.OutOfOrder, cause),
+        ServerErrorException error => new AttemptEnd(Classify(error.Code), cause),
+        _ => new AttemptEnd(AttemptFate.Unknown, cause),
     };
 
-    private static bool IsRefusal(string error) =>
-        error.StartsWith("unknown ", StringComparison.Ordinal) // topic, partition, command
-        || error.StartsWith("invalid ", StringComparison.Ordinal)
-        || error.StartsWith("PRODUCE ", StringComparison.Ordinal)
-        || ProducerTexts.TryReadFenced(error, out _);
+    private static AttemptFate Classify(ServerErrorCode code) => code switch
+    {
+        ServerErrorCode.OutOfOrderSequence => AttemptFate.OutOfOrder,
+        ServerErrorCode.Unavailable or ServerErrorCode.TooManyProducers or ServerErrorCode.TooManyConnections => AttemptFate.NotNow,
+        ServerErrorCode.UnknownCommand or ServerErrorCode.UnknownTopic or ServerErrorCode.UnknownPartition
+            or ServerErrorCode.UnknownSegment or ServerErrorCode.InvalidRequest or ServerErrorCode.InvalidFrameLength
+            or ServerErrorCode.InvalidUtf8 or ServerErrorCode.ProducerFenced => AttemptFate.Refused,
+        _ => AttemptFate.Unknown, // For example a storage failure, which may have left the batch in the log.
+    };
 }

@@ -129,7 +129,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         catch (WalrusException cause)
         {
             // Before anything was sent.
-            end = new AttemptEnd(cause is ServerErrorException error && error.Message.StartsWith("unknown command", StringComparison.Ordinal) ? AttemptFate.Refused : AttemptFate.NotNow, cause);
+            end = new AttemptEnd(cause is ServerErrorException { Code: ServerErrorCode.UnknownCommand } ? AttemptFate.Refused : AttemptFate.NotNow, cause);
         }
 
         if (end.Fate != AttemptFate.Stored)
@@ -248,7 +248,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         else if (parts.IsOver(head.Deadline))
         {
             string what = $"PRODUCE {topic}: not stored within {parts.Options.DeliveryTimeout}; the last attempt: {end.Cause?.Message}";
-            GiveUp(head, new RequestTimeoutException(head.MayBeStored ? what + " It may be stored all the same." : what, head.MayBeStored, end.Cause));
+            GiveUp(head, new RequestTimeoutException(head.MayBeStored ? what + " It may still be stored." : what, head.MayBeStored, end.Cause));
             GiveUpOthers(new RequestTimeoutException(what, isOutcomeUnknown: false, end.Cause));
         }
         else if (end.Fate == AttemptFate.OutOfOrder && !head.MayBeStored)
@@ -306,7 +306,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             if (mayBeStored && batch.MayBeStored)
             {
                 _ = _window.Remove(batch);
-                batch.Fail(new OutcomeUnknownException($"PRODUCE {topic}: a batch before this one failed for good, and this one may be stored."));
+                batch.Fail(new OutcomeUnknownException($"PRODUCE {topic}: a batch before this one failed permanently, and this one may be stored."));
             }
             else
             {

@@ -3,7 +3,7 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>Reads a partition's entries in blocks of many: the next one is on its way while one is handed out. Not for concurrent use.</summary>
-internal sealed class BlockReader(WalrusClient client, TopicName topic, int partition)
+internal sealed class BlockReader(IReadRequests client, TopicName topic, int partition)
 {
     private const int BytesFirst = 64 * 1024; // At the tail there is little, and a reader that goes on gets more each time.
 

@@ -6,16 +6,16 @@ namespace Walrus.Client;
 internal static class CursorConsumer
 {
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ConsumeAsync(
-        WalrusClient client, string topic, PollDelay poll, bool follow, TimeProvider time, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IReadRequests client, string topic, PollDelay poll, bool follow, TimeProvider time, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // The entry of a GET that was sent is not handed out again, so a consumer that stops still takes it, unless the broker is slow to answer.
-        using CancellationTokenSource patience = new(Timeout.InfiniteTimeSpan, time);
+        using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, time);
         using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
-            _ => patience.CancelAfter(client.IsConnected ? Limits.ClientLastEntryWait : TimeSpan.Zero), state: null);
+            _ => timeout.CancelAfter(client.IsConnected ? Limits.ClientLastEntryWait : TimeSpan.Zero), state: null);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (await TakeAsync(client, topic, patience.Token, cancellationToken).ConfigureAwait(false) is { } entry)
+            if (await TakeAsync(client, topic, timeout.Token, cancellationToken).ConfigureAwait(false) is { } entry)
             {
                 poll.Reset();
                 yield return entry;
@@ -31,11 +31,11 @@ internal static class CursorConsumer
         }
     }
 
-    private static async ValueTask<ReadOnlyMemory<byte>?> TakeAsync(WalrusClient client, string topic, CancellationToken patience, CancellationToken cancellationToken)
+    private static async ValueTask<ReadOnlyMemory<byte>?> TakeAsync(IReadRequests client, string topic, CancellationToken timeout, CancellationToken cancellationToken)
     {
         try
         {
-            return await client.GetAsync(topic, patience).ConfigureAwait(false);
+            return await client.GetAsync(topic, timeout).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

@@ -12,7 +12,7 @@ internal sealed class EntryReader
     private static readonly TimeSpan RetryPauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryPauseMax = TimeSpan.FromSeconds(1);
 
-    private readonly WalrusClient _client;
+    private readonly IReadRequests _client;
     private readonly TopicName _topic;
     private readonly ReadOptions _options;
     private readonly PollDelay _poll;
@@ -28,7 +28,7 @@ internal sealed class EntryReader
 
     /// <summary>Checks the options.</summary>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
-    public EntryReader(WalrusClient client, TopicName topic, ReadOptions options, TimeProvider time)
+    public EntryReader(IReadRequests client, TopicName topic, ReadOptions options, TimeProvider time)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(options.Partition, nameof(options));
         ArgumentOutOfRangeException.ThrowIfLessThan(options.RetryFor, TimeSpan.Zero, nameof(options));
@@ -187,7 +187,7 @@ internal sealed class EntryReader
             {
                 _blocks = null;
             }
-            catch (ServerErrorException error) when (error.Message == ErrorTexts.UnknownSegment(_topic, new SegmentNumber(_at.Segment)))
+            catch (ServerErrorException error) when (error.Code == ServerErrorCode.UnknownSegment)
             {
                 return (null, error);
             }

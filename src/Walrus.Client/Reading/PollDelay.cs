@@ -14,7 +14,7 @@ internal sealed class PollDelay
     {
         if (min <= TimeSpan.Zero || max < min || max > Limits.ClientWaitMax)
         {
-            throw new ArgumentException($"Polling pauses from {min} to {max}: both are above zero, the first is not above the second, and none above {Limits.ClientWaitMax}.");
+            throw new ArgumentException($"Invalid poll delays {min} to {max}: they must be positive, ascending and at most {Limits.ClientWaitMax}.");
         }
 
         _time = time;

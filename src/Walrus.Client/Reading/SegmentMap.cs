@@ -49,7 +49,7 @@ internal sealed class SegmentMap
 
         return partition == 0
             ? new SegmentMap(state.CurrentSegment, state.LastSealedEntryOffset, state.SealedSegments, null, null)
-            : throw new NotSupportedException("This broker's STATE tells of partition 0 only, so no other one can be read.");
+            : throw new NotSupportedException("This broker's STATE reports partition 0 only, so no other one can be read.");
     }
 
     /// <summary>Entries of a sealed segment; null for one that is open or unknown.</summary>
@@ -64,7 +64,7 @@ internal sealed class SegmentMap
         ReadFromKind.SegmentIndex => new SegmentPosition(from.Segment.Value, from.Number),
         ReadFromKind.Offset => AtOffset(from.Number),
         ReadFromKind.End => AtOffset(_endOffset ?? throw (_startOffset is null
-            ? new NotSupportedException("This broker's STATE does not tell the end, so reading cannot begin there.")
+            ? new NotSupportedException("This broker's STATE does not report the end offset, so reading cannot begin there.")
             : new ServerErrorException(ErrorTexts.EndUnavailable))),
         _ => _startOffset is { } start ? AtOffset(start) : First().Position,
     };

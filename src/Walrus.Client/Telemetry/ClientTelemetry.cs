@@ -19,10 +19,10 @@ internal static class ClientTelemetry
 
     private static readonly ActivitySource Source = new(Name, Version);
     private static readonly Meter Meter = new(Name, Version);
-    private static readonly Histogram<double> Durations = Meter.CreateHistogram<double>("messaging.client.operation.duration", "s", "From a request to its answer, all attempts included.");
-    private static readonly Counter<long> Sent = Meter.CreateCounter<long>("messaging.client.sent.messages", "{message}", "Entries that were to be put.");
-    private static readonly Counter<long> Consumed = Meter.CreateCounter<long>("messaging.client.consumed.messages", "{message}", "Entries that were handed out to this client's groups.");
-    private static readonly Histogram<double> Processed = Meter.CreateHistogram<double>("messaging.process.duration", "s", "How long a handler had an entry.");
+    private static readonly Histogram<double> Durations = Meter.CreateHistogram<double>("messaging.client.operation.duration", "s", "Duration of an operation, including retries.");
+    private static readonly Counter<long> Sent = Meter.CreateCounter<long>("messaging.client.sent.messages", "{message}", "Entries that the client attempted to send.");
+    private static readonly Counter<long> Consumed = Meter.CreateCounter<long>("messaging.client.consumed.messages", "{message}", "Entries delivered to this client's group consumers.");
+    private static readonly Histogram<double> Processed = Meter.CreateHistogram<double>("messaging.process.duration", "s", "Duration of a handler call.");
 
     /// <summary>Whether anything of a put is to be measured.</summary>
     public static bool IsOn => Source.HasListeners() || Durations.Enabled || Sent.Enabled;

@@ -258,6 +258,6 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(30, LogLevel.Warning, "Entries wait in the log on this machine: {Reason}")]
+    [LoggerMessage(30, LogLevel.Warning, "Cannot forward entries from the local log: {Reason}")]
     private partial void LogWaiting(string reason);
 }

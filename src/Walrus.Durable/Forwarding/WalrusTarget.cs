@@ -100,7 +100,7 @@ internal sealed class WalrusTarget : IDurableTarget
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _client.DisposeAsync();
 
-    private static bool IsFenced(WalrusException failure) => failure is ServerErrorException && ProducerTexts.TryReadFenced(failure.Message, out _);
+    private static bool IsFenced(WalrusException failure) => failure is ServerErrorException { Code: ServerErrorCode.ProducerFenced };
 
     private static LaneState After(LaneState state, IReadOnlyList<StoredEntry> entries, int arrived) => state with
     {
@@ -135,7 +135,7 @@ internal sealed class WalrusTarget : IDurableTarget
         {
             return gone.Start > last.From ? await LookAsync(place, last with { From = gone.Start }, cancellationToken).ConfigureAwait(false) : throw new TargetException(gone.Message, mustLook: true, gone);
         }
-        catch (ServerErrorException refusal) when (refusal.Message.EndsWith($" may not read topic {place.Topic}", StringComparison.Ordinal))
+        catch (ServerErrorException refusal) when (refusal.Code == ServerErrorCode.AccessDenied)
         {
             // It may write and not read: entries may come twice, and their header tells.
         }

@@ -6,9 +6,6 @@ internal static class FolderRules
     /// <summary>The folders that are part of circles today, by project. A project that is not named has none.</summary>
     public static readonly IReadOnlyDictionary<string, string[]> Known = new Dictionary<string, string[]>(StringComparer.Ordinal)
     {
-        ["Walrus.Cli"] = ["", "Access", "Bench", "Commands", "Export", "Import", "Inspect", "Rendering", "Settings", "Shell", "Terminal"],
-        ["Walrus.Client"] = ["", "Groups", "Pipeline", "Producing", "Reading"],
-        ["Walrus.Protocol"] = ["", "Groups", "Requests"],
     };
 
     /// <summary>Findings about one project: folders in circles that are not listed, and listed ones that are free of them.</summary>

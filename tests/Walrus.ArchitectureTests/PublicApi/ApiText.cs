@@ -86,7 +86,7 @@ internal static class ApiText
             return underlying == typeof(int) ? [] : [underlying];
         }
 
-        Type[] all = type.GetInterfaces();
+        Type[] all = [.. type.GetInterfaces().Where(item => item.IsVisible)];
         IEnumerable<Type> implied = all.SelectMany(item => item.GetInterfaces()).Concat(type.BaseType?.GetInterfaces() ?? []);
         IEnumerable<Type> own = all.Except(implied)
             .Where(item => !(IsRecord(type) && item == typeof(IEquatable<>).MakeGenericType(type)))

@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Tests.Broker;
 using Walrus.Cli.Tests.Commands;
 using Walrus.Testing;
@@ -10,9 +12,9 @@ namespace Walrus.Cli.Tests.Bench;
 public sealed class BenchCommandTests
 {
     [Theory]
-    [InlineData("sell", "'sell' is no workload")]
+    [InlineData("sell", "'sell' is not a valid workload")]
     [InlineData("produce --connections 0", "--connections")]
-    [InlineData("produce --acks most", "--acks: 'most' is none of none, leader and quorum")]
+    [InlineData("produce --acks most", "--acks: 'most' must be none, leader or quorum")]
     [InlineData("produce --node nowhere:", "--node:")]
     [InlineData("produce --http :1", "--http:")]
     [InlineData("produce --duration -1s", "--duration")]
@@ -92,7 +94,7 @@ public sealed class BenchCommandTests
         CliResult result = await RunByCountAsync(broker, IsPut, "produce --connections 1");
         result.Code.ShouldBe((int)ExitCode.Refused);
         result.Out.ShouldContain("FAILED:");
-        result.Out.ShouldContain("the first said: disk full");
+        result.Out.ShouldContain("first error: disk full");
     }
 
     [Fact]

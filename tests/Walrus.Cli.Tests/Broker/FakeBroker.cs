@@ -1,9 +1,5 @@
-using System.Buffers;
-using System.Buffers.Binary;
-using System.IO.Pipelines;
-using System.Net;
-using System.Net.Sockets;
 using System.Text;
+using Walrus.Testing.Network;
 
 namespace Walrus.Cli.Tests.Broker;
 
@@ -29,19 +25,12 @@ internal enum Fate
 /// <summary>A broker in memory that speaks the client protocol on a loopback port and loses connections when told to.</summary>
 internal sealed class FakeBroker : IAsyncDisposable
 {
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly CancellationTokenSource _stop = new();
+    private readonly FakeServer _server = new();
     private readonly Lock _lock = new();
-    private readonly List<Socket> _sockets = [];
-    private readonly Task _accepting;
 
-    public FakeBroker()
-    {
-        _listener.Start();
-        _accepting = AcceptAsync();
-    }
+    public FakeBroker() => _server.ServeBytes(Serve);
 
-    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+    public int Port => _server.Port;
 
     public string Address => $"127.0.0.1:{Port}";
 
@@ -93,96 +82,7 @@ internal sealed class FakeBroker : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _stop.CancelAsync();
-        _listener.Stop();
-        lock (_lock)
-        {
-            _sockets.ForEach(socket => socket.Dispose());
-        }
-
-        await _accepting;
-        _stop.Dispose();
-    }
-
-    private async Task AcceptAsync()
-    {
-        var serving = new List<Task>();
-        try
-        {
-            while (!_stop.IsCancellationRequested)
-            {
-                var socket = await _listener.AcceptSocketAsync(_stop.Token);
-                lock (_lock)
-                {
-                    _sockets.Add(socket);
-                }
-
-                serving.Add(Task.Run(() => ServeAsync(socket)));
-            }
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or SocketException or ObjectDisposedException)
-        {
-            // Disposed.
-        }
-
-        await Task.WhenAll(serving);
-    }
-
-    private async Task ServeAsync(Socket socket)
-    {
-        socket.NoDelay = true;
-        try
-        {
-            await using var stream = new NetworkStream(socket, ownsSocket: true);
-            var reader = PipeReader.Create(stream);
-            var answers = new MemoryStream();
-            while (true)
-            {
-                var read = await reader.ReadAsync();
-                var isOpen = ServeFrames(read.Buffer, answers, out var consumed);
-                await stream.WriteAsync(answers.GetBuffer().AsMemory(0, (int)answers.Length));
-                answers.SetLength(0);
-                if (!isOpen || read.IsCompleted)
-                {
-                    return;
-                }
-
-                reader.AdvanceTo(consumed, read.Buffer.End);
-            }
-        }
-        catch (Exception exception) when (exception is IOException or SocketException or ObjectDisposedException)
-        {
-            // The client left, or the test has ended.
-        }
-    }
-
-    /// <summary>Serves all whole frames; false when the connection is to be dropped.</summary>
-    private bool ServeFrames(ReadOnlySequence<byte> bytes, MemoryStream answers, out SequencePosition consumed)
-    {
-        var frames = new SequenceReader<byte>(bytes);
-        var header = new byte[4];
-        consumed = bytes.Start;
-        while (frames.TryReadLittleEndian(out int length) && frames.TryReadExact(length, out var body))
-        {
-            if (Serve(body.ToArray()) is not { } answer)
-            {
-                return false;
-            }
-
-            if (answer.Length > 0)
-            {
-                BinaryPrimitives.WriteInt32LittleEndian(header, answer.Length);
-                answers.Write(header);
-                answers.Write(answer);
-            }
-
-            consumed = frames.Position;
-        }
-
-        return true;
-    }
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     /// <summary>Null: drop the connection. Empty: say nothing.</summary>
     private byte[]? Serve(byte[] body)

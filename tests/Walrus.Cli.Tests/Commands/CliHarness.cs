@@ -1,6 +1,5 @@
 using System.Text;
-using Walrus.Cli.Commands;
-using Walrus.Cli.Shell;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Tests.Commands;

@@ -42,7 +42,7 @@ public sealed class GroupCommandTests
             {"topic":"logs","partition":1,"offset":6,"count":2,"receipt":"1.6.1.9","value":"b"}
 
             """.ReplaceLineEndings("\n"));
-        error.ShouldContain("the entry at offset 6 of partition 1 was handed out again");
+        error.ShouldContain("the entry at offset 6 of partition 1 was redelivered");
         asked.ShouldBe(["RECEIVE logs billing 120000 2 0", "ACK logs billing 0.5.1.9", "ACK logs billing 1.6.1.9"]);
     }
 
@@ -126,7 +126,7 @@ public sealed class GroupCommandTests
         result.Code.ShouldBe(0, result.Error);
         result.Out.ShouldStartWith("hello\nOK\nOK\nOK\nOK\ngroup billing of topic logs");
         result.Error.ShouldContain("EMPTY");
-        result.Error.ShouldContain("receipt 0.5.1.9, handed out 3 times");
+        result.Error.ShouldContain("receipt 0.5.1.9, delivered 3 times");
         result.Error.ShouldContain("late: 0.6.1.9");
         asked.ShouldBe(
         [

@@ -1,4 +1,5 @@
 using System.Text;
+using Walrus.Cli.Common;
 using Walrus.Cli.Tests.Broker;
 using Walrus.Testing;
 
@@ -55,7 +56,7 @@ public sealed class OneShotTests
         var result = await harness.RunAsync("put", "logs", "-", "--addr", broker.Address);
 
         result.Code.ShouldBe(1);
-        result.Error.ShouldContain("This broker takes text only");
+        result.Error.ShouldContain("This broker supports only text");
         broker.Entries("logs").ShouldBeEmpty();
     }
 
@@ -101,7 +102,7 @@ public sealed class OneShotTests
         var result = await running;
 
         result.Code.ShouldBe(3);
-        result.Error.ShouldContain("did not answer in time");
+        result.Error.ShouldContain("did not respond in time");
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class OperatorCommandTests
         await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? Cluster : null };
 
         const string Faults = "node 3 (node-3) has no vote yet: let it catch up before you stop another node, or run `node remove 3`\n"
-            + "node 1 (node-1) has 1 damaged copies of segments, which are replaced while others have whole ones\n2 of 1060 segments have fewer copies than they should\n";
+            + "node 1 (node-1) has 1 corrupt replicas, which are replaced if an intact replica exists\n2 of 1060 segments are under-replicated\n";
         (await Run(broker, "cluster", "status")).ShouldBe((4, """
             cluster 0f3a6f0e-1111-2222-3333-444455556666, as node 2 knows it
             raft: leader 1, term 4, voters 1, 2, learners 3
@@ -65,7 +65,7 @@ public sealed class OperatorCommandTests
         await using var broker = new FakeBroker { Answers = _ => state };
 
         var (code, text, error) = await Run(broker, "cluster", "status");
-        (code, error).ShouldBe((4, "node 2 (b) does not answer: start it again, or take it out with `node remove 2`\n"));
+        (code, error).ShouldBe((4, "node 2 (b) does not respond: restart it, or remove it with `node remove 2`\n"));
         text.ShouldContain("b     silent  no");
 
         state = state.Replace("\"is_live\":false", "\"is_live\":true", StringComparison.Ordinal);
@@ -108,7 +108,7 @@ public sealed class OperatorCommandTests
             {"id":2,"name":"b","status":"removed","incarnation":3,"client_address":"b:1","peer_address":"b:2","is_live":false,"segments_led":0,"replicas":0,"raft_role":"none"}],
             "topics":5,"segments":60,"under_replicated_segments":0,"repair":null}
             """;
-        const string Reminder = "level 0, and every node knows 1: `walrus-cli cluster level 1` allows what the new build stores; until then the build before can come back";
+        const string Reminder = "level 0, and every node knows 1: `walrus-cli cluster level 1` enables the new formats; until then you can downgrade";
         await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? Upgraded : request == "LEVEL 1" ? "OK" : "ERR node 2 does not answer" };
 
         (await Run(broker, "cluster", "level")).Out.ShouldBe(Reminder + "\n");

@@ -1,3 +1,4 @@
+using Walrus.Cli.Common;
 using Walrus.Cli.Tests.Broker;
 
 namespace Walrus.Cli.Tests.Commands;
@@ -19,9 +20,9 @@ public sealed class PutRetryTests
     }
 
     [Theory]
-    [InlineData("ERR the disk is full", 3, "ERR the disk is full, and trying again did not help; it may be done all the same")]
+    [InlineData("ERR the disk is full", 3, "ERR the disk is full, and retries failed; it may be done all the same")]
     [InlineData("ERR outcome unknown: too few replicas answered", 3, "ERR outcome unknown: too few replicas answered; it may or may not have been done")]
-    [InlineData("ERR unavailable: nobody leads", 1, "ERR unavailable: nobody leads, and trying again did not help\n")]
+    [InlineData("ERR unavailable: nobody leads", 1, "ERR unavailable: nobody leads, and retries failed\n")]
     public async Task Put_InVain_SaysWhatTheBrokerSaidAndWhetherItMayBeDone(string answer, int exitCode, string expected)
     {
         RecordingClock clock = new() { StandsStill = true };

@@ -1,4 +1,5 @@
 using System.Text;
+using Walrus.Cli.Common;
 using Walrus.Cli.Terminal;
 using Walrus.Cli.Tests.Broker;
 

@@ -33,7 +33,7 @@ public sealed class UsageTests
     [InlineData("topics extra", "extra")]
     [InlineData("cluster", "see walrus-cli cluster --help")]
     [InlineData("cluster stauts", "did you mean cluster status?")]
-    [InlineData("cluster defaults color=red", "'color=red' is no setting")]
+    [InlineData("cluster defaults color=red", "'color=red' is not a valid setting")]
     [InlineData("clustr status", "did you mean cluster?")]
     [InlineData("node remove", "'NODE'")]
     [InlineData("node remove 0", "NODE: '0' is not a number from 1")]
@@ -83,6 +83,6 @@ public sealed class UsageTests
         var result = await CliHarness.RunOnceAsync([.. commandLine.Split(' '), "--addr", gone.Address]);
 
         result.Code.ShouldBe(3);
-        result.Error.ShouldBe($"walrus-cli: cannot connect to {gone.Address} (connection refused): is a broker running? start one with `make run` or `walrus`, or name it with --addr HOST:PORT\n");
+        result.Error.ShouldBe($"walrus-cli: cannot connect to {gone.Address} (connection refused): start a broker with `walrus`, or set --addr\n");
     }
 }

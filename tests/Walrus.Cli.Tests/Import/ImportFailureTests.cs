@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Walrus.Cli.Common;
 using Walrus.Cli.Tests.Broker;
 using Walrus.Cli.Tests.Commands;
 using Walrus.Testing;
@@ -149,7 +150,7 @@ public sealed class ImportFailureTests
         var result = await harness.RunAsync("import", directory.File("lines"), "--topic", "logs", "--addr", broker.Address);
 
         result.Code.ShouldBe((int)ExitCode.NoConnection, result.Error);
-        result.Error.ShouldNotContain("go on with --resume", Case.Sensitive, "it would find nothing to compare, and send them as another producer");
+        result.Error.ShouldNotContain("continue with --resume", Case.Sensitive, "it would find nothing to compare, and send them as another producer");
         result.Error.ShouldNotContain("`tail`", Case.Sensitive, "it does not show them");
         result.Error.ShouldContain("--resume is safe only once the replicas can store again");
         broker.Entries("logs").ShouldBe(lines.Take(taken));
@@ -241,7 +242,7 @@ public sealed class ImportFailureTests
         var result = await harness.RunAsync("import", "-", "--topic", "logs", "--retry-for", "20s", "--addr", broker.Address);
 
         result.Code.ShouldBe(code, result.Error);
-        result.Error.Contains("ERR unavailable: nobody leads, and trying again did not help", StringComparison.Ordinal).ShouldBe(code != 0);
+        result.Error.Contains("ERR unavailable: nobody leads, and retries failed", StringComparison.Ordinal).ShouldBe(code != 0);
         attempts.ShouldBe(code == 0 ? 2 : 1);
     }
 
@@ -260,7 +261,7 @@ public sealed class ImportFailureTests
         var result = await harness.RunAsync("import", "-", "--topic", "logs", "--addr", broker.Address);
 
         result.Code.ShouldBe(3, result.Error);
-        result.Error.ShouldContain("may still land");
+        result.Error.ShouldContain("may still be stored");
         attempts.ShouldBe(2);
     }
 }

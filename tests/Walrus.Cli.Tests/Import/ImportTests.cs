@@ -147,7 +147,7 @@ public sealed class ImportTests
 
         var failed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume", "--retry-for", "1ms");
         failed.Code.ShouldBe(3);
-        failed.Error.ShouldContain("imported so far: 40 lines; go on with --resume");
+        failed.Error.ShouldContain("imported so far: 40 lines; continue with --resume");
         refuse = false;
         var resumed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
         var again = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
@@ -185,7 +185,7 @@ public sealed class ImportTests
 
         var first = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
         first.Code.ShouldBe(0, first.Error);
-        first.Error.ShouldContain("the last line has no end yet");
+        first.Error.ShouldContain("the last line has no newline");
         broker.Entries("logs").ShouldBe(["a", "b"]);
         await File.AppendAllTextAsync(file, "f a line\nc\n");
         var second = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
@@ -328,7 +328,7 @@ public sealed class ImportTests
         var resumed = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
 
         stopped.Code.ShouldBe(130);
-        stopped.Error.ShouldContain($"interrupted: {said}; go on with --resume");
+        stopped.Error.ShouldContain($"interrupted: {said}; continue with --resume");
         resumed.Code.ShouldBe(0, resumed.Error);
         broker.Entries("logs").ShouldBe(Encoding.UTF8.GetString(Sample(20_000)).TrimEnd('\n').Split('\n'));
     }

@@ -1,6 +1,5 @@
-using Walrus.Cli.Commands;
 using Walrus.Cli.Import;
-using Walrus.Cli.Rendering;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Topics;
 
 namespace Walrus.Cli.Tests.Rendering;

@@ -31,9 +31,9 @@ public sealed class SettingWordsTests
 
     [Theory]
     [InlineData("", "no setting is named")]
-    [InlineData("acks", "'acks' is no setting")]
-    [InlineData("color=red", "'color=red' is no setting")]
-    [InlineData("=", "'=' is no setting")]
+    [InlineData("acks", "'acks' is not a valid setting")]
+    [InlineData("color=red", "'color=red' is not a valid setting")]
+    [InlineData("=", "'=' is not a valid setting")]
     [InlineData("acks=", "acks: '' is neither none, leader, quorum nor default")]
     [InlineData("acks=all", "acks: 'all' is neither")]
     [InlineData("acks=none acks=leader", "acks is there twice")]

@@ -1,4 +1,4 @@
-using Walrus.Cli.Shell;
+using Walrus.Cli.Terminal;
 using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Shell;

@@ -39,7 +39,7 @@ public sealed class ShellSessionTests
 
         var result = await harness.RunAsync("--addr", broker.Address);
 
-        result.Code.ShouldBe(3, "OK is no answer to CLUSTER");
+        result.Code.ShouldBe(3, "OK is no response to CLUSTER");
         result.Out.ShouldBe(string.Concat(Enumerable.Repeat("OK\n", 7)));
         requests.ShouldBe(
         [
@@ -180,7 +180,7 @@ public sealed class ShellSessionTests
 
         var result = await harness.RunAsync("--addr", broker.Address, "--timeout", "30s");
 
-        result.Error.ShouldBe("walrus-cli: interrupted: what was asked may have been done all the same\n");
+        result.Error.ShouldBe("walrus-cli: interrupted: the request may still have taken effect\n");
         result.Out.ShouldEndWith("\na\n");
         result.Code.ShouldBe(0);
     }

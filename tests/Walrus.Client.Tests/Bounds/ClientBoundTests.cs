@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Walrus.Protocol;
+using Walrus.Testing.Network;
 
 namespace Walrus.Client.Tests.Bounds;
 

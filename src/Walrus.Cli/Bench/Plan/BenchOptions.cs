@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -9,19 +9,19 @@ namespace Walrus.Cli.Bench.Plan;
 /// <summary>The options of <c>bench</c>: each checked as it is read.</summary>
 internal sealed class BenchOptions
 {
-    private readonly Option<ServerAddress[]> _nodes = Addresses("--node", "Where connections go, in turn; may be repeated (--addr)");
-    private readonly Option<ServerAddress[]> _http = Addresses("--http", "A node's port for health and metrics, for the processor and memory that it uses; may be repeated");
-    private readonly Option<long?> _connections = Number("--connections", "Connections (8)", Limits.BenchConnectionsMax, "-c");
-    private readonly Option<long?> _depth = Number("--depth", "Requests in flight on each connection (1)", Limits.BenchDepthMax, "-d");
-    private readonly Option<long?> _size = Arguments.Number("--size", "Bytes of an entry (100)", "BYTES", Limits.BenchEntryBytesMin, Limits.BenchEntryBytesMax, "-s");
-    private readonly Option<long?> _topics = Number("--topics", "Topics (1)", Limits.BenchTopicsMax);
-    private readonly Option<long?> _partitions = Number("--partitions", "Partitions of each topic (1)", Limits.TopicPartitionsMax);
-    private readonly Option<long?> _batch = Number("--batch", "Entries of one operation (1): above 1 PRODUCE puts and TAKE takes them, instead of PUT and GET", Limits.BenchBatchEntriesMax);
-    private readonly Option<long?> _rate = Number("--rate", "Operations per second in all, at fixed times whatever the answers do (as many as there can be)", Limits.BenchRateMax);
-    private readonly Option<long?> _entries = Number("--entries", "consume: entries that are put first (200000)", Limits.BenchEntriesMax);
+    private readonly Option<ServerAddress[]> _nodes = Addresses("--node", "Broker to connect to. Repeat to spread connections round-robin (default: --addr)");
+    private readonly Option<ServerAddress[]> _http = Addresses("--http", "HTTP address of a node whose CPU and memory usage to report. Repeatable (default: none)");
+    private readonly Option<long?> _connections = Number("--connections", "Number of connections (default: 8)", Limits.BenchConnectionsMax, "-c");
+    private readonly Option<long?> _depth = Number("--depth", "Requests in flight per connection (default: 1)", Limits.BenchDepthMax, "-d");
+    private readonly Option<long?> _size = Arguments.Number("--size", "Entry size in bytes (default: 100)", "BYTES", Limits.BenchEntryBytesMin, Limits.BenchEntryBytesMax, "-s");
+    private readonly Option<long?> _topics = Number("--topics", "Number of topics (default: 1)", Limits.BenchTopicsMax);
+    private readonly Option<long?> _partitions = Number("--partitions", "Partitions per topic (default: 1)", Limits.TopicPartitionsMax);
+    private readonly Option<long?> _batch = Number("--batch", "Entries per operation. Above 1, uses PRODUCE and TAKE instead of PUT and GET (default: 1)", Limits.BenchBatchEntriesMax);
+    private readonly Option<long?> _rate = Number("--rate", "Total operations per second, sent on a fixed schedule (default: as fast as possible)", Limits.BenchRateMax);
+    private readonly Option<long?> _entries = Number("--entries", "Entries to write before the consume workload starts (default: 200000)", Limits.BenchEntriesMax);
     private readonly Option<AckMode?> _acks = new("--acks")
     {
-        Description = "When appends to the topics are acknowledged (as the cluster is set)",
+        Description = "Acknowledgement mode of the benchmark topics (default: the cluster's)",
         HelpName = "none|leader|quorum",
         CustomParser = result =>
         {
@@ -34,15 +34,15 @@ internal sealed class BenchOptions
                 }
             }
 
-            result.AddError($"--acks: '{word}' is none of none, leader and quorum");
+            result.AddError($"--acks: '{word}' must be none, leader or quorum");
             return null;
         },
     };
 
-    private readonly Option<TimeSpan?> _duration = GlobalOptions.DurationOption("--duration", "How long to measure (10s)");
-    private readonly Option<TimeSpan?> _warmUp = GlobalOptions.DurationOption("--warm-up", "How long to load before that (2s)");
-    private readonly Option<string?> _name = new("--name") { Description = "What the topics' names begin with (bench-DATE-TIME)", HelpName = "NAME" };
-    private readonly Option<bool> _keep = new("--keep") { Description = "Leave the topics there" };
+    private readonly Option<TimeSpan?> _duration = GlobalOptions.DurationOption("--duration", "Measurement duration (default: 10s)");
+    private readonly Option<TimeSpan?> _warmUp = GlobalOptions.DurationOption("--warm-up", "Warm-up duration before the measurement (default: 2s)");
+    private readonly Option<string?> _name = new("--name") { Description = "Name prefix of the benchmark topics (default: bench-DATE-TIME)", HelpName = "NAME" };
+    private readonly Option<bool> _keep = new("--keep") { Description = "Keep the benchmark topics instead of deleting them" };
 
     /// <summary>Adds them.</summary>
     public void AddTo(Command command)

@@ -95,7 +95,7 @@ internal sealed record BenchPlan
 
         if (Workload == BenchWorkload.Mixed && Connections < 2)
         {
-            return "mixed takes at least 2 --connections: half of them put, half of them take";
+            return "mixed needs at least 2 --connections: half produce and half consume";
         }
 
         if ((long)EntryBytes * Batch > Limits.BenchEntryBytesMax)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Walrus.Cli.Bench.Latency;
 using Walrus.Cli.Bench.Nodes;
 using Walrus.Cli.Bench.Plan;
 using Walrus.Cli.Bench.Run;
@@ -37,7 +36,7 @@ internal static class BenchText
             text.Append(Usage(node)).Append('\n');
         }
 
-        text.Append(CultureInfo.InvariantCulture, $"this program: {Seconds(report.OwnProcessor)} of processor\n");
+        text.Append(CultureInfo.InvariantCulture, $"this program: {Seconds(report.OwnProcessor)} of CPU\n");
         return text.ToString();
     }
 
@@ -74,7 +73,7 @@ internal static class BenchText
         text.Append(CultureInfo.InvariantCulture, $"  latency of {Quantity.Count(latency.Count)}: p50 {Time(latency.P50)}, p90 {Time(latency.P90)}, p99 {Time(latency.P99)}, p99.9 {Time(latency.P999)}, max {Time(latency.Max)}\n");
         if (load.Failures > 0)
         {
-            text.Append(CultureInfo.InvariantCulture, $"  FAILED: {Quantity.Count(load.Failures)} operations; the first said: {load.FirstFailure}\n");
+            text.Append(CultureInfo.InvariantCulture, $"  FAILED: {Quantity.Count(load.Failures)} operations; first error: {load.FirstFailure}\n");
         }
     }
 
@@ -83,7 +82,7 @@ internal static class BenchText
         List<string> parts = [];
         if (node.Processor is { } processor)
         {
-            parts.Add($"{Seconds(processor)} of processor");
+            parts.Add($"{Seconds(processor)} of CPU");
         }
 
         if (node.PeakAnonymousBytes is { } anonymous)
@@ -101,7 +100,7 @@ internal static class BenchText
             parts.Add(problem);
         }
 
-        return $"node {node.Address}: {(parts.Count == 0 ? "says nothing of processor and memory" : string.Join(", ", parts))}";
+        return $"node {node.Address}: {(parts.Count == 0 ? "reports no CPU or memory metrics" : string.Join(", ", parts))}";
     }
 
     private static string Seconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.0} s");

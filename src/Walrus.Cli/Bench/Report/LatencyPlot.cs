@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Walrus.Cli.Bench.Run;
 
 namespace Walrus.Cli.Bench.Report;
 

@@ -47,7 +47,7 @@ internal sealed class BenchDisplay(CliConsole console, BenchWindow window, Bench
     private string Line()
     {
         var now = time.GetTimestamp();
-        var stage = now < window.Begins ? "warming up" : now < window.Ends ? "measuring" : "waiting for answers";
+        var stage = now < window.Begins ? "warming up" : now < window.Ends ? "measuring" : "waiting for responses";
         var until = now < window.Begins ? window.Begins : window.Ends;
         var left = now < until ? $", {Quantity.Duration(time.GetElapsedTime(now, until))} left" : "";
         var (put, putBytes) = load.Put.Ever;

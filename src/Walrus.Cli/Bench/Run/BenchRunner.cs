@@ -2,7 +2,7 @@ using Walrus.Cli.Bench.Latency;
 using Walrus.Cli.Bench.Nodes;
 using Walrus.Cli.Bench.Plan;
 using Walrus.Cli.Bench.Report;
-using Walrus.Cli.Commands;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Run;

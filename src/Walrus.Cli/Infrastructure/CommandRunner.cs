@@ -1,9 +1,10 @@
 using System.CommandLine;
 using Spectre.Console;
+using Walrus.Cli.Common;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Terminal;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Infrastructure;
 
 /// <summary>Runs the body of a command: opens its session, writes out its results, turns failures into a message and an exit code.</summary>
 internal sealed class CommandRunner(CliContext context, GlobalOptions globals)

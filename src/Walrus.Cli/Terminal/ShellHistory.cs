@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Walrus.Cli.Shell;
+namespace Walrus.Cli.Terminal;
 
 /// <summary>
 /// The lines typed in the shell, across runs. A file that cannot be read or written is no error: the history then lives for this run only.

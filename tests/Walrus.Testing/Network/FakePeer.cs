@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Walrus.Client.Tests;
+namespace Walrus.Testing.Network;
 
 /// <summary>The server's end of one connection.</summary>
-internal sealed class FakePeer(Socket socket) : IDisposable
+public sealed class FakePeer(Socket socket) : IDisposable
 {
     private readonly NetworkStream _stream = new(socket, ownsSocket: true);
 
@@ -13,10 +13,12 @@ internal sealed class FakePeer(Socket socket) : IDisposable
     public int Available => socket.Available;
 
     /// <summary>The next request's text.</summary>
-    public async Task<string> ReadAsync() => await TryReadAsync().Soon() ?? throw new EndOfStreamException("The client closed the connection.");
+    public async Task<string> ReadAsync() => await TryReadAsync().WaitAsync(TimeSpan.FromMinutes(1)) ?? throw new EndOfStreamException("The client closed the connection.");
 
     /// <summary>The next request's text; null when the client closed.</summary>
-    public async Task<string?> TryReadAsync()
+    public async Task<string?> TryReadAsync() => await TryReadBytesAsync() is { } body ? Encoding.UTF8.GetString(body) : null;
+
+    private async Task<byte[]?> TryReadBytesAsync()
     {
         try
         {
@@ -24,7 +26,7 @@ internal sealed class FakePeer(Socket socket) : IDisposable
             await _stream.ReadExactlyAsync(header);
             byte[] body = new byte[BinaryPrimitives.ReadUInt32LittleEndian(header)];
             await _stream.ReadExactlyAsync(body);
-            return Encoding.UTF8.GetString(body);
+            return body;
         }
         catch (Exception end) when (end is IOException or ObjectDisposedException)
         {
@@ -43,9 +45,10 @@ internal sealed class FakePeer(Socket socket) : IDisposable
         return requests;
     }
 
-    public static byte[] Frame(string body)
+    public static byte[] Frame(string body) => Frame(Encoding.UTF8.GetBytes(body));
+
+    private static byte[] Frame(byte[] text)
     {
-        byte[] text = Encoding.UTF8.GetBytes(body);
         byte[] frame = new byte[sizeof(uint) + text.Length];
         BinaryPrimitives.WriteUInt32LittleEndian(frame, (uint)text.Length);
         text.CopyTo(frame, sizeof(uint));
@@ -59,6 +62,30 @@ internal sealed class FakePeer(Socket socket) : IDisposable
         {
             await AnswerAsync(answer(request));
         }
+    }
+
+    internal async Task ServeBytesAsync(Func<byte[], byte[]?> respond)
+    {
+        while (await TryReadBytesAsync() is { } request && respond(request) is { } response)
+        {
+            if (response.Length > 0)
+            {
+                await SendRawAsync(Frame(response));
+            }
+        }
+
+        try
+        {
+            // Closing with unread requests would reset the connection, and the client could miss earlier responses.
+            socket.Shutdown(SocketShutdown.Send);
+            await _stream.CopyToAsync(Stream.Null);
+        }
+        catch (Exception closed) when (closed is IOException or SocketException or ObjectDisposedException)
+        {
+            // The client or the test closed the connection first.
+        }
+
+        Dispose();
     }
 
     public async Task AnswerAsync(params string[] bodies)
@@ -75,7 +102,7 @@ internal sealed class FakePeer(Socket socket) : IDisposable
         {
             await _stream.WriteAsync(bytes);
         }
-        catch (IOException)
+        catch (Exception closed) when (closed is IOException or ObjectDisposedException)
         {
             // The client has gone; what it makes of that is what the test looks at.
         }

@@ -4,7 +4,7 @@ using System.Globalization;
 using Walrus.Cli.Settings;
 using Walrus.Protocol;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Infrastructure;
 
 /// <summary>Arguments and options that several commands share; each call makes a new one, since a symbol belongs to one command.</summary>
 internal static class Arguments

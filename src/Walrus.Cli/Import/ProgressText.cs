@@ -1,6 +1,6 @@
-using Walrus.Cli.Import;
+using Walrus.Cli.Rendering;
 
-namespace Walrus.Cli.Rendering;
+namespace Walrus.Cli.Import;
 
 /// <summary>A progress line: with a bar for a terminal, without for a log. Pure.</summary>
 internal static class ProgressText

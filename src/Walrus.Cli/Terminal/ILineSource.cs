@@ -1,4 +1,6 @@
-namespace Walrus.Cli.Shell;
+using Walrus.Cli.Common;
+
+namespace Walrus.Cli.Terminal;
 
 /// <summary>How reading a line of the shell ended.</summary>
 internal enum LineRead

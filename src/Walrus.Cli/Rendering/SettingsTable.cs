@@ -1,9 +1,9 @@
 using System.Globalization;
 using Spectre.Console;
-using Walrus.Cli.Rendering;
+using Walrus.Cli.Settings;
 using Walrus.Protocol;
 
-namespace Walrus.Cli.Settings;
+namespace Walrus.Cli.Rendering;
 
 /// <summary>Settings as a table, each in words that can be typed again.</summary>
 internal static class SettingsTable

@@ -1,8 +1,9 @@
+using Walrus.Cli.Common;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Terminal;
 using Walrus.Client;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Infrastructure;
 
 /// <summary>What one command works with: a client, where results go, where messages go. Owns the client.</summary>
 internal sealed class CommandSession : IAsyncDisposable
@@ -64,12 +65,12 @@ internal sealed class CommandSession : IAsyncDisposable
     /// <summary>For what is tried again for <paramref name="retryFor"/> and stored once.</summary>
     public WalrusProducerOptions ProducerOptions(TimeSpan retryFor)
     {
-        var patience = retryFor < Limits.ProducerDeliveryMax ? retryFor : Limits.ProducerDeliveryMax;
+        var timeout = retryFor < Limits.ProducerDeliveryMax ? retryFor : Limits.ProducerDeliveryMax;
         return new WalrusProducerOptions
         {
             Servers = Settings.Address.Servers,
-            DeliveryTimeout = patience,
-            RequestTimeout = Settings.TimeoutWhenRetried(patience),
+            DeliveryTimeout = timeout,
+            RequestTimeout = Settings.TimeoutWhenRetried(timeout),
             TimeProvider = Time,
             Security = Settings.Security,
         };

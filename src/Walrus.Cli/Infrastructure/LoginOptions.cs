@@ -1,10 +1,11 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Security.Cryptography;
+using Walrus.Cli.Common;
 using Walrus.Cli.Terminal;
 using Walrus.Client;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Infrastructure;
 
 /// <summary>
 /// The options that name the user, and how the connection is protected. Each has a variable of the environment; a password is never an argument, because others
@@ -12,13 +13,13 @@ namespace Walrus.Cli.Commands;
 /// </summary>
 internal sealed class LoginOptions
 {
-    private readonly Option<string?> _user = Text("--user", "NAME", "Log in as this user (WALRUS_USER)");
-    private readonly Option<string?> _password = Text("--password-file", "FILE", "The user's password is the first line of this file (WALRUS_PASSWORD_FILE, or the password itself in WALRUS_PASSWORD); asked for without it");
-    private readonly Option<string?> _token = Text("--token-file", "FILE", "Log in with the token (JWT) in this file (WALRUS_TOKEN_FILE, or the token itself in WALRUS_TOKEN)");
-    private readonly Option<bool> _tls = new("--tls") { Description = "Connect with TLS (WALRUS_TLS=true)", Recursive = true };
-    private readonly Option<string?> _authorities = Text("--ca", "FILE", "Trust brokers of these authorities, PEM; the machine's unless given (WALRUS_CA). Turns TLS on");
-    private readonly Option<string?> _certificate = Text("--cert", "FILE", "The client's own certificate, PEM (WALRUS_CERT). Turns TLS on");
-    private readonly Option<string?> _key = Text("--key", "FILE", "Its key, PEM, unless it is in the same file (WALRUS_KEY)");
+    private readonly Option<string?> _user = Text("--user", "NAME", "User to log in as (default: WALRUS_USER)");
+    private readonly Option<string?> _password = Text("--password-file", "FILE", "File whose first line is the password (default: WALRUS_PASSWORD_FILE, WALRUS_PASSWORD, or a prompt)");
+    private readonly Option<string?> _token = Text("--token-file", "FILE", "File with a JWT to log in with (default: WALRUS_TOKEN_FILE or WALRUS_TOKEN)");
+    private readonly Option<bool> _tls = new("--tls") { Description = "Connect with TLS (default: off, unless WALRUS_TLS=true)", Recursive = true };
+    private readonly Option<string?> _authorities = Text("--ca", "FILE", "PEM file of trusted CA certificates. Enables TLS (default: WALRUS_CA, or the system trust store)");
+    private readonly Option<string?> _certificate = Text("--cert", "FILE", "PEM file of the client certificate. Enables TLS (default: WALRUS_CERT)");
+    private readonly Option<string?> _key = Text("--key", "FILE", "PEM file of the client certificate's private key (default: WALRUS_KEY, or the --cert file)");
 
     /// <summary>Adds the options to the root command, from where they reach all others.</summary>
     public void AddTo(RootCommand root)

@@ -1,4 +1,4 @@
-namespace Walrus.Cli;
+namespace Walrus.Cli.Common;
 
 /// <summary>How the program ends; scripts rely on these numbers.</summary>
 internal enum ExitCode

@@ -1,7 +1,8 @@
 using System.CommandLine;
+using Walrus.Cli.Common;
 using Walrus.Cli.Terminal;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Infrastructure;
 
 /// <summary>The options that every command takes.</summary>
 internal sealed class GlobalOptions
@@ -16,7 +17,7 @@ internal sealed class GlobalOptions
 
     private readonly Option<OutputFormat> _format = new("--output")
     {
-        Description = "How results look (text)",
+        Description = "Output format (default: text)",
         HelpName = "text|json",
         Recursive = true,
         CustomParser = result =>
@@ -34,11 +35,11 @@ internal sealed class GlobalOptions
         },
     };
 
-    private readonly Option<TimeSpan?> _timeout = DurationOption("--timeout", "How long a request may take, such as 500ms, 5s, 2m (30s)", recursive: true);
+    private readonly Option<TimeSpan?> _timeout = DurationOption("--timeout", "Request timeout, such as 500ms, 5s or 2m (default: 30s)", recursive: true);
 
     private readonly Option<bool> _noColor = new("--no-color")
     {
-        Description = "No colours (NO_COLOR in the environment says the same)",
+        Description = "Disable colors. Setting NO_COLOR has the same effect",
         Recursive = true,
     };
 
@@ -48,7 +49,7 @@ internal sealed class GlobalOptions
         _addresses = addresses;
         _address = new Option<ServerList?>("--addr")
         {
-            Description = "The broker's client address, or a saved name; several nodes with commas between them, of which the next is asked when one does not answer",
+            Description = "Comma-separated broker addresses, a connection string or a saved name (default: WALRUS_ADDR, the saved `default`, or 127.0.0.1:8080)",
             HelpName = "HOST:PORT,...",
             Recursive = true,
             CustomParser = result =>
@@ -91,7 +92,7 @@ internal sealed class GlobalOptions
 
     private ServerList Usual() => _addresses.TryFind(text: null, out var servers, out var error)
         ? servers
-        : throw new CliException(ExitCode.Usage, $"the address in WALRUS_ADDR, or that saved as default, is none: {error}");
+        : throw new CliException(ExitCode.Usage, $"invalid address in WALRUS_ADDR or saved as default: {error}");
 
     /// <summary>An option that takes a duration above zero; null when it is not given.</summary>
     public static Option<TimeSpan?> DurationOption(string name, string description, bool recursive = false) => new(name)

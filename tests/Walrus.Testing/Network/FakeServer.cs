@@ -1,12 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
+using Walrus.Client;
 
-namespace Walrus.Client.Tests;
+namespace Walrus.Testing.Network;
 
 /// <summary>A peer on an ephemeral loopback port, played by the test: it accepts, reads and answers when the test says so.</summary>
-internal sealed class FakeServer : IAsyncDisposable
+public sealed class FakeServer : IAsyncDisposable
 {
-    private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly List<FakePeer> _peers = [];
     private Task _serving = Task.CompletedTask;
 
@@ -28,7 +29,7 @@ internal sealed class FakeServer : IAsyncDisposable
 
     public async Task<FakePeer> AcceptAsync()
     {
-        FakePeer peer = new(await _listener.AcceptAsync().Soon());
+        FakePeer peer = new(await _listener.AcceptAsync().WaitAsync(TimeSpan.FromMinutes(1)));
         lock (_peers)
         {
             _peers.Add(peer);
@@ -38,7 +39,12 @@ internal sealed class FakeServer : IAsyncDisposable
     }
 
     /// <summary>Answers every request of every connection by a function, until disposed.</summary>
-    public FakeServer Serve(Func<string, string> answer)
+    public FakeServer Serve(Func<string, string> answer) => Run(peer => peer.ServeAsync(answer));
+
+    /// <summary>Serves every connection. A null response closes the connection, and an empty response sends nothing.</summary>
+    public FakeServer ServeBytes(Func<byte[], byte[]?> respond) => Run(peer => peer.ServeBytesAsync(respond));
+
+    private FakeServer Run(Func<FakePeer, Task> serve)
     {
         _serving = Task.Run(async () =>
         {
@@ -59,7 +65,7 @@ internal sealed class FakeServer : IAsyncDisposable
                     _peers.Add(peer);
                 }
 
-                _ = Task.Run(() => peer.ServeAsync(answer));
+                _ = Task.Run(() => serve(peer));
             }
         });
         return this;
@@ -68,7 +74,7 @@ internal sealed class FakeServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _listener.Dispose();
-        await _serving.Soon();
+        await _serving.WaitAsync(TimeSpan.FromMinutes(1));
         lock (_peers)
         {
             _peers.ForEach(peer => peer.Dispose());

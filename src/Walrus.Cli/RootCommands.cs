@@ -1,11 +1,14 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Walrus.Cli.Access;
+using Walrus.Cli.Commands;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Inspect;
 using Walrus.Cli.Shell;
 using Walrus.Cli.Terminal;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli;
 
 /// <summary>The whole command line: parses, runs, gives the exit code.</summary>
 internal static class RootCommands
@@ -49,7 +52,7 @@ internal static class RootCommands
     {
         var globals = new GlobalOptions(context.Addresses);
         var runner = new CommandRunner(context, globals);
-        var root = new RootCommand("Talks to a Walrus broker. Without a command: an interactive shell, or commands from standard input.");
+        var root = new RootCommand("Command-line client for Walrus. Without a command, starts a shell or runs commands from standard input.");
         root.Directives.Clear();
         globals.AddTo(root);
         Command[] commands =

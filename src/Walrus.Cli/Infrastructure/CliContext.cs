@@ -1,7 +1,6 @@
-using Walrus.Cli.Shell;
 using Walrus.Cli.Terminal;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Infrastructure;
 
 /// <summary>What the composition root gives to the commands.</summary>
 /// <param name="Console">The standard streams.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Infrastructure;
 
 /// <summary>Durations on the command line: <c>500ms</c>, <c>5s</c>, <c>2m</c>, <c>1h</c>; a bare number means seconds.</summary>
 internal static class DurationText

@@ -1,4 +1,4 @@
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Common;
 
 /// <summary>What results look like.</summary>
 internal enum OutputFormat

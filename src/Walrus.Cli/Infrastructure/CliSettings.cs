@@ -1,6 +1,7 @@
+using Walrus.Cli.Common;
 using Walrus.Client;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Infrastructure;
 
 /// <summary>What the global options say.</summary>
 /// <param name="Address">The broker, or nodes of a cluster.</param>

@@ -1,6 +1,6 @@
 using Walrus.Client;
 
-namespace Walrus.Cli.Commands;
+namespace Walrus.Cli.Common;
 
 /// <summary>The nodes that <c>--addr</c> names.</summary>
 /// <param name="Servers">One or more; any does everything.</param>

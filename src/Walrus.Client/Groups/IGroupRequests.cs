@@ -1,0 +1,22 @@
+using Walrus.Protocol;
+
+namespace Walrus.Client;
+
+/// <summary>The single requests from which a group consumer is built.</summary>
+internal interface IGroupRequests : IReadRequests, IAsyncDisposable
+{
+    /// <summary>Creates a client with the same options and its own connection. The caller disposes it.</summary>
+    IGroupRequests CreateDedicated();
+
+    void TryAnotherServer();
+
+    Task<IReadOnlyList<DeliveredEntry>> ReadGroupAsync(
+        RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken);
+
+    Task<SettledReceipts> AckAsync(string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken);
+
+    Task<SettledReceipts> ReleaseAsync(string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken);
+
+    Task<SettledReceipts> ExtendAsync(
+        string topic, string group, IReadOnlyList<string> receipts, TimeSpan visibility, CancellationToken cancellationToken);
+}

@@ -1,0 +1,19 @@
+using Walrus.Protocol;
+
+namespace Walrus.Client;
+
+/// <summary>The single requests from which the streaming readers are built.</summary>
+internal interface IReadRequests
+{
+    bool IsConnected { get; }
+
+    Task<TopicState> StateAsync(string topic, CancellationToken cancellationToken);
+
+    ValueTask<ReadOnlyMemory<byte>?> GetAsync(string topic, CancellationToken cancellationToken);
+
+    ValueTask<FetchedEntry?> FetchAsync(
+        TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, CancellationToken cancellationToken);
+
+    Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> ReadBlockAsync(
+        TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, int bytesMax, CancellationToken cancellationToken);
+}

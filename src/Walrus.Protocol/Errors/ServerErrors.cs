@@ -1,0 +1,52 @@
+namespace Walrus.Protocol;
+
+/// <summary>Maps the text of an <c>ERR</c> response to a <see cref="ServerErrorCode"/>. The wire format carries only the text.</summary>
+public static class ServerErrors
+{
+    /// <summary>Classifies an error message, given without the <c>ERR </c> prefix.</summary>
+    public static ServerErrorCode Classify(string message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+
+        // The order matters. Free text follows a colon, so those errors are matched first, by the whole text before the colon.
+        // A denial starts with a user name, so it is matched before the prefixes. Topic and group names contain no spaces.
+        return message.Split(": ", 2)[0] switch
+        {
+            "outcome unknown" when ProducerTexts.IsUnknownProducer(message) => ServerErrorCode.UnknownProducer,
+            "outcome unknown" => ServerErrorCode.OutcomeUnknown,
+            "unavailable" => ServerErrorCode.Unavailable,
+            "invalid access" or "invalid settings" or "invalid restore" or "invalid batch" => ServerErrorCode.InvalidRequest,
+            ErrorTexts.InvalidFrameLength => ServerErrorCode.InvalidFrameLength,
+            AccessErrors.NotAuthenticated => ServerErrorCode.NotAuthenticated,
+            _ when message.Contains(" may not ", StringComparison.Ordinal) => ServerErrorCode.AccessDenied,
+            _ => ClassifyFixedText(message) ?? ClassifyPrefix(message),
+        };
+    }
+
+    private static ServerErrorCode? ClassifyFixedText(string message) => message switch
+    {
+        ErrorTexts.UnknownCommand => ServerErrorCode.UnknownCommand,
+        ErrorTexts.InvalidUtf8 => ServerErrorCode.InvalidUtf8,
+        ErrorTexts.TooManyConnections => ServerErrorCode.TooManyConnections,
+        ProducerTexts.TooManyProducers => ServerErrorCode.TooManyProducers,
+        AccessErrors.WrongNameOrPassword => ServerErrorCode.AuthenticationFailed,
+        AccessErrors.NeedsTls or AccessErrors.TakesTlsOnly => ServerErrorCode.TlsRequired,
+        AccessErrors.LoginTooLong or ErrorTexts.TrimBeyondEnd or GroupErrors.TooManyReceipts or GroupErrors.SeekRequiresPartition =>
+            ServerErrorCode.InvalidRequest,
+        _ when ProducerTexts.TryReadOutOfOrder(message, out _) => ServerErrorCode.OutOfOrderSequence,
+        _ when ProducerTexts.TryReadFenced(message, out _) => ServerErrorCode.ProducerFenced,
+        _ => null,
+    };
+
+    private static ServerErrorCode ClassifyPrefix(string message) => message.Split(' ', 3) switch
+    {
+        ["unknown", "topic", _] => ServerErrorCode.UnknownTopic,
+        ["unknown", "partition", _] => ServerErrorCode.UnknownPartition,
+        ["unknown", "segment", _] => ServerErrorCode.UnknownSegment,
+        ["unknown", "group", _] => ServerErrorCode.UnknownGroup,
+        ["unknown", "node", _] => ServerErrorCode.UnknownNode,
+        ["unknown" or "invalid", ..] => ServerErrorCode.InvalidRequest,
+        [var command, "requires" or "takes", _] when command.All(char.IsAsciiLetterUpper) => ServerErrorCode.InvalidRequest,
+        _ => ServerErrorCode.Other,
+    };
+}
