@@ -7,20 +7,21 @@ namespace Walrus.Aspire;
 public static class WalrusBuilderExtensions
 {
     /// <summary>
-    /// Adds a broker that runs as a plain process. <c>WaitFor</c> waits until its <c>/readyz</c> answers 200, and <c>WithReference</c> hands on its connection
-    /// string. <c>WithArgs</c> adds flags of <c>walrus</c>.
+    /// Adds a broker that runs as a local process. <c>WaitFor</c> waits for <c>/readyz</c>, <c>WithReference</c> passes the connection
+    /// string, and <c>WithArgs</c> adds broker flags.
     /// </summary>
     /// <param name="builder">The app host.</param>
-    /// <param name="name">The resource's name, and that of its connection string.</param>
-    /// <param name="port">The port for clients; null takes a free one.</param>
+    /// <param name="name">The name of the resource and its connection string.</param>
+    /// <param name="port">The client port, or null for a free port.</param>
     /// <param name="dataDirectory">
-    /// Where its data stays from run to run, relative to the app host's folder; null is <c>obj/walrus/NAME</c>. One broker uses a folder at a time.
+    /// The data directory, relative to the app host. Defaults to <c>obj/walrus/NAME</c>. Brokers cannot share it.
     /// </param>
     public static IResourceBuilder<WalrusResource> AddWalrus(this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port = null, string? dataDirectory = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(name);
-        string program = Path.Combine(AppContext.BaseDirectory, "walrus-broker", "walrus.dll"); // Walrus.Aspire.targets puts it there.
+        // Walrus.Aspire.targets copies the broker here.
+        string program = Path.Combine(AppContext.BaseDirectory, "walrus-broker", "walrus.dll");
         string data = Path.GetFullPath(dataDirectory ?? Path.Combine("obj", "walrus", name), builder.AppHostDirectory);
         IResourceBuilder<WalrusResource> broker = builder.AddResource(new WalrusResource(name, builder.AppHostDirectory))
             .WithEndpoint(port: port, scheme: "tcp", name: WalrusResource.ClientEndpointName)

@@ -10,7 +10,7 @@ public sealed class WalrusResource(string name, string workingDirectory) : Execu
     internal const string ClientEndpointName = "client";
     internal const string HttpEndpointName = "http";
 
-    /// <summary>Where clients connect, Kafka's and those of Walrus.</summary>
+    /// <summary>The endpoint for Kafka and native clients.</summary>
     public EndpointReference ClientEndpoint => field ??= new EndpointReference(this, ClientEndpointName);
 
     /// <summary><c>host:port</c>, as <c>BootstrapServers</c> of Kafka clients takes it.</summary>

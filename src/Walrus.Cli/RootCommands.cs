@@ -10,13 +10,10 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli;
 
-/// <summary>The whole command line: parses, runs, gives the exit code.</summary>
+/// <summary>Builds the command tree and runs a command line.</summary>
 internal static class RootCommands
 {
-    /// <summary>Runs <paramref name="args"/> to the end.</summary>
-    /// <param name="args">Without the program's name.</param>
-    /// <param name="context">The composition root's part.</param>
-    /// <param name="cancellationToken">Ctrl-C.</param>
+    /// <summary>Runs a command line and returns its exit code.</summary>
     public static async Task<int> RunAsync(string[] args, CliContext context, CancellationToken cancellationToken)
     {
         var root = Create(context);
@@ -31,7 +28,7 @@ internal static class RootCommands
 
         var configuration = new InvocationConfiguration
         {
-            // Exceptions and signals are the program's: see CommandRunner and Program.
+            // CommandRunner handles exceptions, and Program handles signals.
             EnableDefaultExceptionHandler = false,
             ProcessTerminationTimeout = null,
             Error = context.Console.Error,
@@ -91,7 +88,7 @@ internal static class RootCommands
         runner.Bind(root, (session, _, cancellationToken) => new ShellSession(session, OneShot).RunAsync(cancellationToken));
         return root;
 
-        // The shell takes what the program takes, in the same words.
+        // The shell also accepts every command-line command.
         Func<CancellationToken, Task<int>>? OneShot(string line, CommandSession session)
         {
             string[] words = [.. CommandLineParser.SplitCommandLine(line)];
@@ -117,7 +114,7 @@ internal static class RootCommands
         return $"{message}{quotes}: see walrus-cli{command} --help";
     }
 
-    /// <summary>The words from the program's name on, each with a blank before it.</summary>
+    /// <summary>Returns the subcommand names, each preceded by a space.</summary>
     private static string PathOf(SymbolResult? result) => result switch
     {
         CommandResult { Command: RootCommand } or null => string.Empty,

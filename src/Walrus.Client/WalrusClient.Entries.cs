@@ -7,21 +7,20 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <content>Entries with all that they consist of, as record batches. An extension of the protocol.</content>
 public sealed partial class WalrusClient
 {
     private volatile bool _takesTextOnly;
 
     /// <summary>
-    /// Appends an entry with key, headers and time. Completes when the broker acknowledged it, with its place. A broker of version 0.1 takes one that is only
-    /// text, and does not tell where: then the place is null.
+    /// Appends an entry with a key, headers and timestamp, and returns its partition and offset once acknowledged. A version 0.1 broker
+    /// accepts only plain text, and the result is then null.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="entry">The entry.</param>
-    /// <param name="partition">From 0; null takes that of the key, or the one whose turn it is when there is none.</param>
+    /// <param name="partition">From 0; null selects by key, or round-robin without a key.</param>
     /// <param name="cancellationToken">Stops the wait; the entry may still be stored.</param>
-    /// <exception cref="BrokerTooOldException">The broker takes text only, and this is more.</exception>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="BrokerTooOldException">The broker supports only plain text values.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<ProducedEntry?> PutAsync(string topic, EntryData entry, int? partition = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(entry);
@@ -51,7 +50,7 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>Sends the frame of an APPEND, in the order of the calls.</summary>
-    /// <exception cref="WalrusException">See the type's remarks; when the connection breaks the outcome is unknown, as with PUT.</exception>
+    /// <exception cref="WalrusException">The request failed; when the connection breaks the outcome is unknown, as with PUT.</exception>
     internal async Task<ProducedEntry> AppendAsync(TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {
         byte[] text = await Submit(_pipeline.Rent().AsFrame(RequestKind.Append, topic, frame), cancellationToken).AsJsonTask().ConfigureAwait(false);
@@ -63,8 +62,10 @@ public sealed partial class WalrusClient
             : throw new ProtocolViolationException("The broker's response to APPEND is malformed.");
     }
 
-    /// <summary>The state of a topic, which is made when it is missing. Unlike REGISTER, this needs the right to create it only then.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <summary>
+    /// Returns a topic's state, creating the topic if needed. Unlike REGISTER, this needs the create grant only if the topic is missing.
+    /// </summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
     internal async Task<TopicState> FindOrRegisterAsync(string topic, CancellationToken cancellationToken)
     {
         try
@@ -79,10 +80,11 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>
-    /// Record batches from a place on, and the offset at which its segment begins; null at the segment's end. Segment 0 stands for the whole partition.
+    /// Returns the records from a position and the segment's base offset, or null at the segment's end. Segment 0 addresses the whole
+    /// partition.
     /// </summary>
-    /// <exception cref="BrokerTooOldException">The broker gives text only.</exception>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="BrokerTooOldException">The broker does not support READ.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     async Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?> IReadRequests.ReadBlockAsync(
         TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, int bytesMax, CancellationToken cancellationToken)
     {
@@ -98,7 +100,7 @@ public sealed partial class WalrusClient
         return Submit(_pipeline.Rent().AsPut(topic, payload), cancellationToken).AsTask();
     }
 
-    /// <summary>By itself because what a lambda sees is an object that is made when its method begins.</summary>
+    /// <summary>A separate method, so that the closure is allocated only when telemetry is enabled.</summary>
     private async ValueTask MeasureAsync(TopicName topic, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
         _ = await ClientTelemetry.SendAsync(topic.Value, _time, async () =>
         {

@@ -3,85 +3,85 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <content>Consumer groups. All of it extensions of the protocol.</content>
 public sealed partial class WalrusClient : IGroupRequests
 {
     private const int BatchEntriesDefault = 16;
 
     /// <summary>
-    /// Entries for a consumer group, at least once: each goes to one of the group's consumers, which acknowledges it with <see cref="Delivery.AckAsync"/>. What
-    /// is not acknowledged in time is handed out again, to any of them. A group that is not there begins at the topic's start. Uses a connection of its own.
+    /// Consumes for a group with at-least-once delivery. Acknowledge each entry with <see cref="Delivery.AckAsync"/>, or it is redelivered
+    /// after its visibility timeout. A new group starts at the log start. Uses a dedicated connection.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">1 to 249 bytes without white space and control characters, not beginning with <c>__walrus_</c>.</param>
-    /// <param name="options">How; null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the stream. What was received and not looked at is given back.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
+    /// <param name="cancellationToken">Ends the stream. Unread deliveries are released.</param>
     /// <exception cref="ArgumentException">A name or an option is out of its range.</exception>
-    /// <exception cref="WalrusException">See the type's remarks; failures that may pass are tried again for <see cref="GroupOptions.RetryFor"/>.</exception>
+    /// <exception cref="WalrusException">
+    /// The request failed. Transient failures are retried for <see cref="GroupOptions.RetryFor"/>.
+    /// </exception>
     public IAsyncEnumerable<Delivery> ReceiveAsync(string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeGroupAsync(RequestKind.Receive, topic, group, options ?? new GroupOptions(), cancellationToken);
 
-    /// <summary>
-    /// Entries for a consumer group, at most once: each goes to one of the group's consumers, for good, before it is here. As <see cref="ReceiveAsync"/>
-    /// otherwise.
-    /// </summary>
+    /// <summary>Consumes for a group with at-most-once delivery: the group advances before the entry is returned.</summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
-    /// <param name="options">How; null for the defaults.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
     /// <param name="cancellationToken">
-    /// Ends the stream, after the entries that are on their way: for those it waits up to <see cref="Limits.GroupLookMin"/> when following, and
+    /// Ends the stream, after the entries in flight, for which it waits up to <see cref="Limits.GroupLookMin"/> when following, and
     /// <see cref="Limits.ClientLastEntryWait"/> when not.
     /// </param>
     /// <inheritdoc cref="ReceiveAsync"/>
     public IAsyncEnumerable<Delivery> TakeAsync(string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeGroupAsync(RequestKind.Take, topic, group, options ?? new GroupOptions(), cancellationToken);
 
-    /// <summary>One request for entries to be acknowledged; none when there are none.</summary>
+    /// <summary>Receives one batch of entries that must be acknowledged. The batch may be empty.</summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
     /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
-    /// <param name="visibility">How long they are this consumer's; 30 s unless set.</param>
+    /// <param name="visibility">The visibility timeout. Default: 30 seconds.</param>
     /// <param name="wait">
-    /// How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. The answers to all later requests
-    /// of this client wait behind it.
+    /// The long-poll duration, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. It delays all later
+    /// responses on this client.
     /// </param>
-    /// <param name="cancellationToken">Stops the wait; entries that were handed out come back when their time has passed.</param>
-    /// <exception cref="ArgumentException">A bound is broken.</exception>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <param name="cancellationToken">Stops the wait; delivered entries are redelivered after their visibility timeout.</param>
+    /// <exception cref="ArgumentException">An argument is out of range.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<IReadOnlyList<Delivery>> ReceiveBatchAsync(
         string topic, string group, int entriesMax, TimeSpan? visibility = null, TimeSpan wait = default, CancellationToken cancellationToken = default) =>
         ReadBatchAsync(RequestKind.Receive, topic, RequestOf(group, entriesMax, visibility, wait), cancellationToken);
 
-    /// <summary>One request for entries that are taken for good; none when there are none.</summary>
+    /// <summary>Consumes one batch of entries at most once. The batch may be empty.</summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
     /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
     /// <param name="wait">
-    /// How long to wait for the first, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. The answers to all later requests
-    /// of this client wait behind it.
+    /// The long-poll duration, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. It delays all later
+    /// responses on this client.
     /// </param>
     /// <param name="cancellationToken">Stops the wait; entries may have been taken.</param>
-    /// <exception cref="ArgumentException">A bound is broken.</exception>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="ArgumentException">An argument is out of range.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<IReadOnlyList<Delivery>> TakeBatchAsync(
         string topic, string group, int entriesMax = 1, TimeSpan wait = default, CancellationToken cancellationToken = default) =>
         ReadBatchAsync(RequestKind.Take, topic, RequestOf(group, entriesMax, null, wait), cancellationToken);
 
-    /// <summary>Entries are processed: what is not late is never handed out again once this completes. Doing it twice changes nothing.</summary>
+    /// <summary>
+    /// Acknowledges entries, so that they are not redelivered. Receipts that are reported as late have no effect. Idempotent.
+    /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
     /// <param name="receipts">1 to <see cref="Limits.GroupReceiptsMax"/> receipts of deliveries.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<SettledReceipts> AckAsync(string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(RequestKind.Ack, topic, new GroupRequest { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
 
-    /// <summary>Gives entries back, to be handed out again at once.</summary>
+    /// <summary>Releases entries for immediate redelivery.</summary>
     /// <inheritdoc cref="AckAsync"/>
     public Task<SettledReceipts> ReleaseAsync(string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(RequestKind.Release, topic, new GroupRequest { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
 
-    /// <summary>Keeps entries for <paramref name="visibility"/> from now on.</summary>
+    /// <summary>Resets the entries' visibility timeout to <paramref name="visibility"/> from now.</summary>
     /// <inheritdoc cref="AckAsync"/>
     public Task<SettledReceipts> ExtendAsync(
         string topic, string group, IReadOnlyList<string> receipts, TimeSpan visibility, CancellationToken cancellationToken = default)
@@ -91,14 +91,14 @@ public sealed partial class WalrusClient : IGroupRequests
         return SettleAsync(RequestKind.Extend, topic, request, cancellationToken);
     }
 
-    /// <summary>Puts a group somewhere, and forgets what its consumers have there; makes the group when it is not there.</summary>
+    /// <summary>Resets a group's offsets and discards its in-flight deliveries. Creates the group if needed.</summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
-    /// <param name="place">Where to.</param>
-    /// <param name="offset">Where, for <see cref="SeekPlace.Offset"/>; at most the partition's end.</param>
-    /// <param name="partition">Of which partition; null for all, which an offset cannot be for.</param>
-    /// <param name="cancellationToken">Stops the wait; the group may be there all the same.</param>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <param name="place">The kind of target.</param>
+    /// <param name="offset">The offset, for <see cref="SeekPlace.Offset"/>; at most the partition's end.</param>
+    /// <param name="partition">The partition, or null for all. An offset requires it if the topic has several.</param>
+    /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task SeekGroupAsync(
         string topic, string group, SeekPlace place, long offset = 0, int? partition = null, CancellationToken cancellationToken = default)
     {
@@ -108,24 +108,23 @@ public sealed partial class WalrusClient : IGroupRequests
         return Submit(_pipeline.Rent().AsGroup(RequestKind.Seek, NameOf(topic), request), cancellationToken).AsTask().AsTask();
     }
 
-    /// <summary>Where a group is, and how far behind.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <summary>Returns a group's offsets and lag.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<GroupDocument> GroupAsync(string topic, string group, CancellationToken cancellationToken = default) =>
         ParseDocument(await AskGroupAsync(RequestKind.Group, topic, group, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.GroupDocument);
 
     /// <summary>The names of a topic's groups, sorted.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<IReadOnlyList<string>> GroupsAsync(string topic, CancellationToken cancellationToken = default) =>
         ParseDocument(await AskGroupAsync(RequestKind.Groups, topic, null, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.GroupsDocument).Groups;
 
-    /// <summary>Forgets a group; also done when there is none.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <summary>Deletes a group. Succeeds if the group does not exist.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task ForgetGroupAsync(string topic, string group, CancellationToken cancellationToken = default) => Submit(
         _pipeline.Rent().AsGroup(RequestKind.Forget, NameOf(topic), new GroupRequest { Group = GroupOf(group) }), cancellationToken).AsTask().AsTask();
 
     IGroupRequests IGroupRequests.CreateDedicated() => new WalrusClient(_settings);
 
-    /// <summary>One TAKE or RECEIVE; no entries when there are none.</summary>
     async Task<IReadOnlyList<DeliveredEntry>> IGroupRequests.ReadGroupAsync(RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
     {
         byte[] answer = await Submit(_pipeline.Rent().AsGroup(kind, NameOf(topic), request), cancellationToken).AsJsonTask().ConfigureAwait(false);
@@ -152,7 +151,9 @@ public sealed partial class WalrusClient : IGroupRequests
         return new GroupRequest { Group = GroupOf(group), EntriesMax = entriesMax, Visibility = options.Visibility, Wait = Bounded(wait) };
     }
 
-    /// <summary>The broker stops waiting well before this client does: what it hands out then would be lost.</summary>
+    /// <summary>
+    /// Caps a long poll at half the request timeout, so that the broker does not deliver entries after the client has timed out.
+    /// </summary>
     private TimeSpan Bounded(TimeSpan wait)
     {
         TimeSpan half = _settings.RequestTimeout / 2;

@@ -4,42 +4,40 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <content>What operators ask: the cluster, its nodes, topics' settings. All of it extensions of the protocol.</content>
 public sealed partial class WalrusClient
 {
-    /// <summary>The cluster as the asked node knows it.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <summary>Returns the connected node's view of the cluster.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<ClusterDocument> ClusterAsync(CancellationToken cancellationToken = default) =>
         AskAsync(RequestKind.Cluster, default, ProtocolJson.Default.ClusterDocument, cancellationToken);
 
     /// <summary>The cluster, as the JSON text that the broker sent.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<string> ClusterJsonAsync(CancellationToken cancellationToken = default) => AskTextAsync(RequestKind.Cluster, default, cancellationToken);
 
     /// <summary>A topic's settings and where its segments are.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<DescriptionDocument> DescribeAsync(string topic, CancellationToken cancellationToken = default) =>
         AskAsync(RequestKind.Describe, NameOf(topic), ProtocolJson.Default.DescriptionDocument, cancellationToken);
 
     /// <summary>A topic's settings and where its segments are, as the JSON text that the broker sent.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<string> DescribeJsonAsync(string topic, CancellationToken cancellationToken = default) =>
         AskTextAsync(RequestKind.Describe, NameOf(topic), cancellationToken);
 
-    /// <summary>Deletes a topic with all its entries, for good.</summary>
-    /// <exception cref="WalrusException">See the type's remarks. When the connection breaks the topic may be deleted or not.</exception>
+    /// <summary>Permanently deletes a topic and its entries.</summary>
+    /// <exception cref="WalrusException">The request failed. When the connection breaks the topic may have been deleted.</exception>
     public Task DeleteAsync(string topic, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().As(RequestKind.Delete, NameOf(topic)), cancellationToken).AsTask().AsTask();
 
     /// <summary>
-    /// Gives up what a partition has before a segment, for good: consumers that stand there go on with that segment. Also what cannot be read any more, because
-    /// its only copy was lost, and would keep them waiting.
+    /// Permanently deletes a partition's earlier segments. Consumers skip ahead, which also unblocks those waiting on a lost segment.
     /// </summary>
     /// <param name="topic">The topic.</param>
     /// <param name="firstSegment">The first segment that stays, from 1; up to the open one.</param>
-    /// <param name="partition">From 0.</param>
-    /// <param name="cancellationToken">Stops the wait; it may be done.</param>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <param name="partition">The zero-based number.</param>
+    /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task TrimAsync(string topic, int firstSegment, int partition = 0, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(firstSegment, 1);
@@ -47,30 +45,30 @@ public sealed partial class WalrusClient
         return Submit(_pipeline.Rent().AsTrim(NameOf(topic), new SegmentNumber(firstSegment), partition), cancellationToken).AsTask().AsTask();
     }
 
-    /// <summary>Changes a topic's settings; those that <paramref name="change"/> does not name stay.</summary>
+    /// <summary>Changes a topic's settings. Omitted settings stay unchanged.</summary>
     /// <exception cref="ArgumentException">Nothing is named, or a value is out of its range.</exception>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task ConfigureAsync(string topic, SettingsPatch change, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsChange(RequestKind.Configure, NameOf(topic), Checked(change)), cancellationToken).AsTask().AsTask();
 
-    /// <summary>What topics follow that have no settings of their own.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <summary>Returns the default topic settings.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<SettingsDocument> DefaultsAsync(CancellationToken cancellationToken = default) =>
         AskAsync(RequestKind.Defaults, default, ProtocolJson.Default.SettingsDocument, cancellationToken);
 
-    /// <summary>What topics follow that have no settings of their own, as the JSON text that the broker sent.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <summary>Returns the default topic settings as raw JSON.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task<string> DefaultsJsonAsync(CancellationToken cancellationToken = default) => AskTextAsync(RequestKind.Defaults, default, cancellationToken);
 
-    /// <summary>Changes the cluster's defaults; those that <paramref name="change"/> does not name stay, and null is what a new cluster starts with.</summary>
+    /// <summary>Changes the default topic settings. Omitted settings stay unchanged, and null restores the built-in default.</summary>
     /// <exception cref="ArgumentException">Nothing is named, or a value is out of its range.</exception>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task SetDefaultsAsync(SettingsPatch change, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsChange(RequestKind.SetDefaults, default, Checked(change)), cancellationToken).AsTask().AsTask();
 
     /// <summary>Lists the topics whose retention <see cref="SetDefaultsAsync"/> would shorten. Changes nothing.</summary>
     /// <exception cref="ServerErrorException">The broker is too old to know this request.</exception>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<IReadOnlyList<string>> PreviewDefaultsAsync(SettingsPatch change, CancellationToken cancellationToken = default)
     {
         SingleRequest request = _pipeline.Rent().AsChange(RequestKind.SetDefaults, default, Checked(change) with { IsDryRun = true });
@@ -83,13 +81,13 @@ public sealed partial class WalrusClient
         Submit(_pipeline.Rent().AsTrim(topic, new SegmentNumber(segment), partition, index), cancellationToken).AsTask().AsTask();
 
     /// <summary>
-    /// Removes a node from the cluster once it holds nothing: the first call begins to drain it, each call says how far that is, and the one that finds it
-    /// empty removes it. With <paramref name="force"/> it goes at once, with the only copy of whatever only it has.
+    /// Drains a node and removes it once it is empty. Call repeatedly until the result reports the removal. With <paramref name="force"/>,
+    /// the node is removed immediately and data with no other replica is lost.
     /// </summary>
-    /// <param name="node">From 1.</param>
+    /// <param name="node">The number, starting at 1.</param>
     /// <param name="force">For a node that will not come back.</param>
-    /// <param name="cancellationToken">Stops the wait; the node goes on draining.</param>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <param name="cancellationToken">Stops the wait; the node continues draining.</param>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<RemovalProgress> RemoveNodeAsync(long node, bool force = false, CancellationToken cancellationToken = default)
     {
         SingleRequest request = _pipeline.Rent().AsNode(RequestKind.Remove, IdOf(node), force);
@@ -99,22 +97,22 @@ public sealed partial class WalrusClient
             : throw new ProtocolViolationException("The broker's response to REMOVE is malformed.");
     }
 
-    /// <summary>Lets a node lead and hold nothing new, and moves away what it has.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <summary>Moves leadership and replicas off a node, and assigns it no new ones.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task DrainNodeAsync(long node, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsNode(RequestKind.Drain, IdOf(node)), cancellationToken).AsTask().AsTask();
 
-    /// <summary>Takes back <see cref="DrainNodeAsync"/>.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <summary>Cancels <see cref="DrainNodeAsync"/>.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public Task UndrainNodeAsync(long node, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsNode(RequestKind.Undrain, IdOf(node)), cancellationToken).AsTask().AsTask();
 
     /// <summary>
-    /// Allows the cluster the formats of a newer level, for good: builds that do not know them cannot come back. Done also when it was raised before.
+    /// Permanently raises the cluster's format level. Versions that do not support the level can no longer join. Idempotent.
     /// </summary>
     /// <param name="level">From 0 to 65535; every member's build has to know it.</param>
-    /// <param name="cancellationToken">Stops the wait; it may be done.</param>
-    /// <exception cref="WalrusException">See the type's remarks. The message names the node that holds it back.</exception>
+    /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>
+    /// <exception cref="WalrusException">The request failed. The message names the node that lacks support.</exception>
     public Task RaiseLevelAsync(int level, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(level);

@@ -5,11 +5,9 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <content>What <see cref="WalrusProducer"/> asks. Extensions of the protocol.</content>
 public sealed partial class WalrusClient
 {
-    /// <summary>A producer id that no other producer has.</summary>
-    /// <exception cref="WalrusException">See the type's remarks.</exception>
+    /// <summary>Allocates a unique producer id.</summary>
     internal async Task<ProducerGrant> NewProducerAsync(CancellationToken cancellationToken)
     {
         byte[] text = await Submit(_pipeline.Rent().As(RequestKind.Producer), cancellationToken).AsJsonTask().ConfigureAwait(false);
@@ -19,7 +17,7 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>Sends the frame of a PRODUCE or an APPEND, in the order of the calls; completes with the first entry's offset.</summary>
-    /// <exception cref="WalrusException">See the type's remarks; when the connection breaks the outcome is unknown, as with PUT.</exception>
+    /// <exception cref="WalrusException">The request failed; when the connection breaks the outcome is unknown, as with PUT.</exception>
     internal async Task<long> ProduceAsync(RequestKind kind, TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {
         if (kind == RequestKind.Append)

@@ -2,16 +2,18 @@ using Confluent.Kafka;
 
 namespace Walrus.Durable.Kafka;
 
-/// <summary>Opens producers that outlive their Kafka brokers.</summary>
+/// <summary>Opens a <see cref="DurableProducer"/> that forwards to Kafka.</summary>
 public static class DurableKafka
 {
-    /// <summary>As <see cref="DurableProducer.OpenAsync(DurableProducerOptions, CancellationToken)"/>, to any Kafka.</summary>
-    /// <param name="options">Where the log is.</param>
+    /// <summary>Opens the local log and starts forwarding it to a Kafka cluster.</summary>
+    /// <param name="options">The local log's options.</param>
     /// <param name="kafka">
-    /// The brokers, and how to log in to them. The producer is idempotent whatever this says. To find what has arrived it reads the topics that it writes to.
+    /// The brokers, and how to log in to them. Idempotence is always enabled. The producer also reads its topics, to avoid duplicates.
     /// </param>
-    /// <param name="cancellationToken">Gives up opening the log.</param>
-    /// <exception cref="Storage.StorageException">The folder cannot be used: another producer has it, or the disk is full or damaged.</exception>
+    /// <param name="cancellationToken">Cancels opening the log.</param>
+    /// <exception cref="Storage.StorageException">
+    /// The folder cannot be used: another producer has locked it, or the disk is full or corrupt.
+    /// </exception>
     public static Task<DurableProducer> OpenAsync(DurableProducerOptions options, ClientConfig kafka, CancellationToken cancellationToken = default) =>
         OpenAsync(options, kafka, KafkaPatience.Default, cancellationToken);
 

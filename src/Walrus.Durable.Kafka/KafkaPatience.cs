@@ -1,12 +1,10 @@
 namespace Walrus.Durable.Kafka;
 
-/// <summary>The times on which it rests that an entry arrives once.</summary>
+/// <summary>The timing assumptions that prevent duplicates.</summary>
 /// <param name="LateMax">
-/// How late a broker may still carry out a request of a producer that has ended. The next one waits so long before it looks for what has arrived.
+/// How late a broker may still execute a closed producer's request. The next producer waits this long before it scans the partition.
 /// </param>
-/// <param name="SilenceMax">
-/// How long librdkafka may repeat a batch. A broker that has forgotten the producer would store it again, so this is shorter than any broker remembers one.
-/// </param>
+/// <param name="SilenceMax">How long librdkafka may retry a batch. Must be shorter than the broker's producer id expiration.</param>
 internal readonly record struct KafkaPatience(TimeSpan LateMax, TimeSpan SilenceMax)
 {
     /// <summary>Kafka remembers a producer for a day, Walrus for <see cref="Limits.ProducerIdleMin"/>.</summary>

@@ -7,8 +7,8 @@ using Walrus.Durable.Outbox;
 namespace Walrus.Durable.Kafka;
 
 /// <summary>
-/// Sends entries to Kafka. Within one life of librdkafka's idempotent producer it does not lose or repeat any. Each life is another producer to the brokers: so
-/// before the next one sends, what has arrived is read.
+/// Forwards entries to Kafka with librdkafka's idempotent producer. Each producer instance has a new id, so a new instance first scans the
+/// partition for entries that were already delivered.
 /// </summary>
 internal sealed class KafkaTarget : IDurableTarget
 {
@@ -69,7 +69,7 @@ internal sealed class KafkaTarget : IDurableTarget
 
         if (state is not null)
         {
-            // What a dead producer has sent may still be carried out.
+            // The broker may still execute requests of the previous producer.
             TimeSpan late = _timeouts.LateMax - _time.GetElapsedTime(Volatile.Read(ref _quietSince));
             await Task.Delay(late > TimeSpan.Zero ? late : TimeSpan.Zero, _time, cancellationToken).ConfigureAwait(false);
         }
@@ -102,7 +102,8 @@ internal sealed class KafkaTarget : IDurableTarget
         }
         catch (Exception failure) when (failure is KafkaException or TimeoutException or ObjectDisposedException)
         {
-            // The entries behind it must not arrive before it. The producer is disposed when a failure in another partition has replaced it.
+            // Replace the producer, so that later entries cannot overtake the failed one. ObjectDisposedException means that another
+            // partition already replaced it.
             Replace(life);
             string reason = (failure as KafkaException)?.Error.Reason ?? _problem ?? "the brokers do not respond.";
             throw new TargetException($"{place}: {reason}", mustLook: true, failure);
@@ -178,7 +179,7 @@ internal sealed class KafkaTarget : IDurableTarget
         life.End();
     }
 
-    /// <summary>Reads what this log has stored in a partition since its state was noted.</summary>
+    /// <summary>Scans the partition from the last checkpoint, and uses the entry headers to find the first undelivered entry.</summary>
     private LaneState Look(LanePlace place, LaneState last, CancellationToken cancellationToken)
     {
         ConsumerConfig config = new(Copy(_config)) { GroupId = "walrus-durable", EnableAutoCommit = false, EnablePartitionEof = true, AutoOffsetReset = AutoOffsetReset.Earliest };
@@ -205,7 +206,8 @@ internal sealed class KafkaTarget : IDurableTarget
         }
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.TopicAuthorizationFailed)
         {
-            return last with { From = Math.Max(last.From, 0) }; // It may write and not read: entries may come twice, and their header tells.
+            // Without a read grant, duplicates are possible. Consumers can detect them by the entry header.
+            return last with { From = Math.Max(last.From, 0) };
         }
         catch (KafkaException failure)
         {
@@ -213,7 +215,7 @@ internal sealed class KafkaTarget : IDurableTarget
         }
     }
 
-    /// <summary>A producer of librdkafka, which ends when it can no longer vouch for the order.</summary>
+    /// <summary>One librdkafka producer. It is replaced when it can no longer guarantee ordering.</summary>
     private sealed class ProducerLife
     {
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -222,7 +224,7 @@ internal sealed class KafkaTarget : IDurableTarget
         {
             EnableIdempotence = true,
             EnableGaplessGuarantee = true,
-            MessageTimeoutMs = 0, // librdkafka gives nothing up by itself: the whole producer ends after KafkaPatience.SilenceMax.
+            MessageTimeoutMs = 0, // No per-message timeout: the whole producer is replaced after SilenceMax.
         }).SetErrorHandler((_, error) => report(error)).Build();
 
         public IProducer<byte[]?, byte[]?> Producer { get; }

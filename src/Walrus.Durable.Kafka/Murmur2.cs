@@ -2,16 +2,14 @@ using System.Buffers.Binary;
 
 namespace Walrus.Durable.Kafka;
 
-/// <summary>
-/// MurmurHash2 in 32 bits with the seed of Kafka's own client: so equal keys go where other producers put them (https://kafka.apache.org, DefaultPartitioner).
-/// </summary>
+/// <summary>32-bit MurmurHash2 with the seed of Kafka's Java client, so that keys map to the same partitions.</summary>
 internal static class Murmur2
 {
     private const uint Seed = 0x9747b28c;
     private const uint Mix = 0x5bd1e995;
     private const int Shift = 24;
 
-    /// <summary>The hash; its highest bit does not count for partitions.</summary>
+    /// <summary>Computes the hash. The partitioner ignores its highest bit.</summary>
     public static uint Compute(ReadOnlySpan<byte> bytes)
     {
         uint hash = Seed ^ (uint)bytes.Length;

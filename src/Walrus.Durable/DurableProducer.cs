@@ -5,19 +5,17 @@ using Walrus.Durable.Outbox;
 namespace Walrus.Durable;
 
 /// <summary>
-/// A producer that outlives its broker. A put completes when the entry is in a log on this machine's disk; from there it goes on to Walrus, or to any Kafka, in
-/// order within its partition, also after a restart of the program and after days without a broker. Thread-safe.
+/// A store-and-forward producer. A put completes when the entry is on the local disk. Entries are forwarded in partition order, across
+/// process restarts and broker outages. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Each entry arrives; to Walrus once; to Kafka once, unless the broker carries out a request of a killed process more than a minute late. Where the producer
-/// may not read the topic, or retention has removed the place, an entry may come twice, and the header <see cref="EntryHeader"/> tells.
+/// Each entry is delivered once, with two exceptions. Kafka can store a duplicate if it executes a killed process's request more than a
+/// minute late. Either broker can store one if the producer cannot read back its entries, because of a missing grant or retention.
+/// <see cref="EntryHeader"/> identifies duplicates.
 /// </remarks>
 public sealed class DurableProducer : IAsyncDisposable
 {
-    /// <summary>
-    /// The header that each entry carries when it arrives: the id of the log that it comes from, a colon, and its number in that. A consumer that sees one
-    /// twice may pass the second over.
-    /// </summary>
+    /// <summary>The header that identifies each forwarded entry as <c>LOG_ID:NUMBER</c>. Consumers can deduplicate by it.</summary>
     public const string EntryHeader = StoredEntry.Header;
 
     private readonly EntryStore _store;
@@ -30,32 +28,33 @@ public sealed class DurableProducer : IAsyncDisposable
     }
 
     /// <summary>
-    /// The number that the next entry gets, and so how many have been put since the log was made: a program that puts the lines of a file knows by it where it
-    /// had got to.
+    /// The number of the next entry, which equals the count of all puts to this log. Use it to resume input after a restart.
     /// </summary>
     public long Next => _store.End;
 
-    /// <summary>Entries that are here and did not arrive yet, as far as is known.</summary>
+    /// <summary>The number of entries whose delivery is not yet confirmed.</summary>
     public long Waiting => _forwarder.Waiting;
 
-    /// <summary>What keeps entries from leaving at present, in words; null while nothing does.</summary>
+    /// <summary>The error that currently blocks forwarding, or null.</summary>
     public string? Problem => _forwarder.Problem;
 
     /// <summary>Opens the log, and begins to forward what is in it to a Walrus cluster. Needs no broker.</summary>
-    /// <exception cref="Storage.StorageException">The folder cannot be used: another producer has it, or the disk is full or damaged.</exception>
+    /// <exception cref="Storage.StorageException">
+    /// The folder cannot be used: another producer has locked it, or the disk is full or corrupt.
+    /// </exception>
     public static Task<DurableProducer> OpenAsync(DurableProducerOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
         return OpenAsync(options, logId => new WalrusTarget(options, logId), cancellationToken);
     }
 
-    /// <summary>Stores an entry. Completes when it is on this machine's disk: it will arrive, whatever becomes of the program and the broker.</summary>
-    /// <param name="topic">The topic; made when it is not there.</param>
+    /// <summary>Appends an entry to the local log. Completes when it is on disk, and forwarding continues in the background.</summary>
+    /// <param name="topic">The topic; created if it does not exist.</param>
     /// <param name="entry">The entry. Its memory is free again when this returns its task.</param>
-    /// <param name="partition">From 0; null takes that of the key, or the partitions in turn when there is none.</param>
-    /// <param name="cancellationToken">Stops the wait; the entry is stored all the same.</param>
-    /// <exception cref="Storage.DiskFullException">There is no room: the message says how much is missing where. The entry was not taken.</exception>
-    /// <exception cref="Storage.StorageException">The disk failed. The entry may arrive all the same.</exception>
+    /// <param name="partition">From 0; null selects by key, or round-robin without a key.</param>
+    /// <param name="cancellationToken">Stops the wait; the entry is still stored.</param>
+    /// <exception cref="Storage.DiskFullException">The disk is full. The entry was not stored.</exception>
+    /// <exception cref="Storage.StorageException">The disk failed. The entry may still be delivered.</exception>
     public async ValueTask PutAsync(string topic, EntryData entry, int? partition = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(entry);
@@ -66,11 +65,11 @@ public sealed class DurableProducer : IAsyncDisposable
     /// <inheritdoc cref="PutAsync(string, EntryData, int?, CancellationToken)"/>
     public ValueTask PutAsync(string topic, string entry, CancellationToken cancellationToken = default) => PutAsync(topic, new EntryData(entry), null, cancellationToken);
 
-    /// <summary>Completes when everything that was put before has arrived. Without a broker that does not happen: a token bounds the wait.</summary>
+    /// <summary>Completes when all earlier puts are delivered. During an outage it waits until cancelled.</summary>
     public Task FlushAsync(CancellationToken cancellationToken = default) => _forwarder.WaitAsync(_store.End, cancellationToken);
 
     /// <summary>
-    /// Stops forwarding, for which what is on its way has some seconds, and closes the log. What did not arrive leaves with the next producer that opens it.
+    /// Waits a few seconds for requests in flight, then closes the log. Undelivered entries are forwarded when the log is reopened.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

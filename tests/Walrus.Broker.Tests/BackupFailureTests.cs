@@ -40,14 +40,14 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         byte[] changed = [.. good];
         changed[64 + 61 + 2] ^= 1; // In the first entry, behind the headers of file and batch: how many batches there are depends on timing.
         await File.WriteAllBytesAsync(file, changed);
-        (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is damaged: the batch at byte 64 does not match its checksum{where}");
-        (await FailAsync("restore", Target, "orders", "--as", "again")).ShouldBe($"{file} is damaged: the batch at byte 64 does not match its checksum");
+        (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is corrupt: the batch at byte 64 does not match its checksum{where}");
+        (await FailAsync("restore", Target, "orders", "--as", "again")).ShouldBe($"{file} is corrupt: the batch at byte 64 does not match its checksum");
 
         await File.WriteAllBytesAsync(file, good[..(good.Length / 2)]);
-        (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is damaged: it has {good.Length / 2} bytes in place of {good.Length}{where}");
+        (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is corrupt: it has {good.Length / 2} bytes instead of {good.Length}{where}");
 
         File.Delete(file);
-        (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is damaged: it is missing{where}");
+        (await FailAsync("backup", "verify", Target)).ShouldBe($"{file} is corrupt: it is missing{where}");
 
         await BackupAsync(Target);
         (await File.ReadAllBytesAsync(file)).Length.ShouldBe(good.Length, "the next backup copies what is missing");
@@ -58,15 +58,15 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
     public async Task Backup_WhileAnotherOneRuns_IsRefused()
     {
         using FileStream held = new(Path.Combine(Target, "lock"), FileMode.Open, FileAccess.Write, FileShare.None);
-        (await FailAsync("backup", Target)).ShouldBe($"another backup to {Target} is running: wait for its end");
+        (await FailAsync("backup", Target)).ShouldBe($"another backup to {Target} is running: wait until it finishes");
     }
 
     [Fact]
     public async Task Backup_IntoAFolderWithOtherFiles_IsRefused()
     {
         await File.WriteAllTextAsync(_folder.File("thesis.txt"), "");
-        (await FailAsync("backup", _folder.Path)).ShouldBe($"{_folder.Path} holds something else than backups: name a new or an empty folder");
-        (await FailAsync("backup", "list", _folder.Path)).ShouldBe($"{_folder.Path} holds no backups: make one with `backup {_folder.Path}`");
+        (await FailAsync("backup", _folder.Path)).ShouldBe($"{_folder.Path} contains other files: choose a new or empty directory");
+        (await FailAsync("backup", "list", _folder.Path)).ShouldBe($"{_folder.Path} holds no backups: create one with `backup {_folder.Path}`");
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         await BackupAsync(Target);
         long empty = (await client.DescribeAsync("empty")).Id;
 
-        (await FailAsync("restore", Target)).ShouldStartWith("topic 'orders' is there and has entries: ");
+        (await FailAsync("restore", Target)).ShouldStartWith("topic 'orders' exists and has entries: ");
         (await client.DescribeAsync("empty")).Id.ShouldBe(empty);
     }
 
@@ -134,7 +134,7 @@ public sealed class BackupFailureTests : IAsyncLifetime, IDisposable
         string refusal = await FailAsync("backup", target);
         refusal.ShouldStartWith($"cannot write the backup to {target}");
         refusal.ShouldContain("No space left on device");
-        refusal.ShouldEndWith("; earlier backups there are as they were");
+        refusal.ShouldEndWith("; earlier backups there are unchanged");
         await WalrusCli.RunAsync("backup", "verify", target);
         Directory.EnumerateFiles(target, "*.part", SearchOption.AllDirectories).ShouldBeEmpty();
     }

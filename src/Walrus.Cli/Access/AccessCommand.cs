@@ -8,7 +8,6 @@ namespace Walrus.Cli.Access;
 /// <summary><c>access</c>, <c>access open</c>, <c>access required</c></summary>
 internal static class AccessCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var mode = new Argument<string?>("MODE") { Description = "required: clients must log in and need grants. open: anonymous clients have full access. Omit to show the mode", Arity = ArgumentArity.ZeroOrOne };

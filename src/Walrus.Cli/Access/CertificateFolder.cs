@@ -7,23 +7,22 @@ using Walrus.Cli.Common;
 namespace Walrus.Cli.Access;
 
 /// <summary>
-/// An authority and what it has signed: <c>ca.crt</c> and <c>ca.key</c>, a folder <c>node-ID</c> for each node with <c>ca.crt</c>, <c>node.crt</c> and
-/// <c>node.key</c>, and <c>client-NAME.crt</c> with its key.
+/// Manages a CA directory: <c>ca.crt</c> and <c>ca.key</c>, a <c>node-ID</c> directory per node, and <c>client-NAME</c> certificates and
+/// keys.
 /// </summary>
 internal sealed class CertificateFolder(string directory, TimeProvider time)
 {
     private const int SerialBytes = 16;
 
     private static readonly TimeSpan AuthorityLife = TimeSpan.FromDays(3650);
-    private static readonly TimeSpan Life = TimeSpan.FromDays(825); // What some clients take at most.
-    private static readonly TimeSpan Early = TimeSpan.FromHours(1); // For clocks that are behind.
+    private static readonly TimeSpan Life = TimeSpan.FromDays(825); // The longest validity that some TLS clients accept.
+    private static readonly TimeSpan Early = TimeSpan.FromHours(1); // Backdates certificates to tolerate clock skew.
 
     private string AuthorityCertificate => Path.Combine(directory, "ca.crt");
 
     private string AuthorityKey => Path.Combine(directory, "ca.key");
 
-    /// <summary>Makes the authority.</summary>
-    /// <exception cref="CliException">There is one already.</exception>
+    /// <summary>Creates the CA. Fails if one exists.</summary>
     public void Create()
     {
         if (File.Exists(AuthorityKey))
@@ -43,9 +42,9 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
         File.WriteAllText(AuthorityCertificate, authority.ExportCertificatePem() + "\n");
     }
 
-    /// <summary>Makes a node's files; returns their folder, which is what <c>--certs-dir</c> wants.</summary>
-    /// <param name="node">Its id, which other nodes check.</param>
-    /// <param name="hosts">Names and addresses that it is reached by.</param>
+    /// <summary>
+    /// Issues a node certificate for the given host names and addresses. Returns the directory to pass as <c>--certs-dir</c>.
+    /// </summary>
     public string IssueNode(long node, IEnumerable<string> hosts)
     {
         string folder = Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"node-{node}"));
@@ -56,7 +55,7 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
         return folder;
     }
 
-    /// <summary>Makes a user's certificate; returns its path, beside which its key is.</summary>
+    /// <summary>Issues a client certificate and returns its path. The key is written next to it.</summary>
     public string IssueClient(string user)
     {
         string path = Path.Combine(directory, "client-" + string.Concat(user.Select(letter => char.IsLetterOrDigit(letter) || letter is '-' or '.' ? letter : '_')));
@@ -73,7 +72,7 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
         CertificateRequest request = new(subject.Build(), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, pathLengthConstraint: 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
-        OidCollection uses = [new Oid("1.3.6.1.5.5.7.3.2")]; // A client.
+        OidCollection uses = [new Oid("1.3.6.1.5.5.7.3.2")]; // Extended key usage: client authentication.
         if (isServer)
         {
             uses.Add(new Oid("1.3.6.1.5.5.7.3.1"));
@@ -108,7 +107,7 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
         File.WriteAllText(path + ".crt", issued.ExportCertificatePem() + "\n");
     }
 
-    /// <summary>For its owner only, from its first byte on.</summary>
+    /// <summary>Creates the file with owner-only permissions before writing to it.</summary>
     private static void WriteSecret(string path, string text)
     {
         File.Delete(path);

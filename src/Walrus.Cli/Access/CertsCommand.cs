@@ -5,10 +5,9 @@ using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Access;
 
-/// <summary><c>certs new</c>, <c>certs node</c>, <c>certs client</c>: a certificate authority of one's own, without any other program.</summary>
+/// <summary>The <c>certs</c> commands, which run a private certificate authority.</summary>
 internal static class CertsCommand
 {
-    /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
         var (newDirectory, newNodes) = (Directory(), Nodes(ArgumentArity.ZeroOrMore));

@@ -10,7 +10,6 @@ namespace Walrus.Cli.Access;
 /// <summary><c>grants add</c>, <c>grants list</c>, <c>grants remove</c></summary>
 internal static class GrantsCommand
 {
-    /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
         var add = Change(runner, "add", "Add a grant: `add shop produce 'orders*'`, `add billing consume orders --group billing`", static grants => new AccessPatch { Grants = grants });
@@ -22,7 +21,7 @@ internal static class GrantsCommand
         return new Command("grants", "Manage grants (ACLs)") { add, list, remove };
     }
 
-    /// <summary>What a short word stands for: a line of Kafka's for each.</summary>
+    /// <summary>Expands a shorthand such as <c>produce</c> into Kafka ACL entries.</summary>
     public static IReadOnlyList<GrantDocument> Read(string user, string verb, string name, string? group, string resource, string host, bool isDenied)
     {
         var isPrefix = name.Length > 1 && name.EndsWith('*');

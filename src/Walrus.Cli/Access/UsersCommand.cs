@@ -16,7 +16,6 @@ internal static class UsersCommand
 {
     private const int GeneratedBytes = 18;
 
-    /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
         var role = new Option<string?>("--role") { Description = "admin allows every operation (default: only granted operations)", HelpName = "admin" };
@@ -61,7 +60,6 @@ internal static class UsersCommand
         return new Command("users", "Manage users") { create, list, password, limit, delete };
     }
 
-    /// <summary>Lists the users.</summary>
     public static async Task<ExitCode> ListAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
     {
         var access = await session.Client.AccessAsync(cancellationToken);
@@ -93,7 +91,7 @@ internal static class UsersCommand
         return ExitCode.Done;
     }
 
-    /// <summary>From the file, or made up and shown, or asked for twice.</summary>
+    /// <summary>Reads the password from a file, generates and prints one, or prompts twice.</summary>
     private static string PasswordOf(CommandSession session, string user, string? file, bool isGenerated)
     {
         if (file is not null)
@@ -112,7 +110,7 @@ internal static class UsersCommand
         return session.Context.AskSecret("again: ") == first ? first : throw new CliException(ExitCode.Usage, "the two passwords differ; nothing was changed");
     }
 
-    /// <summary>Keys for both mechanisms, so that every client can use the password. It never leaves this machine.</summary>
+    /// <summary>Derives credentials for both SCRAM mechanisms locally, so the password is never sent.</summary>
     private static CredentialDocument[] CredentialsOf(string password) =>
     [
         .. ScramMechanisms.All.Select(mechanism => ScramCredential.Of(mechanism, password, RandomNumberGenerator.GetBytes(ScramCredential.SaltBytes)))

@@ -1,9 +1,9 @@
 namespace Walrus.Cli.Backup;
 
-/// <summary>Reads all that backups consist of, and names each damage in a line.</summary>
+/// <summary>Verifies the segment files of backups.</summary>
 internal static class BackupCheck
 {
-    /// <summary>What is wrong with the files of these backups, each file looked at once; and how many entries lie in good ones.</summary>
+    /// <summary>Returns one message per corrupt file. A file that backups share is read once.</summary>
     public static IEnumerable<string> Run(BackupFolder folder, IEnumerable<BackupManifest> manifests, ICopyProgress progress, CancellationToken cancellationToken)
     {
         var seen = new HashSet<string>(StringComparer.Ordinal);

@@ -1,8 +1,8 @@
 namespace Walrus.Cli.Backup;
 
-/// <summary>A folder with backups, or what is in it, does not allow what was asked; the message says what to do.</summary>
+/// <summary>A backup or restore failure with a user-facing message.</summary>
 internal sealed class BackupException(string message, Exception? cause = null) : Exception(message, cause)
 {
-    /// <summary>The command line names the wrong thing.</summary>
+    /// <summary>True if a command-line argument caused the failure.</summary>
     public bool IsUsage { get; init; }
 }

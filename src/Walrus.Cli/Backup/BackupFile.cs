@@ -1,16 +1,13 @@
 namespace Walrus.Cli.Backup;
 
-/// <summary>A file that is being written, for its owner only, and has its name when it is whole and on the disk.</summary>
+/// <summary>An owner-only temporary file that is renamed after it is complete and flushed.</summary>
 internal sealed class BackupFile(string path, string temporary) : IAsyncDisposable
 {
     private readonly FileStream _stream = Open(temporary);
     private bool _isCommitted;
 
-    /// <summary>Bytes so far.</summary>
     public long Length => _stream.Position;
 
-    /// <summary>Writes on.</summary>
-    /// <exception cref="BackupException">The disk does not take it.</exception>
     public async Task WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         try
@@ -23,8 +20,7 @@ internal sealed class BackupFile(string path, string temporary) : IAsyncDisposab
         }
     }
 
-    /// <summary>Gives the file its name, or another one that it has found out meanwhile.</summary>
-    /// <exception cref="BackupException">The disk does not take it.</exception>
+    /// <summary>Flushes the file and renames it to its final path, or to <paramref name="name"/> if given.</summary>
     public void Commit(string? name = null)
     {
         try
@@ -40,7 +36,7 @@ internal sealed class BackupFile(string path, string temporary) : IAsyncDisposab
         }
     }
 
-    /// <summary>Removes what has no name yet.</summary>
+    /// <summary>Deletes the temporary file unless it was committed.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!_isCommitted)
@@ -51,14 +47,14 @@ internal sealed class BackupFile(string path, string temporary) : IAsyncDisposab
             }
             catch (IOException)
             {
-                // What is in its buffer does not matter any more.
+                // The file is being discarded.
             }
 
             File.Delete(temporary);
         }
     }
 
-    /// <summary>How to open a file that only its owner may read, and that no other process opens meanwhile.</summary>
+    /// <summary>Options for an exclusive, owner-only file.</summary>
     public static FileStreamOptions OwnersOnly(FileMode mode)
     {
         var options = new FileStreamOptions { Mode = mode, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };

@@ -5,8 +5,8 @@ using System.Text.Json;
 namespace Walrus.Cli.Backup;
 
 /// <summary>
-/// A folder with backups: <c>backups</c> has a file for each, and <c>topics</c> the entries, in files that backups share. All of it is for its owner only,
-/// because it holds the keys of users. A file appears under its name only when it is whole and on the disk.
+/// A backup directory. <c>backups</c> holds one manifest per backup, and <c>topics</c> holds shared segment files. Files are owner-only
+/// because manifests contain credentials.
 /// </summary>
 internal sealed class BackupFolder : IDisposable
 {
@@ -25,7 +25,6 @@ internal sealed class BackupFolder : IDisposable
         _lock = held;
     }
 
-    /// <summary>Where it is.</summary>
     public string Path { get; }
 
     private bool IsThere => Directory.Exists(Manifests) && Directory.Exists(Topics);
@@ -42,7 +41,7 @@ internal sealed class BackupFolder : IDisposable
         return folder.IsThere ? folder : throw new BackupException($"{path} holds no backups: create one with `backup {path}`") { IsUsage = true };
     }
 
-    /// <summary>Opens a folder to back up into it, alone; makes it when it is not there.</summary>
+    /// <summary>Locks the directory for writing, and creates it if needed.</summary>
     /// <exception cref="BackupException">Another backup runs there, it holds something else, or it cannot be written.</exception>
     public static BackupFolder Write(string path)
     {
@@ -65,7 +64,7 @@ internal sealed class BackupFolder : IDisposable
         }
     }
 
-    /// <summary>All backups, the oldest first, without those that cannot be read; these are told to <paramref name="damaged"/> in words.</summary>
+    /// <summary>Returns the readable backups, oldest first, and reports the others to <paramref name="corrupt"/>.</summary>
     public IReadOnlyList<BackupManifest> Load(Action<string> damaged)
     {
         var manifests = new List<BackupManifest>();
@@ -84,8 +83,7 @@ internal sealed class BackupFolder : IDisposable
         return manifests;
     }
 
-    /// <summary>Makes a backup appear. The names of its files are durable before its own is, and on return it survives a power cut.</summary>
-    /// <exception cref="BackupException">The disk does not take it.</exception>
+    /// <summary>Durably commits a backup. The directories of its segment files are flushed before the manifest is written.</summary>
     public async Task SaveAsync(BackupManifest manifest)
     {
         foreach (var folder in manifest.Files.Select(file => FolderOf(file.Topic.Saved.Uuid)).Distinct(StringComparer.Ordinal).Append(Topics).Append(Path))
@@ -102,8 +100,8 @@ internal sealed class BackupFolder : IDisposable
     }
 
     /// <summary>
-    /// Keeps <paramref name="count"/> backups and the files that they need: <paramref name="made"/>, whatever the clock said when the others were made, and the
-    /// newest of those.
+    /// Keeps the newest <paramref name="count"/> backups and their files. Always keeps <paramref name="made"/>, even if the clock moved
+    /// backwards.
     /// </summary>
     public void Prune(BackupManifest made, int count)
     {
@@ -119,7 +117,7 @@ internal sealed class BackupFolder : IDisposable
             return; // A backup that cannot be read may need any of the files.
         }
 
-        DirectoryFlush.Run(Manifests); // Or a power cut could bring a backup back without its files.
+        DirectoryFlush.Run(Manifests); // Otherwise a power failure could restore a manifest whose files are deleted.
         var needed = manifests.TakeLast(count).SelectMany(manifest => manifest.Files).Select(file => PathOf(file.Topic, file.Partition, file.Run)).ToHashSet(StringComparer.Ordinal);
         foreach (var topic in Directory.EnumerateDirectories(Topics))
         {
@@ -138,27 +136,26 @@ internal sealed class BackupFolder : IDisposable
     /// <summary>The file with a run of entries.</summary>
     public string PathOf(BackupTopic topic, BackupPartition partition, BackupRun run) => PathOf(run.Of(topic.Saved.Uuid, partition.Partition), run.End);
 
-    /// <summary>The files of a topic that are there, whole or not looked at closely: those of an interrupted backup, too.</summary>
+    /// <summary>Lists a topic's segment files, including those of interrupted backups. Checks only headers and trailers.</summary>
     public IReadOnlyList<(int Partition, BackupRun Run)> FilesOf(Guid topic)
     {
         var folder = FolderOf(topic);
         return !Directory.Exists(folder) ? [] : [.. Directory.EnumerateFiles(folder, "*.segment").Select(SegmentFile.TryLook).OfType<(int, BackupRun)>()];
     }
 
-    /// <summary>Begins the file of a run whose end will be known when it is written.</summary>
+    /// <summary>Creates a segment file whose end offset is not yet known.</summary>
     public BackupFile Create(PortableSegment segment)
     {
         MakeOwn(FolderOf(segment.Topic));
         return Create(PathOf(segment, segment.First));
     }
 
-    /// <summary>Where the run will be.</summary>
     public string PathOf(PortableSegment segment, long end) => PathOf(segment, new Offset(end));
 
     /// <inheritdoc/>
     public void Dispose() => _lock?.Dispose();
 
-    /// <summary>What a full or broken disk is answered with.</summary>
+    /// <summary>Wraps a write failure in a user-facing error.</summary>
     public static BackupException Unwritable(string path, Exception exception) =>
         new($"cannot write the backup to {path}: {exception.Message.ReplaceLineEndings(" ")}; earlier backups there are unchanged", exception);
 

@@ -1,28 +1,22 @@
 namespace Walrus.Cli.Backup;
 
-/// <summary>A segment as the broker describes it.</summary>
-/// <param name="Number">Its number.</param>
-/// <param name="Epoch">How often the right to write it changed hands: with the same epoch an offset means the same entry.</param>
-/// <param name="First">The first offset that is wanted of it.</param>
-/// <param name="End">The offset behind the last one that is wanted.</param>
+/// <summary>
+/// The offset range to back up from a segment (end exclusive). Within one epoch, an offset always identifies the same entry.
+/// </summary>
 internal readonly record struct WantedSegment(int Number, long Epoch, long First, long End);
 
-/// <summary>Entries that have to be copied.</summary>
-/// <param name="Segment">Of which segment.</param>
-/// <param name="First">The first of them.</param>
+/// <summary>The part of a segment, from <paramref name="First"/>, that is not yet backed up.</summary>
 internal readonly record struct MissingRun(WantedSegment Segment, long First);
 
-/// <summary>Decides what of a partition has to be copied. Pure.</summary>
-/// <param name="Kept">Files that are there and stay, in the order of offsets.</param>
-/// <param name="Missing">What is to be copied, the newest first: what retention takes meanwhile is then at the beginning, and leaves no gap.</param>
+/// <summary>The incremental backup plan for one partition.</summary>
+/// <param name="Kept">The reusable files, in offset order.</param>
+/// <param name="Missing">The ranges to copy, newest first, so that concurrent retention cannot create a gap.</param>
 internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<MissingRun> Missing)
 {
-    /// <summary>
-    /// A file smaller than this is copied anew together with what follows it: so a partition that grows slowly does not become a heap of small files.
-    /// </summary>
+    /// <summary>A smaller trailing file is rewritten together with the new entries, to avoid many small files.</summary>
     public const long SmallBytes = 4 * 1024 * 1024;
 
-    /// <summary>The plan for segments in their order, when <paramref name="there"/> are the files of the partition so far.</summary>
+    /// <summary>Plans the backup of ordered segments, given the partition's existing files.</summary>
     public static BackupPlan Of(IEnumerable<WantedSegment> segments, IReadOnlyCollection<BackupRun> there)
     {
         var kept = new List<BackupRun>();
@@ -54,7 +48,7 @@ internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<M
         return new BackupPlan(kept, missing);
     }
 
-    /// <summary>The file that leads on furthest from an offset.</summary>
+    /// <summary>Returns the file that contains the offset and extends furthest.</summary>
     private static BackupRun? Next(IReadOnlyCollection<BackupRun> there, WantedSegment segment, long at) =>
         there.Where(run => run.Segment == segment.Number && run.Epoch == segment.Epoch && run.First <= at && run.End > at).MaxBy(run => run.End);
 }

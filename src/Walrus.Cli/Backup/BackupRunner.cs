@@ -4,8 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Backup;
 
 /// <summary>
-/// Makes a backup of a running cluster. Positions are written down first, then where partitions begin and end, and then entries are copied up to there: so no
-/// position is beyond its data. What an interrupted backup has copied counts for the next one.
+/// Backs up a running cluster. It records consumer offsets first, then partition ranges, then entries, so no offset lies beyond its data.
+/// Files of an interrupted backup are reused.
 /// </summary>
 internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, ICopyProgress progress)
 {
@@ -15,9 +15,9 @@ internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, 
     /// <summary>A longer run of entries goes to several files, so that an interrupted copy loses little.</summary>
     private const long FileBytesMax = 256 * 1024 * 1024;
 
-    /// <summary>Makes it; <paramref name="time"/> is now.</summary>
+    /// <summary>Creates a backup with the timestamp <paramref name="time"/>.</summary>
     /// <exception cref="BackupException">The folder cannot be written.</exception>
-    /// <exception cref="WalrusException">The cluster does not answer, or refuses.</exception>
+    /// <exception cref="WalrusException">The cluster is unavailable or rejected a request.</exception>
     public async Task<BackupManifest> RunAsync(DateTimeOffset time, CancellationToken cancellationToken)
     {
         var positions = await PositionsAsync(cancellationToken);
@@ -71,7 +71,7 @@ internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, 
         return new PositionsDocument(cursors, groups, commits);
     }
 
-    /// <summary>Where a topic's partitions begin and end, and what of them is not there yet; null when the topic was deleted.</summary>
+    /// <summary>Returns a topic's offset ranges and backup plans, or null if it was deleted.</summary>
     private async Task<Extent?> ExtentOfAsync(SavedTopicDocument topic, CancellationToken cancellationToken)
     {
         try
@@ -80,7 +80,7 @@ internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, 
             var description = await retrying.RetryAsync(client => client.DescribeAsync(topic.Name, cancellationToken), cancellationToken);
             if (state.Id.Value != topic.Id || description.Id != topic.Id)
             {
-                return null; // Made anew meanwhile: the next backup has it.
+                return null; // The topic was recreated. The next backup will include it.
             }
 
             var there = folder.FilesOf(topic.Uuid).ToLookup(file => file.Partition, file => file.Run);
@@ -141,8 +141,8 @@ internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, 
     }
 
     /// <summary>
-    /// Copies the next file. A place without an entry needs a reason in the metadata: retention has passed it, or a failover has cut the segment there
-    /// (<c>acks</c> <c>leader</c> and <c>none</c>). Without one the node that answered is behind, and is asked again.
+    /// Copies the next file. A missing entry must be explained by retention or by truncation after a failover. Otherwise the node is
+    /// lagging and the read is retried.
     /// </summary>
     private async Task<Step> StepAsync(WalrusClient client, Place place, CancellationToken cancellationToken)
     {
@@ -157,7 +157,7 @@ internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, 
             : throw new RequestTimeoutException($"Partition {place.Partition} of topic {place.Topic.Name} gives no entry at offset {place.First}, though it has one.", isOutcomeUnknown: false);
     }
 
-    /// <summary>Copies entries from a place on to a file; null when there is none at that place (any more).</summary>
+    /// <summary>Copies entries into a new file. Returns null if the start position has no entry.</summary>
     private async Task<BackupRun?> CopyAsync(Place place, CancellationToken cancellationToken)
     {
         var segment = new PortableSegment(
@@ -208,10 +208,9 @@ internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, 
         }
     }
 
-    /// <summary>Where to copy from.</summary>
     private sealed record Place(SavedTopicDocument Topic, int Partition, WantedSegment Segment, long Base, long First);
 
-    /// <summary>A file that was copied; or none, and where the partition begins now.</summary>
+    /// <summary>The copied file, or the current log start offset if nothing was copied.</summary>
     private sealed record Step(BackupRun? Run, long Start);
 
     /// <summary>A topic before it is copied.</summary>
@@ -227,7 +226,7 @@ internal sealed class BackupRunner(PatientClient retrying, BackupFolder folder, 
         {
             var end = partition.EndOffset!.Value;
 
-            // A segment ends where the next one begins; what came behind the end since is for the next backup.
+            // A segment ends where the next begins. Entries after the recorded end are left for the next backup.
             var wanted = segments.Select((segment, index) => new WantedSegment(
                 segment.Segment, segment.Epoch, Math.Max(segment.Base, partition.StartOffset), Math.Min(index + 1 < segments.Count ? segments[index + 1].Base : end, end)));
             return new PartitionExtent(partition.Partition, partition.StartOffset, end, segments, BackupPlan.Of(wanted, there));

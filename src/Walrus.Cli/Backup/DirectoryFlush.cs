@@ -10,7 +10,7 @@ internal static class DirectoryFlush
     private const int ReadOnly = 0;
 
     /// <summary>Does nothing on Windows, where NTFS logs renames in order.</summary>
-    /// <exception cref="BackupException">The disk does not take it.</exception>
+    /// <exception cref="BackupException">The write failed.</exception>
     public static void Run(string directory)
     {
         if (OperatingSystem.IsWindows())

@@ -1,11 +1,11 @@
 namespace Walrus.Cli.Backup;
 
-/// <summary>Is told how far a backup or a restore has come. Thread-safe.</summary>
+/// <summary>Receives backup or restore progress. Must be thread-safe.</summary>
 internal interface ICopyProgress
 {
-    /// <summary>So many entries there are to do.</summary>
+    /// <summary>Sets the total number of entries.</summary>
     void Expect(long entries);
 
-    /// <summary>Some more are done.</summary>
+    /// <summary>Adds completed work.</summary>
     void Add(long entries, long bytes);
 }

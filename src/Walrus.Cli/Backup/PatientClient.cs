@@ -2,18 +2,16 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Backup;
 
-/// <summary>Asks again while a node or its cluster is away: for questions, and for what may be done twice without fear.</summary>
-/// <param name="client">The client.</param>
-/// <param name="time">The clock.</param>
-/// <param name="retryFor">How long.</param>
-/// <param name="onFailure">Told when an answer does not come for the first time.</param>
+/// <summary>
+/// Retries idempotent requests for up to <paramref name="retryFor"/>. Calls <paramref name="onFailure"/> before the first retry.
+/// </summary>
 internal sealed class PatientClient(WalrusClient client, TimeProvider time, TimeSpan retryFor, Action<WalrusException> onFailure)
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
 
     private int _hasFailed;
 
-    /// <summary>The client, for what is asked once.</summary>
+    /// <summary>The underlying client, for requests that must not be retried.</summary>
     public WalrusClient Client => client;
 
     /// <summary>Retries a request that has no result.</summary>
@@ -25,8 +23,7 @@ internal sealed class PatientClient(WalrusClient client, TimeProvider time, Time
         },
         cancellationToken);
 
-    /// <summary>The answer.</summary>
-    /// <exception cref="WalrusException">None came in time, or it is one that will not change.</exception>
+    /// <summary>Retries until the request succeeds, fails permanently, or the retry period ends.</summary>
     public async Task<T> RetryAsync<T>(Func<WalrusClient, Task<T>> ask, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();

@@ -4,27 +4,23 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Backup;
 
-/// <summary>What is to be restored.</summary>
-/// <param name="Backup">Of which backup.</param>
-/// <param name="Topics">Which topics, by the names that they had; null for all, and then with users, grants and defaults.</param>
-/// <param name="Name">Another name for the only topic.</param>
-/// <param name="Resumes">Goes on with topics that an interrupted restore has begun.</param>
+/// <summary>The parameters of a restore.</summary>
+/// <param name="Backup">The backup.</param>
+/// <param name="Topics">The topics to restore. Null restores all, with users, grants and defaults.</param>
+/// <param name="Name">A new name for a single topic.</param>
+/// <param name="Resumes">Whether to resume an interrupted restore.</param>
 internal sealed record RestoreRequest(BackupManifest Backup, IReadOnlyList<string>? Topics, string? Name, bool Resumes);
 
-/// <summary>
-/// Puts a backup into a running cluster, with the offsets that entries had. What was changed on the way is told to <paramref name="note"/> in words.
-/// </summary>
+/// <summary>Restores a backup into a running cluster and preserves offsets. Reports adjustments to <paramref name="note"/>.</summary>
 internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder, ICopyProgress progress, Action<string> note)
 {
-    /// <summary>Positions in one request, and ranges of entries that are done with.</summary>
+    /// <summary>The number of consumer offsets per request.</summary>
     private const int PositionsAtOnce = 200;
 
     /// <summary>The Kafka settings during a restore. Backups hold decompressed batches, which may exceed the topic's own limit.</summary>
     private static readonly string AnyBatch = $"max.message.bytes={Limits.BatchBytesMax}\nmessage.timestamp.after.max.ms={long.MaxValue}\n";
 
-    /// <summary>Restores the topics, then the positions of their consumers, then what belongs to the whole cluster.</summary>
-    /// <exception cref="BackupException">A file is damaged, or a topic is in the way.</exception>
-    /// <exception cref="WalrusException">The cluster does not answer, or refuses.</exception>
+    /// <summary>Restores topics, then consumer offsets, then cluster-wide settings.</summary>
     public async Task<IReadOnlyList<BackupTopic>> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
         BackupTopic[] topics = [.. request.Backup.Topics.Where(topic => request.Topics?.Contains(topic.Saved.Name, StringComparer.Ordinal) ?? true)];
@@ -56,7 +52,7 @@ internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder,
 
     private static string NameOf(BackupTopic topic, RestoreRequest request) => request.Name ?? topic.Saved.Name;
 
-    /// <summary>What the cluster has under the name. Changes nothing, so that a topic that is in the way stops the restore before it has begun.</summary>
+    /// <summary>Checks the target topic without changing it, so that a conflict stops the restore before any write.</summary>
     private async Task<Present> FindRoomAsync(BackupTopic topic, string name, bool resumes, CancellationToken cancellationToken)
     {
         TopicState state;
@@ -108,7 +104,7 @@ internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder,
     private PartitionRestore[] PartitionsOf(BackupTopic topic, string name) =>
         [.. topic.Partitions.Select(partition => new PartitionRestore(folder, topic, partition, new TopicName(name)))];
 
-    /// <summary>Puts consumers where they were; those beyond the entries that there are, at the end.</summary>
+    /// <summary>Restores consumer offsets, clamped to the end of each partition.</summary>
     private async Task PlaceAsync(RestoreRequest request, BackupTopic[] topics, CancellationToken cancellationToken)
     {
         var byId = topics.ToDictionary(topic => topic.Saved.Id);
@@ -139,7 +135,7 @@ internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder,
             }
             catch (ServerErrorException refused) when (!refused.IsTransient)
             {
-                note(refused.Message); // The group has members, as it usually has when a topic is restored beside today's.
+                note(refused.Message); // The group has active members, which is common when restoring next to a live topic.
             }
         }
 
@@ -161,7 +157,7 @@ internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder,
         return Math.Min(position, end);
     }
 
-    /// <summary>Defaults, users and grants. Users that are there already keep what they have.</summary>
+    /// <summary>Restores defaults, users and grants. Existing users stay unchanged.</summary>
     private async Task RestoreClusterAsync(SavedClusterDocument cluster, CancellationToken cancellationToken)
     {
         var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(cluster.Defaults, ProtocolJson.Default.OwnSettingsDocument);
@@ -198,8 +194,8 @@ internal sealed class RestoreRunner(PatientClient retrying, BackupFolder folder,
         }
     }
 
-    /// <summary>What the cluster has under a topic's name; the default is nothing.</summary>
-    /// <param name="Begun">What an interrupted restore has left.</param>
-    /// <param name="IsUnused">A topic that never had an entry, such as the first one of a new broker: it makes room.</param>
+    /// <summary>The state of a target topic. The default value means that it does not exist.</summary>
+    /// <param name="Begun">The state that an interrupted restore left.</param>
+    /// <param name="IsUnused">True if the topic never had an entry and can be replaced.</param>
     private readonly record struct Present(TopicState? Begun, bool IsUnused);
 }

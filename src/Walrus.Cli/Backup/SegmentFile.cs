@@ -1,9 +1,9 @@
 namespace Walrus.Cli.Backup;
 
-/// <summary>Reads a portable segment, and finds every damage on the way.</summary>
+/// <summary>Reads and verifies portable segment files.</summary>
 internal static class SegmentFile
 {
-    /// <summary>What a file is, by its header and its end; null for one that is damaged there.</summary>
+    /// <summary>Identifies a file from its header and trailer. Returns null if either is corrupt.</summary>
     public static (int Partition, BackupRun Run)? TryLook(string path)
     {
         try
@@ -20,10 +20,9 @@ internal static class SegmentFile
     }
 
     /// <summary>
-    /// The batches of a file, one after the other, each whole and intact; memory is good until the next one. When all have been given, the whole file was
-    /// right.
+    /// Yields verified batches, each valid until the next iteration. The whole file is verified only when the enumeration ends.
     /// </summary>
-    /// <exception cref="BackupException">The file is missing, is not the one that the backup names, or is damaged.</exception>
+    /// <exception cref="BackupException">The file is missing, is not the one that the backup names, or is corrupt.</exception>
     public static IEnumerable<ReadOnlyMemory<byte>> Read(string path, PortableSegment expected, BackupRun run)
     {
         using var file = Open(path);

@@ -8,7 +8,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>addresses</c>, <c>addresses save</c>, <c>addresses delete</c></summary>
 internal static class AddressesCommand
 {
-    /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
         var (saved, deleted) = (Name(), Name());

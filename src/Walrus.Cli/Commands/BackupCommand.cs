@@ -11,12 +11,11 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>backup TARGET</c>, <c>backup verify TARGET</c>, <c>backup list TARGET</c></summary>
 internal static class BackupCommand
 {
-    /// <summary>How long a backup or a restore goes on without an answer: longer than a failover or the restart of a node takes.</summary>
+    /// <summary>The default retry period, which outlasts a failover or a node restart.</summary>
     public static readonly TimeSpan RetryForDefault = TimeSpan.FromMinutes(1);
 
     private const long KeptDefault = 7;
 
-    /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
         var target = Target();
@@ -34,30 +33,28 @@ internal static class BackupCommand
         return command;
     }
 
-    /// <summary>The folder of the backups.</summary>
     public static Argument<string> Target() => new("TARGET") { Description = "Backup directory" };
 
-    /// <summary><c>--json</c>, which says the same as <c>--output json</c>.</summary>
+    /// <summary><c>--json</c>, an alias for <c>--output json</c>.</summary>
     public static Option<bool> Json() => new("--json") { Description = "Print JSON. Same as --output json" };
 
-    /// <summary><c>--quiet</c></summary>
     public static Option<bool> Quiet() => new("--quiet", "-q") { Description = "Suppress progress and the summary" };
 
-    /// <summary>Whether results are to be JSON.</summary>
     public static bool IsJson(CommandSession session, bool json) => json || session.Settings.Format == OutputFormat.Json;
 
-    /// <summary>A client that says when it has to wait.</summary>
+    /// <summary>Creates a retrying client that reports its first failure.</summary>
     public static PatientClient WithRetries(CommandSession session, TimeSpan retryFor, CopyDisplay display) =>
         new(session.Client, session.Time, retryFor, failure => display.Note($"no response ({FailureText.Cause(failure)}): retrying for up to {Quantity.Duration(retryFor)}"));
 
-    /// <summary>A backup's moment, as it is shown and typed.</summary>
+    /// <summary>Formats a backup timestamp as <c>--at</c> accepts it.</summary>
     public static string TimeText(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     private static async Task<ExitCode> RunAsync(CommandSession session, Request request, CancellationToken cancellationToken)
     {
         using var folder = BackupFolder.Write(request.Target);
         var progress = new CopyDisplay(session.Context.Console, session.Time, "copied", request.IsQuiet);
-        var now = DateTimeOffset.FromUnixTimeMilliseconds(session.Time.GetUtcNow().ToUnixTimeMilliseconds()); // As it is shown, so that it can be typed.
+        // Truncate to the displayed precision, so that --at can match it.
+        var now = DateTimeOffset.FromUnixTimeMilliseconds(session.Time.GetUtcNow().ToUnixTimeMilliseconds());
         BackupManifest made;
         try
         {
@@ -194,10 +191,8 @@ internal static class BackupCommand
         }
     }
 
-    /// <summary><c>2 topics</c></summary>
     public static string TopicsText(int count) => count == 1 ? "1 topic" : $"{Quantity.Count(count)} topics";
 
-    /// <summary><c>2 entries</c></summary>
     public static string EntriesText(long count) => count == 1 ? "1 entry" : $"{Quantity.Count(count)} entries";
 
     private sealed record Request(string Target, int Keep, TimeSpan RetryFor, bool IsQuiet, bool IsJson);

@@ -13,7 +13,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>bench produce|consume|end-to-end|mixed</c></summary>
 internal static class BenchCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var options = new BenchOptions();
@@ -38,7 +37,7 @@ internal static class BenchCommand
             throw new CliException(ExitCode.Usage, problem);
         }
 
-        // Made first: that it cannot be should not come out after the measurement.
+        // Create the file first, so that a bad path fails before the measurement.
         await using var plot = output.PlotPath is { } path ? ExportFile.Create(path) : null;
         using var runner = new BenchRunner(session, plan, output.IsQuiet);
         if (await runner.RunAsync(cancellationToken) is not { } report)
@@ -80,6 +79,5 @@ internal static class BenchCommand
         return default;
     }
 
-    /// <summary>What becomes of the report.</summary>
     private readonly record struct Output(string? PlotPath, bool IsJson, bool IsQuiet);
 }

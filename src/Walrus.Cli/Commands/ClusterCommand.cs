@@ -12,7 +12,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>cluster status</c>, <c>cluster defaults</c>, <c>cluster level</c></summary>
 internal static class ClusterCommand
 {
-    /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
         var status = new Command("status", "Show the Raft leader, the nodes and replication health. Exits with 4 if the cluster is unhealthy");
@@ -37,7 +36,7 @@ internal static class ClusterCommand
         return new Command("cluster", "Show cluster status, and manage defaults and the format level") { status, defaults, level };
     }
 
-    /// <summary>Shows the cluster, and says in the end what is wrong with it.</summary>
+    /// <summary>Shows the cluster status, followed by any health problems.</summary>
     public static async Task<ExitCode> StatusAsync(CommandSession session, CancellationToken cancellationToken)
     {
         var json = await session.Client.ClusterJsonAsync(cancellationToken);
@@ -100,7 +99,7 @@ internal static class ClusterCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Shows the level in force, or raises it.</summary>
+    /// <summary>Shows or raises the format level.</summary>
     public static async Task<ExitCode> LevelAsync(CommandSession session, int? target, CancellationToken cancellationToken)
     {
         if (target is { } level)

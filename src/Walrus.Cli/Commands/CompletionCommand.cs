@@ -4,7 +4,7 @@ using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary><c>completion bash|zsh|fish</c>, and what the scripts ask.</summary>
+/// <summary><c>completion bash|zsh|fish</c>, and the hidden command that the scripts call.</summary>
 internal static class CompletionCommand
 {
     private const string Bash = """

@@ -8,12 +8,11 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>consume TOPIC --group G [--ack] [--follow] [--count N] [--visibility T]</c></summary>
 internal static class ConsumeCommand
 {
-    /// <summary>How long a received entry is the program's, unless said otherwise.</summary>
+    /// <summary>The default visibility timeout.</summary>
     public static readonly TimeSpan VisibilityDefault = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
@@ -40,7 +39,7 @@ internal static class ConsumeCommand
         return command;
     }
 
-    /// <summary>Writes out each entry before it is acknowledged and before the next is asked for, so that none is lost in a buffer.</summary>
+    /// <summary>Flushes each entry before acknowledging it or requesting the next, so that none is lost in a buffer.</summary>
     private static async Task<ExitCode> RunAsync(
         CommandSession session, (string Topic, string Group) source, GroupOptions options, bool acknowledges, long wanted, CancellationToken cancellationToken)
     {
@@ -67,7 +66,7 @@ internal static class ConsumeCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Tries again for as long as the entry is the program's: afterwards it is handed out again. Saying it twice is as good as once.</summary>
+    /// <summary>Retries the idempotent acknowledgement until the visibility timeout expires.</summary>
     private static async Task<bool> AcknowledgeAsync(CommandSession session, Delivery delivery, TimeSpan visibility, CancellationToken cancellationToken)
     {
         var began = session.Time.GetTimestamp();

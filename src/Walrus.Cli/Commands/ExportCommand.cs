@@ -13,7 +13,6 @@ internal static class ExportCommand
 {
     private const string StandardOutput = "-";
 
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
@@ -67,6 +66,5 @@ internal static class ExportCommand
         }
     }
 
-    /// <summary>Where to, and what to say of it.</summary>
     private sealed record Target(string Path, string Topic, bool IsQuiet);
 }

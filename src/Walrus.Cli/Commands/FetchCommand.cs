@@ -8,7 +8,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>fetch TOPIC SEGMENT INDEX [--partition P] [--count N]</c></summary>
 internal static class FetchCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
@@ -26,7 +25,7 @@ internal static class FetchCommand
         return command;
     }
 
-    /// <summary>Reads up to <paramref name="count"/> entries from <paramref name="first"/> on, whose payload is not looked at.</summary>
+    /// <summary>Reads up to <paramref name="count"/> entries from the position of <paramref name="first"/>.</summary>
     public static async Task<ExitCode> RunAsync(CommandSession session, string topic, LogEntry first, long count, CancellationToken cancellationToken)
     {
         var index = first.Index;

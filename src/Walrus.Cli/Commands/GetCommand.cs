@@ -8,7 +8,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>get TOPIC [--count N] [--follow]</c></summary>
 internal static class GetCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();

@@ -13,7 +13,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>groups list</c>, <c>groups describe</c>, <c>groups seek</c>, <c>groups delete</c>, <c>groups retry</c></summary>
 internal static class GroupsCommand
 {
-    /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
         var listed = Arguments.Topic();
@@ -46,14 +45,12 @@ internal static class GroupsCommand
         return new Command("groups", "Manage native consumer groups") { list, describe, seek, delete, retry };
     }
 
-    /// <summary>Lists a topic's groups.</summary>
     public static async Task<ExitCode> ListAsync(CommandSession session, string topic, CancellationToken cancellationToken)
     {
         session.Results.Groups(topic, await session.Client.GroupsAsync(topic, cancellationToken));
         return ExitCode.Done;
     }
 
-    /// <summary>Shows one.</summary>
     public static async Task<ExitCode> DescribeAsync(CommandSession session, string topic, string group, CancellationToken cancellationToken)
     {
         var document = await session.Client.GroupAsync(topic, group, cancellationToken);
@@ -69,7 +66,6 @@ internal static class GroupsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Puts one somewhere.</summary>
     public static async Task<ExitCode> SeekAsync(
         CommandSession session, string topic, string group, (SeekPlace Place, long Offset) to, int? partition, CancellationToken cancellationToken)
     {
@@ -78,7 +74,6 @@ internal static class GroupsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Forgets one.</summary>
     public static async Task<ExitCode> DeleteAsync(CommandSession session, string topic, string group, CancellationToken cancellationToken)
     {
         await session.Client.ForgetGroupAsync(topic, group, cancellationToken);
@@ -86,7 +81,7 @@ internal static class GroupsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Sends dead letters back.</summary>
+    /// <summary>Republishes dead letters.</summary>
     public static async Task<ExitCode> RetryAsync(CommandSession session, string letters, CancellationToken cancellationToken)
     {
         var returned = await DeadLetter.ReturnAsync(session.Client, letters, cancellationToken);
@@ -95,7 +90,7 @@ internal static class GroupsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Takes one batch for a group, or receives it to be acknowledged: what the shell does.</summary>
+    /// <summary>Runs the shell's TAKE or RECEIVE.</summary>
     public static async Task<ExitCode> ReadAsync(CommandSession session, string topic, string group, TimeSpan? visibility, int count, CancellationToken cancellationToken)
     {
         var deliveries = visibility is { } time
@@ -119,14 +114,14 @@ internal static class GroupsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Says what became of receipts: what the shell does.</summary>
+    /// <summary>Prints the result of the shell's ACK, RELEASE or EXTEND.</summary>
     public static async Task<ExitCode> SettleAsync(CommandSession session, Task<SettledReceipts> settling)
     {
         session.Results.Settled(await settling);
         return ExitCode.Done;
     }
 
-    /// <summary>Where to; null when it is no place.</summary>
+    /// <summary>Parses a seek target. Returns null if invalid.</summary>
     public static (SeekPlace Place, long Offset)? PlaceOf(string text) => text switch
     {
         "start" => (SeekPlace.Start, 0),

@@ -11,7 +11,6 @@ internal static class ImportCommand
 {
     private static readonly TimeSpan RetryForDefault = TimeSpan.FromSeconds(30);
 
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var file = new Argument<string>("FILE") { Description = "File to import, or - for standard input" };

@@ -8,7 +8,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>metrics</c></summary>
 internal static class MetricsCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var command = new Command("metrics", "Show the Raft state of the connected node");
@@ -16,7 +15,6 @@ internal static class MetricsCommand
         return command;
     }
 
-    /// <summary>Shows the metrics.</summary>
     public static async Task<ExitCode> RunAsync(CommandSession session, CancellationToken cancellationToken)
     {
         if (session.Settings.Format == OutputFormat.Json)

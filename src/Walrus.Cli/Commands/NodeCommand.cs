@@ -8,7 +8,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>node remove</c>, <c>node drain</c>, <c>node undrain</c></summary>
 internal static class NodeCommand
 {
-    /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
         var force = new Option<bool>("--force") { Description = "Remove the node without draining it. Data with no other replica is lost" };
@@ -27,7 +26,6 @@ internal static class NodeCommand
         return new Command("node", "Drain or remove nodes") { remove, drain, undrain };
     }
 
-    /// <summary>Drains or undrains a node.</summary>
     public static async Task<ExitCode> DrainAsync(CommandSession session, long node, bool isDraining, CancellationToken cancellationToken)
     {
         await (isDraining ? session.Client.DrainNodeAsync(node, cancellationToken) : session.Client.UndrainNodeAsync(node, cancellationToken));
@@ -35,7 +33,7 @@ internal static class NodeCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Asks until the node is gone, and says how far it is when that changes.</summary>
+    /// <summary>Polls until the node is removed, and prints progress.</summary>
     public static async Task<ExitCode> RemoveAsync(CommandSession session, long node, bool isForced, CancellationToken cancellationToken)
     {
         long? lastLeft = null;

@@ -13,7 +13,6 @@ internal static class PutCommand
     /// <summary>The payload that stands for standard input.</summary>
     private const string FromInput = "-";
 
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
@@ -50,7 +49,7 @@ internal static class PutCommand
         return command;
     }
 
-    /// <summary>Appends the entry and says so; with <paramref name="retryFor"/> as often as it takes within that time, and stored once.</summary>
+    /// <summary>Appends the entry. With <paramref name="retryFor"/>, it uses an idempotent producer.</summary>
     public static async Task<ExitCode> RunAsync(CommandSession session, string topic, EntryData entry, TimeSpan? retryFor, CancellationToken cancellationToken)
     {
         if (entry.Value is { Length: > Limits.FrameBytesMax })
@@ -58,7 +57,7 @@ internal static class PutCommand
             throw new CliException(ExitCode.Refused, $"the payload exceeds the maximum of {Limits.FrameBytesMax} bytes: split it, or use `import` for a file of lines");
         }
 
-        // A plain one by the words that every broker knows.
+        // Send a plain value as text, which all broker versions support.
         var plain = entry is { Key: null, Headers.Count: 0 } ? entry.Value : null;
         if (retryFor is { } timeout)
         {

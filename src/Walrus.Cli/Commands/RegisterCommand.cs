@@ -7,7 +7,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>register TOPIC [--partitions N]</c></summary>
 internal static class RegisterCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
@@ -18,7 +17,6 @@ internal static class RegisterCommand
         return command;
     }
 
-    /// <summary>Creates the topic and says so.</summary>
     public static async Task<ExitCode> RunAsync(CommandSession session, string topic, int partitions, CancellationToken cancellationToken)
     {
         await session.Client.RegisterAsync(topic, partitions, cancellationToken);

@@ -10,7 +10,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>restore TARGET [TOPIC...] [--as NAME] [--at TIME] [--resume]</c></summary>
 internal static class RestoreCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var target = BackupCommand.Target();

@@ -8,7 +8,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>state TOPIC</c></summary>
 internal static class StateCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
@@ -17,7 +16,6 @@ internal static class StateCommand
         return command;
     }
 
-    /// <summary>Shows the state.</summary>
     public static async Task<ExitCode> RunAsync(CommandSession session, string topic, CancellationToken cancellationToken)
     {
         if (session.Settings.Format == OutputFormat.Json)

@@ -11,7 +11,6 @@ internal static class TailCommand
 {
     private const int LinesDefault = 10;
 
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
@@ -53,7 +52,7 @@ internal static class TailCommand
             session.Results.Entry(entry);
             shown++;
 
-            // Old entries go out in large pieces; what arrives at the end is to be seen at once.
+            // Buffer old entries, but flush new entries immediately.
             if (entry.Offset + 1 >= extent.End.Value)
             {
                 await session.Output.FlushAsync(cancellationToken);

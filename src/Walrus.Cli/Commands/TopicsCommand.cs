@@ -9,7 +9,6 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>topics</c>, <c>topics list</c>, <c>topics describe</c>, <c>topics delete</c>, <c>topics trim</c>, <c>topics configure</c></summary>
 internal static class TopicsCommand
 {
-    /// <summary>The commands.</summary>
     public static Command Create(CommandRunner runner)
     {
         var list = new Command("list", "List the topics");
@@ -36,14 +35,12 @@ internal static class TopicsCommand
         return command;
     }
 
-    /// <summary>Lists the topics.</summary>
     public static async Task<ExitCode> RunAsync(CommandSession session, CancellationToken cancellationToken)
     {
         session.Results.Topics(await session.Client.TopicsAsync(cancellationToken));
         return ExitCode.Done;
     }
 
-    /// <summary>Shows one topic.</summary>
     public static async Task<ExitCode> DescribeAsync(CommandSession session, string topic, CancellationToken cancellationToken)
     {
         if (session.Settings.Format == OutputFormat.Json)
@@ -58,7 +55,6 @@ internal static class TopicsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Deletes a topic.</summary>
     public static async Task<ExitCode> DeleteAsync(CommandSession session, string topic, CancellationToken cancellationToken)
     {
         await session.Client.DeleteAsync(topic, cancellationToken);
@@ -66,7 +62,7 @@ internal static class TopicsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Gives up what lies before a segment.</summary>
+    /// <summary>Deletes the segments before <paramref name="firstSegment"/>.</summary>
     public static async Task<ExitCode> TrimAsync(CommandSession session, string topic, int firstSegment, int partition, CancellationToken cancellationToken)
     {
         var before = await FindStartAsync(session, topic, partition, cancellationToken);
@@ -80,14 +76,13 @@ internal static class TopicsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Where a partition begins; null when the broker does not say.</summary>
+    /// <summary>Returns the log start offset, or null if the broker does not report it.</summary>
     private static async Task<long?> FindStartAsync(CommandSession session, string topic, int partition, CancellationToken cancellationToken)
     {
         var state = await session.Client.StateAsync(topic, cancellationToken);
         return partition < state.Partitions.Count ? state.Partitions[partition].StartOffset : null;
     }
 
-    /// <summary>Changes a topic's settings.</summary>
     public static async Task<ExitCode> ConfigureAsync(CommandSession session, string topic, SettingsPatch change, CancellationToken cancellationToken)
     {
         await session.Client.ConfigureAsync(topic, change, cancellationToken);

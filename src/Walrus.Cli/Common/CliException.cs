@@ -1,8 +1,7 @@
 namespace Walrus.Cli.Common;
 
-/// <summary>Ends a command with a message of one line that says what happened and what to do next.</summary>
+/// <summary>Ends a command with an exit code and a one-line error message.</summary>
 internal sealed class CliException(ExitCode exitCode, string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>What the program returns.</summary>
     public ExitCode ExitCode { get; } = exitCode;
 }

@@ -1,21 +1,20 @@
 namespace Walrus.Cli.Common;
 
-/// <summary>How the program ends; scripts rely on these numbers.</summary>
+/// <summary>The process exit codes. Scripts rely on these values.</summary>
 internal enum ExitCode
 {
-    /// <summary>Done.</summary>
     Done = 0,
 
-    /// <summary>The broker refused (<c>ERR</c>), or a file does not allow what was asked.</summary>
+    /// <summary>The broker rejected the request, or a file operation failed.</summary>
     Refused = 1,
 
-    /// <summary>The command line makes no sense.</summary>
+    /// <summary>The command line is invalid.</summary>
     Usage = 2,
 
-    /// <summary>No connection, a lost one, or no answer in time.</summary>
+    /// <summary>No connection, a lost one, or no response in time.</summary>
     NoConnection = 3,
 
-    /// <summary><c>cluster status</c>: the cluster answers, and something is wrong with it.</summary>
+    /// <summary><c>cluster status</c> found a health problem.</summary>
     Unwell = 4,
 
     /// <summary>Ctrl-C or SIGTERM, as shells number it.</summary>

@@ -1,9 +1,8 @@
 namespace Walrus.Cli.Common;
 
-/// <summary>What results look like.</summary>
 internal enum OutputFormat
 {
-    /// <summary>For people; entries as they are.</summary>
+    /// <summary>Human-readable text. Entries are written as raw bytes.</summary>
     Text,
 
     /// <summary>One JSON object per line, stable.</summary>

@@ -2,11 +2,10 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Common;
 
-/// <summary>The nodes that <c>--addr</c> names.</summary>
-/// <param name="Servers">One or more; any does everything.</param>
+/// <summary>The servers given by <c>--addr</c>.</summary>
 internal sealed record ServerList(IReadOnlyList<ServerAddress> Servers)
 {
-    /// <summary>What a connection string says beside the servers.</summary>
+    /// <summary>The security settings from a connection string.</summary>
     public ClientSecurity Security { get; init; } = ClientSecurity.None;
 
     /// <summary>The addresses as they are typed.</summary>

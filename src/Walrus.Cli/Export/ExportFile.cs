@@ -3,7 +3,7 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Export;
 
-/// <summary>A file that appears under its name only when it is complete: written beside it, on disk, then renamed.</summary>
+/// <summary>An output file that is written under a temporary name, flushed, and then renamed.</summary>
 internal sealed class ExportFile : IAsyncDisposable
 {
     private readonly string _path;
@@ -19,11 +19,9 @@ internal sealed class ExportFile : IAsyncDisposable
         Output = new ByteOutput(stream);
     }
 
-    /// <summary>Where to write.</summary>
     public ByteOutput Output { get; }
 
-    /// <summary>Opens the temporary file.</summary>
-    /// <exception cref="CliException">It cannot be made, or the name is a directory's.</exception>
+    /// <summary>Creates the temporary file.</summary>
     public static ExportFile Create(string path)
     {
         var temporary = path + ".walrus-export.tmp";
@@ -42,8 +40,7 @@ internal sealed class ExportFile : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes the file appear.</summary>
-    /// <exception cref="IOException">The disk does not take it.</exception>
+    /// <summary>Flushes the file and renames it to its final path.</summary>
     public async Task CommitAsync()
     {
         _stream.Flush(flushToDisk: true);
@@ -52,7 +49,7 @@ internal sealed class ExportFile : IAsyncDisposable
         _isCommitted = true;
     }
 
-    /// <summary>Removes what was not committed.</summary>
+    /// <summary>Deletes the temporary file unless it was committed.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!_isCommitted)

@@ -12,8 +12,7 @@ namespace Walrus.Cli.Export;
 /// </summary>
 internal sealed class Exporter(CommandSession session, string topic)
 {
-    /// <summary>Writes to <paramref name="output"/> and flushes it; gives the number of entries.</summary>
-    /// <exception cref="WalrusException">The broker refuses or is gone.</exception>
+    /// <summary>Writes and flushes the entries, and returns their count.</summary>
     public async Task<long> WriteAsync(ByteOutput output, CancellationToken cancellationToken)
     {
         var state = await session.Client.StateAsync(topic, cancellationToken);
@@ -21,7 +20,7 @@ internal sealed class Exporter(CommandSession session, string topic)
         var extents = new TopicExtent[partitions];
         for (var partition = 0; partition < partitions; partition++)
         {
-            // One answer has them all: a topic of a thousand partitions is described in a good part of a megabyte.
+            // Reuse one STATE response, which can approach a megabyte for a thousand partitions.
             extents[partition] = partition < state.Partitions.Count && state.Partitions[partition].EndOffset is { } end
                 ? new TopicExtent(new Offset(state.Partitions[partition].StartOffset), new Offset(end))
                 : await TopicExtent.FindAsync(session.Client, topic, partition, cancellationToken);

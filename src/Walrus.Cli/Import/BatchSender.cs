@@ -7,33 +7,26 @@ using Walrus.Client;
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// Brings the lines of a batch into the topic, each once. Lines are sent one window at a time by <see cref="LineProducer"/>, so what landed is always
-/// a prefix; after a break a new connection is made, the topic is read from where the window begins, and only what is not there is sent
-/// again. This holds for a single writer; a topic with several partitions has no such order, so there an unknown outcome ends the import.
+/// Imports a batch of lines without duplicates. The stored lines are always a prefix of the batch, so after a failure it reads the topic
+/// and resends only the rest. This needs a single writer and one partition. With several partitions, <paramref name="baseOffset"/> is null
+/// and an unknown outcome ends the import.
 /// </summary>
-/// <param name="session">The connection; it is replaced after each break.</param>
-/// <param name="producer">Puts the lines of a topic that can be compared.</param>
-/// <param name="topic">The topic.</param>
-/// <param name="baseOffset">The offset of the source's first line; null when the topic cannot be compared.</param>
-/// <param name="retryFor">How long to go on trying without any progress.</param>
-/// <param name="note">Takes a message for the user.</param>
 internal sealed class BatchSender(CommandSession session, LineProducer producer, string topic, Offset? baseOffset, TimeSpan retryFor, Action<string> note)
 {
-    /// <summary>Lines of the present batch that are in the topic, from its first.</summary>
+    /// <summary>The number of leading lines of the batch that are in the topic.</summary>
     public int Present { get; private set; }
 
     /// <summary>Lines found in the topic when comparing, instead of being sent again.</summary>
     public long Found { get; private set; }
 
-    /// <summary>True when the whole batch was there already, so that the next one may be, too.</summary>
+    /// <summary>True if the whole batch was already stored, so the next batch must also be compared.</summary>
     public bool WasAllFound { get; private set; }
 
-    /// <summary>Brings in all lines of <paramref name="batch"/>.</summary>
-    /// <param name="batch">The window.</param>
-    /// <param name="acknowledged">How many of its lines an earlier run saw acknowledged.</param>
-    /// <param name="compare">True when lines may be there already: compare before sending.</param>
-    /// <param name="cancellationToken">Stops; what was sent may still land, and <see cref="Present"/> says what surely did.</param>
-    /// <exception cref="CliException">It cannot go on; <see cref="Present"/> says how far it came.</exception>
+    /// <summary>Stores all lines of the batch. After a failure, <see cref="Present"/> counts the confirmed lines.</summary>
+    /// <param name="batch">The lines.</param>
+    /// <param name="acknowledged">The number of lines acknowledged in an earlier run.</param>
+    /// <param name="compare">Whether to compare with the topic before sending.</param>
+    /// <param name="cancellationToken">Stops the import. Lines in flight may still be stored.</param>
     public async Task SendAsync(LineBatch batch, int acknowledged, bool compare, CancellationToken cancellationToken)
     {
         Present = 0;
@@ -110,8 +103,8 @@ internal sealed class BatchSender(CommandSession session, LineProducer producer,
     }
 
     /// <summary>
-    /// Reads on in the topic until it is known which lines are there. Requests of a broken connection may still be under way inside the
-    /// broker, so a topic that ends early is looked at again until it keeps still.
+    /// Determines which lines are stored. The broker may still be executing requests of a broken connection, so this rereads until the
+    /// topic stops growing.
     /// </summary>
     private async Task CompareAsync(LineBatch batch, int acknowledged, CancellationToken cancellationToken)
     {

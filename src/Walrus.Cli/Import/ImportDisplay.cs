@@ -17,7 +17,6 @@ internal sealed class ImportDisplay
     private TimeSpan _shownAt;
     private bool _barStands;
 
-    /// <summary>A display that has shown nothing yet.</summary>
     public ImportDisplay(CliConsole console, ProgressMeter meter, bool quiet)
     {
         _error = console.Error;
@@ -26,7 +25,7 @@ internal sealed class ImportDisplay
         _quiet = quiet;
     }
 
-    /// <summary>Takes the state at <paramref name="elapsed"/> since the start, and shows it when it is time to.</summary>
+    /// <summary>Updates the progress display, at a limited rate.</summary>
     public void Update(TimeSpan elapsed, long lines, long bytes)
     {
         var interval = _facts.ErrorIsTerminal ? BarInterval : LogInterval;
@@ -49,14 +48,14 @@ internal sealed class ImportDisplay
         }
     }
 
-    /// <summary>A message, even when quiet.</summary>
+    /// <summary>Prints a message, even with <c>--quiet</c>.</summary>
     public void Note(string message)
     {
         Close();
         _error.WriteLine(message);
     }
 
-    /// <summary>A message of success, which quiet suppresses.</summary>
+    /// <summary>Prints a message unless <c>--quiet</c> is set.</summary>
     public void Inform(string message)
     {
         if (!_quiet)
@@ -65,7 +64,7 @@ internal sealed class ImportDisplay
         }
     }
 
-    /// <summary>Takes the bar away, so that other text can follow.</summary>
+    /// <summary>Erases the progress line.</summary>
     public void Close()
     {
         if (_barStands)

@@ -9,17 +9,14 @@ internal enum ImportStart
     /// <summary>From the last acknowledged line, comparing with the topic before anything is sent.</summary>
     Continue,
 
-    /// <summary>Everything is there already.</summary>
+    /// <summary>An earlier run completed the import.</summary>
     AlreadyComplete,
 
-    /// <summary>The state file does not fit what was asked.</summary>
+    /// <summary>The state file does not match the request.</summary>
     Refuse,
 }
 
-/// <summary>Decides how an import begins. Pure.</summary>
-/// <param name="Start">What to do.</param>
-/// <param name="State">The state to continue from; null unless <see cref="ImportStart.Continue"/> or complete.</param>
-/// <param name="Reason">For <see cref="ImportStart.Refuse"/>: what does not fit, for the user.</param>
+/// <summary>Where an import starts. <paramref name="Reason"/> explains a rejected state file.</summary>
 internal readonly record struct ImportPlan(ImportStart Start, ImportState? State, string Reason)
 {
     private ImportState? Before => Start == ImportStart.Continue ? State : null;
@@ -36,12 +33,10 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
     /// <summary>Lines that must already be in the topic, as the broker acknowledged them.</summary>
     public long LinesAcknowledged => Before?.Lines ?? 0;
 
-    /// <summary>Weighs what was asked against the state file.</summary>
-    /// <param name="resume">Whether <c>--resume</c> was given: without it a state file counts for nothing.</param>
-    /// <param name="state">The state file's content; null when there is none.</param>
-    /// <param name="source">The source as it is now; null for one that cannot be read again.</param>
-    /// <param name="address">The broker asked for.</param>
-    /// <param name="topic">The topic asked for.</param>
+    /// <summary>
+    /// Compares the request with the state file, which is ignored without <c>--resume</c>. <paramref name="source"/> is null if it is not
+    /// seekable.
+    /// </summary>
     public static ImportPlan Decide(bool resume, ImportState? state, SourceContent? source, string address, string topic)
     {
         if (!resume || state is null || source is null)
@@ -58,8 +53,8 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
     }
 
     /// <summary>
-    /// What was imported has to be there as it was; what comes behind it may have been mended, and may have grown. The last acknowledged line is compared with
-    /// the topic in any case, which also shows whether another address leads to the same cluster.
+    /// Checks that the imported part of the source is unchanged. The rest may be edited. A changed address is allowed, because the last
+    /// acknowledged line is compared with the topic.
     /// </summary>
     private static string? Contradiction(ImportState state, SourceContent source, string address, string topic)
     {
@@ -78,7 +73,7 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
             return $"the source file has {source.Size} bytes, fewer than the {state.Bytes} that were imported";
         }
 
-        // States of older builds cover more than was imported.
+        // Older versions hashed more than the imported bytes.
         return state.Source.HeadBytes > state.Bytes || source.BeginsAs(state.Source) ? null : "the source file has changed where it was imported already (other content at its start)";
     }
 }

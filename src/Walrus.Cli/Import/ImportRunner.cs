@@ -6,10 +6,7 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>
-/// One run of <c>import</c>: opens the source, decides where to begin, and moves batch after batch, the next one being read while one is
-/// under way. Whatever ends the run, the state of what is acknowledged is kept where it can be.
-/// </summary>
+/// <summary>Runs an import, reading the next batch while one is in flight. Saves the acknowledged progress on failure.</summary>
 internal sealed class ImportRunner(CommandSession session, ImportRequest request)
 {
     private ImportState? _state;
@@ -18,8 +15,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
     private long _savedAt;
     private bool _isSaved;
 
-    /// <summary>Runs to the end.</summary>
-    /// <exception cref="CliException">It stopped; the message says how much is imported.</exception>
+    /// <summary>Runs the import. A failure's message reports how many lines were imported.</summary>
     public async Task<ImportSummary> RunAsync(CancellationToken cancellationToken)
     {
         await using var source = await ImportSource.OpenAsync(request.Path, session.Context.Console, cancellationToken);
@@ -91,7 +87,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             : plan;
     }
 
-    /// <summary>As <see cref="FindPlaceAsync"/>, which does the same when it is repeated, for as long as a cluster that answers cannot tell.</summary>
+    /// <summary>Retries <see cref="FindPlaceAsync"/> while the cluster reports transient errors.</summary>
     private async Task<Offset?> PrepareTopicAsync(ImportPlan plan, CancellationToken cancellationToken)
     {
         var began = session.Time.GetTimestamp();
@@ -109,7 +105,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         }
     }
 
-    /// <summary>The offset of the source's first line; null when the topic's order says nothing (several partitions).</summary>
+    /// <summary>Returns the offset of the source's first line, or null if the topic has several partitions.</summary>
     private async Task<Offset?> FindPlaceAsync(ImportPlan plan, CancellationToken cancellationToken)
     {
         await session.Client.ConnectAsync(cancellationToken);
@@ -150,7 +146,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             }
             catch
             {
-                await reading.CancelAsync(); // A pipe may be silent for hours, and the failure is to be heard of now.
+                await reading.CancelAsync(); // A pipe read may block for hours, so cancel it to report the failure now.
                 throw;
             }
             finally
@@ -232,7 +228,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             return;
         }
 
-        // Another program may be writing it.
+        // Another process may still be writing the last line.
         _state = _state! with { Complete = !hasOpenLine };
         Save();
         if (hasOpenLine)
@@ -242,7 +238,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
     }
 
     /// <summary>
-    /// Also without --resume: a failed import must be resumable. Where the first line belongs has to be known also when that may have landed unheard.
+    /// Saves the state even without --resume, so that a failed import can be resumed. The base offset is needed if any line may have been
+    /// stored.
     /// </summary>
     private void TrySaveAfterFailure(ImportDisplay display, bool mayHaveLanded)
     {

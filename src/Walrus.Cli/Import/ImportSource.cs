@@ -3,7 +3,7 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>The stream of an import and what is known of it. Owns a file it opened; standard input belongs to the console.</summary>
+/// <summary>The input stream of an import. Disposes a file but not standard input.</summary>
 internal sealed class ImportSource : IAsyncDisposable
 {
     /// <summary>The name that stands for standard input.</summary>
@@ -17,13 +17,12 @@ internal sealed class ImportSource : IAsyncDisposable
         IsOwned = isOwned;
     }
 
-    /// <summary>Where lines are read from.</summary>
     public Stream Stream { get; }
 
-    /// <summary>For messages.</summary>
+    /// <summary>The name shown in messages.</summary>
     public string Name { get; }
 
-    /// <summary>What the file is; null for a pipe or a device, which cannot be resumed.</summary>
+    /// <summary>The file's size and first bytes. Null for a pipe or device, which cannot be resumed.</summary>
     public SourceContent? Content { get; }
 
     private bool IsOwned { get; }

@@ -2,19 +2,17 @@ using Walrus.Cli.Common;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>The state file on disk: written whole or not at all.</summary>
+/// <summary>Reads and atomically replaces the state file.</summary>
 internal sealed class ImportStateFile(string path)
 {
     private const string Suffix = ".walrus-import";
 
-    /// <summary>Where it is.</summary>
     public string Path => path;
 
     /// <summary>The state file beside a source.</summary>
     public static string PathBeside(string source) => source + Suffix;
 
-    /// <summary>The state; null when there is no file.</summary>
-    /// <exception cref="CliException">There is one that cannot be used.</exception>
+    /// <summary>Loads the state, or returns null if the file does not exist.</summary>
     public ImportState? Load()
     {
         byte[] bytes;

@@ -4,13 +4,12 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>The state file's JSON, both ways.</summary>
+/// <summary>Serializes and validates the state file's JSON.</summary>
 internal static class ImportStateFormat
 {
-    /// <summary>The bytes of a state file.</summary>
     public static byte[] Write(ImportState state) => JsonSerializer.SerializeToUtf8Bytes(state, ImportStateJson.Default.ImportState);
 
-    /// <summary>False for anything that <see cref="Write"/> has not written: the reason is for the user.</summary>
+    /// <summary>Returns false with a user-facing reason if the state is invalid.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out ImportState? state, out string reason)
     {
         state = null;

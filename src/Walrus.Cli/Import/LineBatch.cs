@@ -12,7 +12,6 @@ internal sealed class LineBatch : IReadOnlyList<ReadOnlyMemory<byte>>
     private readonly List<long> _sourceEnds = [];
     private byte[] _bytes = new byte[Limits.ImportWindowBytes];
 
-    /// <summary>Lines held.</summary>
     public int Count => _ends.Count;
 
     /// <summary>How many lines of the source come before the first one held.</summary>
@@ -41,7 +40,7 @@ internal sealed class LineBatch : IReadOnlyList<ReadOnlyMemory<byte>>
     public bool HasRoomFor(int lineBytes) =>
         Count == 0 || (Count < Limits.ImportWindowLines && UsedBytes + lineBytes <= Limits.ImportWindowBytes);
 
-    /// <summary>Copies a line in. The caller asked <see cref="HasRoomFor"/>.</summary>
+    /// <summary>Copies a line into the batch. Check <see cref="HasRoomFor"/> first.</summary>
     /// <param name="line">The line without its newline.</param>
     /// <param name="sourceEnd">Where it ends in the source, its newline included.</param>
     public void Add(ReadOnlySpan<byte> line, long sourceEnd)

@@ -2,7 +2,7 @@ using System.Text.Unicode;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>Why a batch holds no further line.</summary>
+/// <summary>The reason why a batch ended.</summary>
 internal enum BatchEnd
 {
     /// <summary>It is full; more lines follow.</summary>
@@ -18,11 +18,8 @@ internal enum BatchEnd
     LineNotUtf8,
 }
 
-/// <summary>
-/// Fills batches from a stream. Ends after the first result other than <see cref="BatchEnd.Full"/>. Does not own the stream. One reader
-/// serves one import: reading goes on where the last batch ended.
-/// </summary>
-/// <param name="source">Stands at the first line to read.</param>
+/// <summary>Reads consecutive batches of lines from a stream that it does not own.</summary>
+/// <param name="source">Positioned at the first line to read.</param>
 /// <param name="lineBytesMax">The longest line in bytes, without its newline.</param>
 /// <param name="linesBefore">Lines of the source before its position.</param>
 /// <param name="bytesBefore">Bytes of the source before its position.</param>
@@ -41,7 +38,7 @@ internal sealed class LineBatchReader(Stream source, int lineBytesMax, long line
     /// <summary>After the source has ended: whether a last line was left out.</summary>
     public bool HasOpenLine => _splitter.HasOpenLine;
 
-    /// <summary>What the first line of the source has shown; plain when reading began behind it.</summary>
+    /// <summary>The encoding detected from the first line. The default when resuming after that line.</summary>
     public SourceForm Form { get; private set; }
 
     /// <summary>Empties <paramref name="batch"/> and fills it with the next lines.</summary>
@@ -69,7 +66,7 @@ internal sealed class LineBatchReader(Stream source, int lineBytesMax, long line
                     batch.Add(line.Span, bytesBefore + _taken);
                     break;
                 case LineStep.Line:
-                    // Nothing is read before it is taken, so the splitter keeps the line's bytes in place.
+                    // The line stays valid in the splitter, because no read happens before it is consumed.
                     _kept = line;
                     return BatchEnd.Full;
                 case LineStep.NeedInput:

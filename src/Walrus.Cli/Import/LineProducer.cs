@@ -5,12 +5,9 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// Puts the lines of a window so that what lands is a run of them from its start, whichever node dies: as numbered batches, of which a leader takes none before
-/// the one that is missing. Of PUTs that are on their way to a leader that dies, some are lost while those behind them land at the next one; they are for
-/// brokers that know nothing else, and for lines that are just too long for a batch.
+/// Sends lines with an idempotent producer, so that the stored lines remain a prefix across a failover. Falls back to PUT, which can leave
+/// gaps, for older brokers and for lines too long for a batch.
 /// </summary>
-/// <param name="session">The broker, and the connection that PUTs take.</param>
-/// <param name="request">What is imported.</param>
 internal sealed class LineProducer(CommandSession session, ImportRequest request) : IAsyncDisposable
 {
     private readonly long _lineBytesMax = request.FrameBytesMax - RequestWriter.ProduceOverheadBytesMax(new TopicName(request.Topic), 1);
@@ -18,12 +15,12 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
     private bool _takesPutsOnly;
 
     /// <summary>
-    /// True when lines that were not acknowledged in time may still land. The topic does not show them before, and to the cluster they would be new lines if
-    /// another producer sent them.
+    /// True if timed-out lines may still be committed. They are not yet visible, so resending them with a new producer could duplicate
+    /// them.
     /// </summary>
     public bool MayStillLand { get; private set; }
 
-    /// <summary>Puts all lines, or those before a failure.</summary>
+    /// <summary>Sends the lines and stops at the first failure.</summary>
     public async Task<PutBatchResult> PutAsync(IReadOnlyList<ReadOnlyMemory<byte>> lines, CancellationToken cancellationToken)
     {
         var produced = 0;
@@ -76,7 +73,7 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
         }
         catch (OperationCanceledException)
         {
-            await DisposeAsync(); // Then the lines' memory is the caller's again.
+            await DisposeAsync(); // Makes the producer release the lines' memory.
             throw;
         }
     }

@@ -1,10 +1,8 @@
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// Cuts a stream of bytes into lines, byte for byte: only <c>\n</c> ends a line, <c>\r</c> belongs to it, an empty line is a line, and a
-/// last line needs no newline. A newline at the very end adds no further line, so n lines joined by newlines, with or without a final
-/// one, come back as n lines. Pure: the owner of the source reads into <see cref="GetMemory"/> and reports with <see cref="Advance"/>.
-/// Memory is bounded by the longest line allowed plus one read.
+/// Splits bytes into lines at line feeds. Carriage returns and empty lines are preserved, and the final newline is optional. The caller
+/// reads into <see cref="GetMemory"/> and calls <see cref="Advance"/>. Memory is limited to the longest line plus one read.
 /// </summary>
 internal sealed class LineSplitter
 {
@@ -27,10 +25,10 @@ internal sealed class LineSplitter
         _buffer = new byte[Limits.LineReadBytes];
     }
 
-    /// <summary>Source bytes up to the end of the line last handed out, its newline included.</summary>
+    /// <summary>The source bytes consumed, including the last returned line's newline.</summary>
     public long BytesTaken { get; private set; }
 
-    /// <summary>Room for the next read, never empty. Invalidates the line last handed out.</summary>
+    /// <summary>Returns a non-empty buffer for the next read. Invalidates the last returned line.</summary>
     public Memory<byte> GetMemory()
     {
         if (_buffer.Length - _end < Limits.LineReadBytes / 2)
@@ -41,14 +39,14 @@ internal sealed class LineSplitter
         return _buffer.AsMemory(_end);
     }
 
-    /// <summary><paramref name="bytes"/> of the room were filled.</summary>
+    /// <summary>Records the number of bytes read into the buffer.</summary>
     public void Advance(int bytes)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(bytes, _buffer.Length - _end);
         _end += bytes;
     }
 
-    /// <summary>The source has no more bytes: what is left is the last line, unless it is to be left out for want of its newline.</summary>
+    /// <summary>Marks the end of the source. <paramref name="leavesOpenLine"/> skips a final line that has no newline.</summary>
     public void Complete(bool leavesOpenLine = false) => (_completed, _leavesOpenLine) = (true, leavesOpenLine);
 
     /// <summary>After <see cref="LineStep.End"/>: whether a line without its newline was left out.</summary>

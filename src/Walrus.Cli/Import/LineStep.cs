@@ -1,6 +1,6 @@
 namespace Walrus.Cli.Import;
 
-/// <summary>What <see cref="LineSplitter.Next"/> found.</summary>
+/// <summary>The result of <see cref="LineSplitter.Next"/>.</summary>
 internal enum LineStep
 {
     /// <summary>A whole line, without its newline.</summary>
@@ -9,7 +9,7 @@ internal enum LineStep
     /// <summary>No whole line is buffered: read more, or say that the source has ended.</summary>
     NeedInput,
 
-    /// <summary>The source has ended and every line of it was handed out.</summary>
+    /// <summary>All lines were returned.</summary>
     End,
 
     /// <summary>The next line is longer than an entry may be. The splitter stays here.</summary>

@@ -1,18 +1,15 @@
 namespace Walrus.Cli.Import;
 
-/// <summary>How far, how fast, how long still. Pure: time comes in as a parameter.</summary>
+/// <summary>Computes an import's progress, rate and remaining time.</summary>
 internal sealed class ProgressMeter
 {
-    /// <summary>The rate is that of the last seconds, so that it follows a slow broker and forgets a slow start.</summary>
+    /// <summary>The rate is averaged over this sliding window.</summary>
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(5);
 
     private readonly Queue<(TimeSpan At, long Lines, long Bytes)> _samples = new();
     private readonly long? _bytesTotal;
 
-    /// <summary>A meter that starts now.</summary>
-    /// <param name="bytesTotal">Bytes of the source; null when unknown.</param>
-    /// <param name="linesBefore">Lines that an earlier run imported: they count as done, not as speed.</param>
-    /// <param name="bytesBefore">Their bytes.</param>
+    /// <summary>Work from an earlier run counts toward progress but not toward the rate.</summary>
     public ProgressMeter(long? bytesTotal, long linesBefore, long bytesBefore)
     {
         _bytesTotal = bytesTotal;
@@ -45,13 +42,7 @@ internal sealed class ProgressMeter
     }
 }
 
-/// <summary>One look at a running import.</summary>
-/// <param name="Lines">Lines in the topic.</param>
-/// <param name="Bytes">Source bytes in the topic.</param>
-/// <param name="Done">From 0 to 1; null when the source's size is unknown.</param>
-/// <param name="LinesPerSecond">Over the last seconds.</param>
-/// <param name="BytesPerSecond">Over the last seconds.</param>
-/// <param name="Left">At this rate; null when unknown.</param>
+/// <summary>A progress sample. <paramref name="Done"/> ranges from 0 to 1, and is null if the source size is unknown.</summary>
 internal readonly record struct ProgressSnapshot(
     long Lines,
     long Bytes,

@@ -7,7 +7,7 @@ internal static class ProgressText
 {
     private const int BarCellsMax = 30;
 
-    /// <summary>For a log: everything in words.</summary>
+    /// <summary>Formats progress without a bar.</summary>
     public static string Plain(ProgressSnapshot progress) => $"imported {Details(progress)}";
 
     /// <summary>For a terminal of <paramref name="width"/> columns; never wider than that less one, so that it does not wrap.</summary>

@@ -1,12 +1,12 @@
 namespace Walrus.Cli.Import;
 
-/// <summary>What comparing sent lines with the topic has shown.</summary>
+/// <summary>The result of comparing sent lines with the topic.</summary>
 internal enum ReconcileOutcome
 {
     /// <summary>Every line compared is in the topic.</summary>
     AllPresent,
 
-    /// <summary>The topic ends after <see cref="Reconciliation.Present"/> of the lines: the others never landed.</summary>
+    /// <summary>Only the first <see cref="Reconciliation.Present"/> lines were stored.</summary>
     TopicEnded,
 
     /// <summary>The topic holds another entry where a line should be: another program writes to it.</summary>
@@ -17,8 +17,7 @@ internal enum ReconcileOutcome
 }
 
 /// <summary>
-/// Compares the lines of a batch, whose fate is unknown, with the entries that the topic holds in their place. Because one connection's
-/// PUTs are applied in order and no other program writes, what landed is a prefix of the lines. Pure.
+/// Compares a batch of unknown outcome with the topic. With a single ordered writer, the stored lines are a prefix of the batch.
 /// </summary>
 internal sealed class Reconciliation
 {
@@ -26,10 +25,9 @@ internal sealed class Reconciliation
     private readonly int _acknowledged;
     private bool _other;
 
-    /// <summary>A comparison before its first entry.</summary>
-    /// <param name="batch">The lines, in order.</param>
-    /// <param name="first">The first line to compare; those before it are known to be there.</param>
-    /// <param name="acknowledged">How many lines of the batch were acknowledged and therefore must be there.</param>
+    /// <summary>
+    /// Starts comparing at line <paramref name="first"/>. The first <paramref name="acknowledged"/> lines must be in the topic.
+    /// </summary>
     public Reconciliation(LineBatch batch, int first, int acknowledged)
     {
         _batch = batch;
@@ -37,7 +35,7 @@ internal sealed class Reconciliation
         Present = first;
     }
 
-    /// <summary>Lines from the start of the batch that are in the topic.</summary>
+    /// <summary>The number of leading lines of the batch that are in the topic.</summary>
     public int Present { get; private set; }
 
     /// <summary>True when no further entry can change the outcome.</summary>

@@ -1,12 +1,11 @@
 namespace Walrus.Cli.Import;
 
-/// <summary>How long to wait before a broker that is gone is tried again: doubling up to a limit, and when to give up. Pure.</summary>
-/// <param name="retryFor">How long to go on without any progress.</param>
+/// <summary>Exponential backoff that stops after <paramref name="retryFor"/> without progress.</summary>
 internal sealed class RetryPause(TimeSpan retryFor)
 {
     private TimeSpan _next = Limits.ImportRetryPauseMin;
 
-    /// <summary>Something went well: the next pause is the first again.</summary>
+    /// <summary>Resets the backoff after progress.</summary>
     public void Reset() => _next = Limits.ImportRetryPauseMin;
 
     /// <summary>The next pause; null when it would end later than <c>retryFor</c> after the last progress.</summary>

@@ -1,15 +1,11 @@
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// What the first line of a source shows of how it was saved. An import stores bytes as they are, so it says what its user may not expect in the entries. Pure.
+/// Detects UTF-16, a byte order mark and carriage returns in the first line. An import stores bytes unchanged, so it warns about these.
 /// </summary>
-/// <param name="IsUtf16">It is UTF-16, as Windows PowerShell writes it.</param>
-/// <param name="HasMark">It begins with the byte order mark of UTF-8.</param>
-/// <param name="EndsWithReturn">The line ends with a carriage return.</param>
-/// <param name="HasReturnWithin">There is a carriage return before its end.</param>
 internal readonly record struct SourceForm(bool IsUtf16, bool HasMark, bool EndsWithReturn, bool HasReturnWithin)
 {
-    /// <summary>What is to be said, a line each; none for a plain file.</summary>
+    /// <summary>The warnings to print.</summary>
     public IEnumerable<string> Notes
     {
         get

@@ -2,11 +2,7 @@ using System.Security.Cryptography;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>By what an import knows its source file again.</summary>
-/// <param name="Size">Bytes of the file.</param>
-/// <param name="Modified">Its time of last change, UTC.</param>
-/// <param name="HeadBytes">How many bytes at its start <paramref name="HeadSha256"/> covers: none behind what was imported, because that may be mended.</param>
-/// <param name="HeadSha256">SHA-256 of these bytes, in hexadecimal.</param>
+/// <summary>A source file's fingerprint. The SHA-256 covers only imported bytes at its start, so the rest may be edited.</summary>
 internal sealed record SourceIdentity(long Size, DateTimeOffset Modified, int HeadBytes, string HeadSha256);
 
 /// <summary>A source file as it is now.</summary>
@@ -16,7 +12,7 @@ internal sealed record SourceIdentity(long Size, DateTimeOffset Modified, int He
 internal sealed record SourceContent(long Size, DateTimeOffset Modified, ReadOnlyMemory<byte> Head)
 {
     /// <summary>
-    /// By what it is known again once it was imported up to <paramref name="bytes"/>. A file that is written meanwhile may be longer by then than it was.
+    /// Computes the fingerprint after <paramref name="bytes"/> were imported. The file may have grown since it was opened.
     /// </summary>
     public SourceIdentity UpTo(long bytes)
     {
@@ -24,6 +20,6 @@ internal sealed record SourceContent(long Size, DateTimeOffset Modified, ReadOnl
         return new SourceIdentity(Math.Max(Size, bytes), Modified, head.Length, Convert.ToHexStringLower(SHA256.HashData(head.Span)));
     }
 
-    /// <summary>Whether it begins with what <paramref name="known"/> covers.</summary>
+    /// <summary>Whether the file's start matches the fingerprint.</summary>
     public bool BeginsAs(SourceIdentity known) => Head.Length >= known.HeadBytes && UpTo(known.HeadBytes).HeadSha256 == known.HeadSha256;
 }

@@ -6,7 +6,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Infrastructure;
 
-/// <summary>Arguments and options that several commands share; each call makes a new one, since a symbol belongs to one command.</summary>
+/// <summary>Factories for shared arguments and options. Each command needs its own instances.</summary>
 internal static class Arguments
 {
     /// <summary>A topic's name, checked as the broker would.</summary>
@@ -25,7 +25,7 @@ internal static class Arguments
         return group;
     }
 
-    /// <summary>Says through <paramref name="addError"/> when <paramref name="name"/> is no group's name.</summary>
+    /// <summary>Reports an invalid group name.</summary>
     public static void CheckGroup(string name, Action<string> addError)
     {
         if (!CursorName.TryParse(name, out _))
@@ -49,10 +49,10 @@ internal static class Arguments
         return settings;
     }
 
-    /// <summary>What <see cref="Settings"/> read; null for nothing.</summary>
+    /// <summary>Parses validated setting arguments. Returns null if there are none.</summary>
     public static SettingsPatch? PatchOf(string[]? words) => words is { Length: > 0 } && SettingWords.TryParse(words, out var patch, out _) ? patch : null;
 
-    /// <summary>Says through <paramref name="addError"/> when <paramref name="name"/> is no topic name.</summary>
+    /// <summary>Reports an invalid topic name.</summary>
     public static void CheckTopic(string name, Action<string> addError)
     {
         if (!TopicName.TryParse(name, out _))
@@ -61,7 +61,7 @@ internal static class Arguments
         }
     }
 
-    /// <summary>An option that takes a number of a range; null when it is not given.</summary>
+    /// <summary>Creates an optional numeric option with range validation.</summary>
     public static Option<long?> Number(string name, string description, string helpName, long min, long max = long.MaxValue, params string[] aliases) => new(name, aliases)
     {
         Description = description,
@@ -69,7 +69,7 @@ internal static class Arguments
         CustomParser = result => ParseNumber(result, name, min, max),
     };
 
-    /// <summary>An argument that takes a number of a range.</summary>
+    /// <summary>Creates a numeric argument with range validation.</summary>
     public static Argument<long> Place(string name, string description, long min, long max) => new(name)
     {
         Description = description,

@@ -9,7 +9,7 @@ namespace Walrus.Cli.Infrastructure;
 /// <summary>Runs the body of a command: opens its session, writes out its results, turns failures into a message and an exit code.</summary>
 internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
 {
-    /// <summary>Makes <paramref name="body"/> what <paramref name="command"/> does, once connected: without a broker it fails at once.</summary>
+    /// <summary>Sets the command's handler, which runs after connecting. Fails immediately without a broker.</summary>
     public void BindConnected(Command command, Func<CommandSession, ParseResult, CancellationToken, Task<ExitCode>> body) =>
         Bind(command, async (session, result, cancellationToken) =>
         {
@@ -17,7 +17,7 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
             return await body(session, result, cancellationToken);
         });
 
-    /// <summary>Makes <paramref name="body"/> what <paramref name="command"/> does.</summary>
+    /// <summary>Sets the command's handler.</summary>
     public void Bind(Command command, Func<CommandSession, ParseResult, CancellationToken, Task<ExitCode>> body) =>
         command.SetAction((result, cancellationToken) => RunAsync(result, body, cancellationToken));
 
@@ -47,7 +47,7 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
             }
             finally
             {
-                // What was found before a failure is worth having.
+                // Flush partial results even after a failure.
                 await session.Output.FlushAsync(CancellationToken.None);
             }
         }
@@ -68,7 +68,7 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
         return (int)code;
     }
 
-    /// <summary>A failure's one line.</summary>
+    /// <summary>Prints a one-line error.</summary>
     public static void Report(CommandSession session, string message) =>
         session.Note(session.ErrorText.Markup($"[red]walrus-cli:[/] {message.EscapeMarkup()}"));
 }

@@ -5,7 +5,7 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Infrastructure;
 
-/// <summary>What one command works with: a client, where results go, where messages go. Owns the client.</summary>
+/// <summary>The client and output streams of one command. Owns the client.</summary>
 internal sealed class CommandSession : IAsyncDisposable
 {
     private WalrusClient _client;
@@ -22,10 +22,8 @@ internal sealed class CommandSession : IAsyncDisposable
         _client = NewClient();
     }
 
-    /// <summary>The composition root's part.</summary>
     public CliContext Context { get; }
 
-    /// <summary>The global options.</summary>
     public CliSettings Settings { get; }
 
     /// <summary>The client; <see cref="ReconnectAsync"/> replaces it.</summary>
@@ -34,19 +32,17 @@ internal sealed class CommandSession : IAsyncDisposable
     /// <summary>Results for standard output.</summary>
     public IResults Results { get; }
 
-    /// <summary>Looks of standard output.</summary>
+    /// <summary>The renderer for standard output.</summary>
     public SpectreText OutputText { get; }
 
-    /// <summary>Looks of standard error.</summary>
+    /// <summary>The renderer for standard error.</summary>
     public SpectreText ErrorText { get; }
 
-    /// <summary>Standard output.</summary>
     public ByteOutput Output => Context.Console.Output;
 
-    /// <summary>The clock.</summary>
     public TimeProvider Time => Context.Time;
 
-    /// <summary>Results in the format asked for, to any output.</summary>
+    /// <summary>Creates a result writer in the selected output format.</summary>
     public IResults ResultsFor(ByteOutput output) => Settings.Format == OutputFormat.Json
         ? new JsonResults(output)
         : new TextResults(output, Note, OutputText);
@@ -54,7 +50,7 @@ internal sealed class CommandSession : IAsyncDisposable
     /// <summary>A message on standard error.</summary>
     public void Note(string message) => Context.Console.Error.WriteLine(message);
 
-    /// <summary>Ends every request of the present client and makes a new one, so that nothing queued in the old one is sent later.</summary>
+    /// <summary>Replaces the client, so that its queued requests are never sent.</summary>
     public async ValueTask ReconnectAsync()
     {
         var old = _client;
@@ -62,7 +58,7 @@ internal sealed class CommandSession : IAsyncDisposable
         await old.DisposeAsync();
     }
 
-    /// <summary>For what is tried again for <paramref name="retryFor"/> and stored once.</summary>
+    /// <summary>Builds options for an idempotent producer that retries for <paramref name="retryFor"/>.</summary>
     public WalrusProducerOptions ProducerOptions(TimeSpan retryFor)
     {
         var timeout = retryFor < Limits.ProducerDeliveryMax ? retryFor : Limits.ProducerDeliveryMax;

@@ -7,7 +7,7 @@ namespace Walrus.Cli.Infrastructure;
 /// <summary>The options that every command takes.</summary>
 internal sealed class GlobalOptions
 {
-    /// <summary>Half a minute: a flush on a busy disk may take seconds, a person waits no longer.</summary>
+    /// <summary>Allows for a slow flush on a busy disk.</summary>
     private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(30);
 
     private readonly SavedAddresses _addresses;
@@ -43,7 +43,6 @@ internal sealed class GlobalOptions
         Recursive = true,
     };
 
-    /// <summary>Options for a user with these addresses.</summary>
     public GlobalOptions(SavedAddresses addresses)
     {
         _addresses = addresses;
@@ -64,7 +63,7 @@ internal sealed class GlobalOptions
         };
     }
 
-    /// <summary>Adds the options to the root command, from where they reach all others.</summary>
+    /// <summary>Adds the options to the root command. Subcommands inherit them.</summary>
     public void AddTo(RootCommand root)
     {
         root.Options.Add(_address);
@@ -74,7 +73,6 @@ internal sealed class GlobalOptions
         _login.AddTo(root);
     }
 
-    /// <summary>What was said.</summary>
     public CliSettings Read(ParseResult result, CliContext context)
     {
         var shell = context.Shell;

@@ -7,10 +7,7 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Infrastructure;
 
-/// <summary>
-/// The options that name the user, and how the connection is protected. Each has a variable of the environment; a password is never an argument, because others
-/// see those.
-/// </summary>
+/// <summary>The login and TLS options. A password is never an argument, because other users can see process arguments.</summary>
 internal sealed class LoginOptions
 {
     private readonly Option<string?> _user = Text("--user", "NAME", "User to log in as (default: WALRUS_USER)");
@@ -21,7 +18,7 @@ internal sealed class LoginOptions
     private readonly Option<string?> _certificate = Text("--cert", "FILE", "PEM file of the client certificate. Enables TLS (default: WALRUS_CERT)");
     private readonly Option<string?> _key = Text("--key", "FILE", "PEM file of the client certificate's private key (default: WALRUS_KEY, or the --cert file)");
 
-    /// <summary>Adds the options to the root command, from where they reach all others.</summary>
+    /// <summary>Adds the options to the root command. Subcommands inherit them.</summary>
     public void AddTo(RootCommand root)
     {
         foreach (Option option in new Option[] { _user, _password, _token, _tls, _authorities, _certificate, _key })
@@ -30,11 +27,9 @@ internal sealed class LoginOptions
         }
     }
 
-    /// <summary>What was said, on the command line before the environment.</summary>
-    /// <param name="result">The command line.</param>
-    /// <param name="context">The environment, and a terminal to ask at.</param>
-    /// <param name="address">What <c>--addr</c> says: a connection string may hold all of it.</param>
-    /// <exception cref="CliException">A file cannot be read, or a password cannot be asked for.</exception>
+    /// <summary>
+    /// Resolves the security settings. The command line overrides the environment, which overrides the connection string.
+    /// </summary>
     public ClientSecurity Read(ParseResult result, CliContext context, ClientSecurity address)
     {
         string? Said(Option<string?> option, string variable) => result.GetValue(option) ?? context.Environment(variable);
@@ -49,7 +44,7 @@ internal sealed class LoginOptions
 
             if (Said(_token, "WALRUS_TOKEN_FILE") is { } token)
             {
-                PasswordFile.Read(token); // So that a wrong name is told at once.
+                PasswordFile.Read(token); // Fail early if the file is unreadable.
                 return security with { Token = _ => ValueTask.FromResult(PasswordFile.Read(token)) };
             }
 

@@ -3,13 +3,11 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>A batch as a line of fixed columns: a table would have to hold all of them to know its widths.</summary>
+/// <summary>Formats batches in fixed-width columns, so that they can be streamed.</summary>
 internal static class BatchText
 {
-    /// <summary>The columns' names.</summary>
     public static string Header => Line("OFFSET", "COUNT", "BYTES", "TIME", "COMPRESSION", "POSITION", "FILE", "TOPIC");
 
-    /// <summary>A batch's line.</summary>
     public static string Of(BatchInspection batch) => Line(
         Number(batch.Base.Value),
         Number(batch.Count),
@@ -25,7 +23,7 @@ internal static class BatchText
 
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The names of Kafka's numbers.</summary>
+    /// <summary>Maps a compression codec id to its name.</summary>
     private static string Compression(int compression) => compression switch
     {
         0 => "none",

@@ -8,7 +8,6 @@ namespace Walrus.Cli.Inspect;
 /// <summary><c>inspect DIR [--json] [--topic T] [--batches] [--verify]</c></summary>
 internal static class InspectCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var directory = OfflineOptions.Directory();

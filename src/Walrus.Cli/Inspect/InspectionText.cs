@@ -6,10 +6,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>An inspection for people.</summary>
+/// <summary>Formats an inspection as text.</summary>
 internal sealed class InspectionText(SpectreText render)
 {
-    /// <summary>Everything; runs and segments only <paramref name="inDetail"/>.</summary>
+    /// <summary>Formats the report. <paramref name="inDetail"/> adds runs and segments.</summary>
     public string Of(StoreInspection found, bool inDetail)
     {
         var text = new StringBuilder();
@@ -51,7 +51,7 @@ internal sealed class InspectionText(SpectreText render)
         return text.ToString();
     }
 
-    /// <summary>One line per damage.</summary>
+    /// <summary>Appends one line per corruption.</summary>
     public void AppendDamages(StringBuilder text, IReadOnlyList<StoreDamage> damages)
     {
         foreach (var damage in damages)
@@ -60,7 +60,7 @@ internal sealed class InspectionText(SpectreText render)
         }
     }
 
-    /// <summary>A time as ISO 8601 in UTC; the plain number where a foreign producer wrote one that is none.</summary>
+    /// <summary>Formats a timestamp as ISO 8601 in UTC, or as a number if it is out of range.</summary>
     public static string Time(EntryTimestamp time)
     {
         try

@@ -4,14 +4,14 @@ using Walrus.Storage;
 namespace Walrus.Cli.Inspect;
 
 /// <summary>
-/// Tells from a broker's own record, a durable value of its store (docs/decisions/0009), whether it is a cluster of one. It goes on from a repaired store only
-/// when that has the old one's id, and may: no other node else remembers what it confirmed. In a larger cluster a repaired store must not vouch for anything.
+/// Detects the store of a single-node cluster (docs/decisions/0009). Such a store keeps its id after a repair, so that the broker can start
+/// from it. In a larger cluster it needs a new id, because peers rely on data that it may have lost.
 /// </summary>
 internal static class LoneBroker
 {
     private static readonly ValueName Record = new("__node");
 
-    /// <summary>True for the store of a broker that takes part in its cluster and knows of no other node. Total.</summary>
+    /// <summary>True if the node record shows a member without peers. False for a malformed record.</summary>
     public static bool Owns(IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>> values)
     {
         if (!values.TryGetValue(Record, out var bytes))

@@ -3,10 +3,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>What to tell about a failure of an offline command, and how to end. Pure.</summary>
+/// <summary>Maps exceptions to an exit code and a one-line message.</summary>
 internal static class OfflineFailure
 {
-    /// <summary>Null for what no user can cause.</summary>
+    /// <summary>Returns null for an unexpected exception, which indicates a bug and must propagate.</summary>
     public static (ExitCode Code, string Message)? Describe(Exception exception) => exception switch
     {
         NotAStoreException => (ExitCode.Usage, $"{exception.Message}: name the folder that the broker has as --data-dir"),

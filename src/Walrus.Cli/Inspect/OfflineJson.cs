@@ -7,13 +7,10 @@ namespace Walrus.Cli.Inspect;
 /// <summary>The JSON of <c>inspect</c> and <c>repair</c>, one object a line; docs/cli.md lists the fields.</summary>
 internal static class OfflineJson
 {
-    /// <summary>An inspection.</summary>
     public static string Of(StoreInspection found) => JsonSerializer.Serialize(found, OfflineJsonContext.Default.StoreInspection);
 
-    /// <summary>A batch.</summary>
     public static string Of(BatchInspection batch) => JsonSerializer.Serialize(batch, OfflineJsonContext.Default.BatchInspection);
 
-    /// <summary>A repair.</summary>
     public static string Of(RepairReport report) => JsonSerializer.Serialize(report, OfflineJsonContext.Default.RepairReport);
 }
 

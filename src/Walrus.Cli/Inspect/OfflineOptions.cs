@@ -4,19 +4,18 @@ using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>What <c>inspect</c> and <c>repair</c> have in common: they work on a folder, without a broker.</summary>
+/// <summary>Shared options of the offline commands <c>inspect</c> and <c>repair</c>.</summary>
 internal static class OfflineOptions
 {
-    /// <summary>The store's folder.</summary>
     public static Argument<string> Directory() => new("DIR") { Description = "Data directory of the broker (its --data-dir)" };
 
-    /// <summary><c>--json</c>, which says the same as <c>--output json</c>.</summary>
+    /// <summary><c>--json</c>, an alias for <c>--output json</c>.</summary>
     public static Option<bool> Json() => new("--json") { Description = "Print JSON. Same as --output json" };
 
-    /// <summary>Whether JSON was asked for, in either way.</summary>
+    /// <summary>Whether either option selects JSON.</summary>
     public static bool IsJson(CommandSession session, bool json) => json || session.Settings.Format == OutputFormat.Json;
 
-    /// <summary>Runs what blocks while it reads files, and turns its failures into a message and an exit code.</summary>
+    /// <summary>Runs blocking file I/O on the thread pool, and maps its failures to exit codes.</summary>
     public static async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken)
     {
         try

@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>The answers to recovery's questions, with the place of the cut in two fields.</summary>
+/// <summary>Writes a recovery report, with the truncation point as two fields.</summary>
 internal sealed class RecoveryReportJson : WriteOnlyJson<RecoveryReport>
 {
     /// <inheritdoc/>

@@ -8,7 +8,6 @@ namespace Walrus.Cli.Inspect;
 /// <summary><c>repair DIR --to NEW [--keep oldest|newest] [--json]</c></summary>
 internal static class RepairCommand
 {
-    /// <summary>The command.</summary>
     public static Command Create(CommandRunner runner)
     {
         var directory = OfflineOptions.Directory();

@@ -6,10 +6,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>A repair's report for people.</summary>
+/// <summary>Formats a repair report as text.</summary>
 internal sealed class RepairText(SpectreText render)
 {
-    /// <summary>What was kept, saved elsewhere and lost, by partition; then the reasons.</summary>
+    /// <summary>Lists each partition's kept, relocated and lost offsets, then the corruption found.</summary>
     public string Of(RepairReport report)
     {
         var text = new StringBuilder();

@@ -5,13 +5,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>
-/// Writes the entries of a topic from the folder of a store that no broker has open: all that can be believed, past whatever is damaged. Says which entries are
-/// missing.
-/// </summary>
-/// <param name="session">Where to write, and where to report.</param>
-/// <param name="topic">What <see cref="StoredPart.Find"/> takes.</param>
-/// <param name="directory">The store's.</param>
+/// <summary>Exports a topic from a closed store. Skips corrupt data and reports the missing offsets.</summary>
 internal sealed class StoreExporter(CommandSession session, string topic, string directory)
 {
     private readonly Dictionary<int, Offset> _next = [];
@@ -19,8 +13,7 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
     /// <summary>True when entries were missing among those written.</summary>
     public bool HasHoles { get; private set; }
 
-    /// <summary>Writes to <paramref name="output"/> and flushes it; gives the number of entries.</summary>
-    /// <exception cref="CliException">There is no such store or topic, a broker has it open, or it cannot be read.</exception>
+    /// <summary>Writes and flushes the entries, and returns their count.</summary>
     public async Task<long> WriteAsync(ByteOutput output, CancellationToken cancellationToken)
     {
         var store = await OfflineOptions.RunAsync(() => StoreInspections.Inspect(new InspectionOptions { Directory = directory }, cancellationToken), cancellationToken);

@@ -3,27 +3,24 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>A partition in a store's folder, and what it is a part of.</summary>
-/// <param name="Topic">The topic that it lies in.</param>
-/// <param name="Within">Its number there.</param>
-/// <param name="Partition">The partition whose offsets it has: that of a broker's topic, for one of its segments.</param>
-/// <param name="Segment">Which segment it is; 0 when it is none.</param>
-/// <param name="Start">Where it begins.</param>
-/// <param name="End">Where it ends (exclusive), as far as a broker would know; what is whole behind a torn end lies beyond.</param>
+/// <summary>Maps a storage partition to a broker partition.</summary>
+/// <param name="Topic">The storage topic.</param>
+/// <param name="Within">The partition number in the storage topic.</param>
+/// <param name="Partition">The broker partition.</param>
+/// <param name="Segment">The segment number, or 0 for a plain topic.</param>
+/// <param name="Start">The start offset.</param>
+/// <param name="End">The recoverable end offset (exclusive). Intact batches after a torn write lie beyond it.</param>
 internal sealed record StoredPart(TopicName Topic, int Within, int Partition, long Segment, Offset Start, Offset End)
 {
     private const string Segments = "__seg.";
 
-    /// <summary>
-    /// Where the next segment that is there begins: what this one has from there on was never committed, for its copy was away when it was sealed. Null for the
-    /// last one.
-    /// </summary>
+    /// <summary>The next segment's start offset, or null. This segment's entries from that offset were never committed.</summary>
     public Offset? Next { get; private init; }
 
     /// <summary>
-    /// What a store has under a name, in order of partitions and offsets: a topic, or all segments of a broker's topic (<c>__seg.TOPIC</c>) or of one of its
-    /// partitions (<c>__seg.TOPIC.PARTITION</c>). A broker keeps each segment in a topic of its own, <c>__seg.TOPIC.PARTITION.SEGMENT</c>, with more behind it
-    /// for a copy that took the place of another one (and comes first here), or that a repair has put aside.
+    /// Finds a storage topic, or all segments under <c>__seg.TOPIC</c> or <c>__seg.TOPIC.PARTITION</c>, ordered by partition and offset.
+    /// Each segment is a storage topic <c>__seg.TOPIC.PARTITION.SEGMENT</c>. A further suffix marks a replacement replica, which sorts
+    /// first, or data relocated by a repair.
     /// </summary>
     public static IReadOnlyList<StoredPart> Find(StoreInspection store, string name)
     {

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>Writes a type of ours as a plain JSON value. Nothing reads them back here.</summary>
+/// <summary>The base class of JSON converters that only serialize.</summary>
 internal abstract class WriteOnlyJson<T> : JsonConverter<T>
 {
     /// <inheritdoc/>
@@ -11,21 +11,18 @@ internal abstract class WriteOnlyJson<T> : JsonConverter<T>
         throw new NotSupportedException("These objects are only written.");
 }
 
-/// <summary>A number.</summary>
 internal sealed class OffsetJson : WriteOnlyJson<Offset>
 {
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, Offset value, JsonSerializerOptions options) => writer.WriteNumberValue(value.Value);
 }
 
-/// <summary>A number.</summary>
 internal sealed class SegmentNumberJson : WriteOnlyJson<SegmentNumber>
 {
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, SegmentNumber value, JsonSerializerOptions options) => writer.WriteNumberValue(value.Value);
 }
 
-/// <summary>A string.</summary>
 internal sealed class ValueNameJson : WriteOnlyJson<ValueName>
 {
     /// <inheritdoc/>
@@ -39,14 +36,12 @@ internal sealed class EntryTimestampJson : WriteOnlyJson<EntryTimestamp>
     public override void Write(Utf8JsonWriter writer, EntryTimestamp value, JsonSerializerOptions options) => writer.WriteNumberValue(value.UnixMilliseconds);
 }
 
-/// <summary>A string.</summary>
 internal sealed class TopicNameJson : WriteOnlyJson<TopicName>
 {
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, TopicName value, JsonSerializerOptions options) => writer.WriteStringValue(value.Value);
 }
 
-/// <summary>A string.</summary>
 internal sealed class CursorNameJson : WriteOnlyJson<CursorName>
 {
     /// <inheritdoc/>

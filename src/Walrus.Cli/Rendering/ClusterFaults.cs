@@ -3,7 +3,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>What is wrong with a cluster, by its own description. Pure.</summary>
+/// <summary>Derives health problems from a CLUSTER response.</summary>
 internal static class ClusterFaults
 {
     /// <summary>One line for each cause; none when all is well.</summary>
@@ -17,7 +17,7 @@ internal static class ClusterFaults
         .. cluster.UnderReplicatedSegments > 0 ? [Line($"{cluster.UnderReplicatedSegments} of {cluster.Segments} segments are under-replicated")] : Array.Empty<string>(),
     ];
 
-    /// <summary>Whether a member does not answer.</summary>
+    /// <summary>Whether an active member is unreachable.</summary>
     public static bool IsSilent(ClusterNodeDocument node) => !node.IsLive && node.Status is ("alive" or "draining");
 
     /// <summary>A new or wiped node is a learner at first. Once all voter seats are taken, further nodes stay learners by design.</summary>

@@ -4,7 +4,7 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>STATE and METRICS as tables for people.</summary>
+/// <summary>Formats STATE and METRICS responses as tables.</summary>
 internal static class ClusterTables
 {
     /// <summary>A topic's segments.</summary>

@@ -4,12 +4,8 @@ using Walrus.Cli.Terminal;
 namespace Walrus.Cli.Rendering;
 
 /// <summary>
-/// Shows on standard error how far a backup or a restore is: a line that redraws itself on a terminal, a line every few seconds elsewhere. Thread-safe.
+/// Shows backup or restore progress on standard error. Redraws one line on a terminal, and otherwise logs periodically. Thread-safe.
 /// </summary>
-/// <param name="console">Where to.</param>
-/// <param name="time">The clock.</param>
-/// <param name="verb">What is done: <c>copied</c>.</param>
-/// <param name="isQuiet">Shows nothing but notes.</param>
 internal sealed class CopyDisplay(CliConsole console, TimeProvider time, string verb, bool isQuiet) : ICopyProgress
 {
     private const string EraseLine = "\r\u001b[K";
@@ -23,13 +19,10 @@ internal sealed class CopyDisplay(CliConsole console, TimeProvider time, string 
     private bool _stands;
     private long _total;
 
-    /// <summary>Entries done.</summary>
     public long Entries { get; private set; }
 
-    /// <summary>Bytes done.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Time since the start.</summary>
     public TimeSpan Elapsed => time.GetElapsedTime(_began);
 
     /// <inheritdoc/>
@@ -64,7 +57,7 @@ internal sealed class CopyDisplay(CliConsole console, TimeProvider time, string 
         }
     }
 
-    /// <summary>A message.</summary>
+    /// <summary>Erases the progress line and prints a message.</summary>
     public void Note(string message)
     {
         lock (_gate)
@@ -74,7 +67,7 @@ internal sealed class CopyDisplay(CliConsole console, TimeProvider time, string 
         }
     }
 
-    /// <summary>Takes the line away, so that other text can follow.</summary>
+    /// <summary>Erases the progress line.</summary>
     public void Close()
     {
         lock (_gate)

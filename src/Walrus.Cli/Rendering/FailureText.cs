@@ -7,10 +7,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>What to tell the user about a failure, in one line, and how to end. Pure.</summary>
+/// <summary>Maps exceptions to an exit code and a one-line message.</summary>
 internal static class FailureText
 {
-    /// <summary>Null for an exception that no user can cause: it is a fault of the program and is not to be hidden.</summary>
+    /// <summary>Returns null for an unexpected exception, which indicates a bug and must propagate.</summary>
     public static (ExitCode Code, string Message)? Describe(Exception exception, ServerList address) => exception switch
     {
         CliException failure => (failure.ExitCode, failure.Message),
@@ -41,7 +41,7 @@ internal static class FailureText
         _ => null,
     };
 
-    /// <summary>A few words on why there is no answer.</summary>
+    /// <summary>Describes the cause of a failure in a short phrase.</summary>
     public static string Cause(WalrusException exception) => exception switch
     {
         ConnectionFailedException failed when Reason(failed) is { Length: > 3 } reason => reason[2..^1],

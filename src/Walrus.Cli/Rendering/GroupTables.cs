@@ -4,7 +4,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>GROUP for people.</summary>
+/// <summary>Formats a GROUP response as a table.</summary>
 internal static class GroupTables
 {
     /// <summary>A group: a line, then a row for each partition.</summary>

@@ -19,7 +19,6 @@ internal sealed class JsonResults : IResults
     private readonly ArrayBufferWriter<byte> _line = new();
     private readonly Utf8JsonWriter _json;
 
-    /// <summary>Writes to <paramref name="output"/>.</summary>
     public JsonResults(ByteOutput output)
     {
         _output = output;
@@ -179,7 +178,7 @@ internal sealed class JsonResults : IResults
 
     private static void WriteValue(Utf8JsonWriter json, ReadOnlyMemory<byte>? payload) => WriteBytes(json, "value", payload);
 
-    /// <summary>As text where it is UTF-8, which JSON consists of; else in base64, by another name, so that the two cannot be confused.</summary>
+    /// <summary>Writes valid UTF-8 as a string, and other bytes in a field with the suffix <c>_base64</c>.</summary>
     private static void WriteBytes(Utf8JsonWriter json, string name, ReadOnlyMemory<byte>? bytes)
     {
         if (bytes is not { } some)

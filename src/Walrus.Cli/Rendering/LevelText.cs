@@ -3,7 +3,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>The level of the formats in force, and what an operator can make of it.</summary>
+/// <summary>Formats the active and the highest available format level.</summary>
 internal static class LevelText
 {
     /// <summary>One line in <paramref name="format"/>.</summary>
@@ -11,12 +11,12 @@ internal static class LevelText
         ? $"{{\"level\":{cluster.Level ?? 0},\"possible\":{Possible(cluster)}}}"
         : Reminder(cluster) ?? $"level {cluster.Level ?? 0}, the newest that all nodes know";
 
-    /// <summary>What is left to do after an upgrade; null when nothing is.</summary>
+    /// <summary>Returns a reminder if the format level can be raised, or null.</summary>
     public static string? Reminder(ClusterDocument cluster) => Possible(cluster) is var possible && possible > (cluster.Level ?? 0)
         ? $"level {cluster.Level}, and every node knows {possible}: `walrus-cli cluster level {possible}` enables the new formats; until then you can downgrade"
         : null;
 
-    /// <summary>The highest level that every member knows; the one in force while a member does not answer.</summary>
+    /// <summary>The highest level that all members support, or the active level if a member is unreachable.</summary>
     private static int Possible(ClusterDocument cluster)
     {
         int inForce = cluster.Level ?? 0;

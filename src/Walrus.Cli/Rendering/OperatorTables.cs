@@ -4,7 +4,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>CLUSTER and DESCRIBE for people.</summary>
+/// <summary>Formats CLUSTER and DESCRIBE responses as tables.</summary>
 internal static class OperatorTables
 {
     /// <summary>The cluster: a few lines, then a row for each node that is a member.</summary>

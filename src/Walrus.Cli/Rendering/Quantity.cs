@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>Numbers for people.</summary>
+/// <summary>Formats counts, sizes and durations.</summary>
 internal static class Quantity
 {
     /// <summary><c>1,234,567</c>.</summary>

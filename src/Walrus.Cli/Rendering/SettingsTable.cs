@@ -5,12 +5,12 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>Settings as a table, each in words that can be typed again.</summary>
+/// <summary>Formats settings in the syntax that the CLI accepts.</summary>
 internal static class SettingsTable
 {
     private const string NoBound = "none";
 
-    /// <summary>A topic's settings, and whether each is its own.</summary>
+    /// <summary>Formats a topic's settings and marks its overrides.</summary>
     public static string Of(SettingsDocument settings, OwnSettingsDocument own, SpectreText render)
     {
         bool[] isOwn =

@@ -3,10 +3,10 @@ using Spectre.Console.Rendering;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>Makes text of Spectre's markup and tables: with colours where the terminal has them, and without a width limit for pipes.</summary>
+/// <summary>Renders Spectre.Console markup and tables to strings.</summary>
 internal sealed class SpectreText
 {
-    /// <summary>What a pipe takes, and a message: wide enough that nothing is wrapped; a terminal wraps by itself.</summary>
+    /// <summary>A width that prevents wrapping, for pipes and messages.</summary>
     private const int PipeWidth = 10_000;
 
     private readonly bool _colours;
@@ -21,7 +21,7 @@ internal sealed class SpectreText
         _width = terminalWidth ?? PipeWidth;
     }
 
-    /// <summary>A table in the house's look.</summary>
+    /// <summary>Creates a table in the CLI's style.</summary>
     public Table Table(params string[] columns)
     {
         var table = new Table().Border(_colours ? TableBorder.Rounded : TableBorder.None);
@@ -46,7 +46,7 @@ internal sealed class SpectreText
         return Render(new Markup(markup), PipeWidth);
     }
 
-    /// <summary>Anything as text; a table ends in a newline.</summary>
+    /// <summary>Renders to a string. A table ends with a newline.</summary>
     public string Render(IRenderable renderable) => Render(renderable, _width);
 
     private string Render(IRenderable renderable, int width)

@@ -6,10 +6,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Rendering;
 
-/// <summary>Results for people: entries as the bytes they are, tables for the rest.</summary>
-/// <param name="output">Where results go.</param>
-/// <param name="notes">Where it is said that there is nothing: an entry could look the same on <paramref name="output"/>.</param>
-/// <param name="render">Makes text of tables.</param>
+/// <summary>
+/// Writes entries as raw bytes and other results as tables. Status messages go to <paramref name="notes"/>, so that they cannot be mistaken
+/// for entries.
+/// </summary>
 internal sealed class TextResults(ByteOutput output, Action<string> notes, SpectreText render) : IResults
 {
     /// <inheritdoc/>

@@ -4,10 +4,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Settings;
 
-/// <summary>Settings as they are typed: <c>retention_age=7d acks=leader segment_bytes=default</c>. Pure.</summary>
+/// <summary>Parses settings such as <c>retention_age=7d acks=leader segment_bytes=default</c>.</summary>
 internal static class SettingWords
 {
-    /// <summary>For help and for mistakes.</summary>
+    /// <summary>The syntax summary for help and error messages.</summary>
     public const string Usage = "replication_factor=N, acks=none|leader|quorum, segment_entries=N, segment_bytes=SIZE, retention_age=TIME|none, retention_bytes=SIZE|none; each also =default";
 
     private const string DefaultWord = "default";
@@ -36,7 +36,7 @@ internal static class SettingWords
         return at < 0 ? (word, string.Empty) : (word[..at].Replace('-', '_'), word[(at + 1)..]);
     }
 
-    /// <summary>What is wrong, or null.</summary>
+    /// <summary>Returns an error message, or null on success.</summary>
     private static string? Add(string word, string name, string value, ref SettingsPatch patch)
     {
         if (!word.Contains('=', StringComparison.Ordinal) || !SettingNames.All.Contains(name, StringComparer.Ordinal))
@@ -73,7 +73,7 @@ internal static class SettingWords
         return null;
     }
 
-    /// <summary>The number that a word stands for; null for <c>default</c>. <c>none</c> is what bounds nothing, 0.</summary>
+    /// <summary>Parses a numeric setting. <c>default</c> yields null, and <c>none</c> yields 0 (unlimited).</summary>
     private static bool TryNumber(string name, string value, out long? number)
     {
         number = null;

@@ -17,10 +17,10 @@ internal static class UnitText
     /// <summary>Bytes in the largest unit that divides them; a bare number is bytes.</summary>
     public static string Size(long bytes) => Of(bytes, Sizes);
 
-    /// <summary>False for anything but a whole number and a unit, and beyond what fits.</summary>
+    /// <summary>Parses an integer with a time unit. Returns false if malformed or on overflow.</summary>
     public static bool TryTime(string text, out long milliseconds) => TryRead(text, Times, out milliseconds);
 
-    /// <summary>False for anything but a whole number with or without a unit, and beyond what fits.</summary>
+    /// <summary>Parses an integer with an optional size unit. Returns false if malformed or on overflow.</summary>
     public static bool TrySize(string text, out long bytes) => TryRead(text, Sizes, out bytes);
 
     private static string Of(long number, (string Unit, long Factor)[] units)

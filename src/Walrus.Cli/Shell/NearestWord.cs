@@ -1,22 +1,22 @@
 namespace Walrus.Cli.Shell;
 
-/// <summary>Finds what was probably meant by a mistyped word.</summary>
+/// <summary>Suggests corrections for mistyped commands.</summary>
 internal static class NearestWord
 {
-    /// <summary>Edits beyond which two words have nothing to do with one another.</summary>
+    /// <summary>The maximum edit distance of a suggestion.</summary>
     private const int EditsMax = 2;
 
-    /// <summary>False for words that take something away for good: those are typed, and never proposed.</summary>
+    /// <summary>False for destructive commands, which are never suggested.</summary>
     public static bool IsHarmless(string word) => word.ToUpperInvariant() is not ("TRIM" or "DELETE" or "REMOVE" or "FORGET");
 
-    /// <summary>The nearest of <paramref name="words"/> in edits, upper and lower case alike; null when none is near.</summary>
+    /// <summary>Returns the closest word by case-insensitive edit distance, or null.</summary>
     public static string? Find(string word, IEnumerable<string> words)
     {
         string? nearest = null;
         var fewest = EditsMax + 1;
         foreach (var candidate in words)
         {
-            // A word of three letters that differs in two is another word.
+            // Short words allow fewer edits.
             var allowed = Math.Min(EditsMax, candidate.Length / 2);
             var edits = Edits(word, candidate);
             if (edits <= allowed && edits < fewest)

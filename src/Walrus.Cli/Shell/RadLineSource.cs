@@ -4,12 +4,11 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Shell;
 
-/// <summary>Lines from a person at a terminal, by RadLine: editing, history, completion.</summary>
+/// <summary>Reads interactive input with RadLine, which provides editing, history and completion.</summary>
 internal sealed class RadLineSource : ILineSource
 {
     private readonly LineEditor _editor;
 
-    /// <summary>An editor on <paramref name="terminal"/>.</summary>
     public RadLineSource(IAnsiConsole terminal, ShellEditorParts parts)
     {
         var prompt = parts.Colours ? $"[bold cyan]{parts.Prompt.TrimEnd()}[/]" : parts.Prompt.TrimEnd();

@@ -2,18 +2,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Shell;
 
-/// <summary>A line of the shell, understood. What a command does not use is empty or null.</summary>
-/// <param name="Verb">What to do.</param>
-/// <param name="Topic">For HELP: the command asked about.</param>
-/// <param name="Payload">For PUT.</param>
-/// <param name="Partitions">For REGISTER.</param>
-/// <param name="Segment">For FETCH and TRIM.</param>
-/// <param name="Index">For FETCH.</param>
-/// <param name="Partition">For FETCH and TRIM.</param>
-/// <param name="Node">For DRAIN, UNDRAIN and REMOVE.</param>
-/// <param name="IsForced">For REMOVE.</param>
-/// <param name="Settings">For CONFIGURE, and DEFAULTS with settings.</param>
-/// <param name="Words">For commands about a group: the group and what stands behind it.</param>
+/// <summary>
+/// A parsed shell command. For HELP, <paramref name="Topic"/> is the command to explain. For group commands, <paramref name="Words"/> holds
+/// the group and the remaining arguments.
+/// </summary>
 internal sealed record ShellCommand(
     ShellVerb Verb,
     string Topic = "",
@@ -27,7 +19,7 @@ internal sealed record ShellCommand(
     SettingsPatch? Settings = null,
     IReadOnlyList<string>? Words = null);
 
-/// <summary>What a line of the shell is: a command, nothing (<see cref="Error"/> and <see cref="Command"/> null), or a mistake.</summary>
+/// <summary>A parse result: a command, an error, or neither for a blank line or comment.</summary>
 internal readonly record struct ShellLine(ShellCommand? Command, string? Error)
 {
     /// <summary>True for an empty line or a comment.</summary>

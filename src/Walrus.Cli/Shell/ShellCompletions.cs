@@ -2,16 +2,12 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Shell;
 
-/// <summary>What the Tab key offers. Pure.</summary>
+/// <summary>Tab completion for the shell.</summary>
 internal static class ShellCompletions
 {
     /// <summary>
-    /// The words that may stand where <paramref name="word"/> is being typed: commands at the start of the line (in capitals, or in small
-    /// letters when the word so far has one), commands again after HELP, topics where a topic belongs, settings where they do.
+    /// Returns the commands, topics or settings that complete <paramref name="word"/>. Commands match the case being typed.
     /// </summary>
-    /// <param name="before">The line up to the word.</param>
-    /// <param name="word">What is there of the word.</param>
-    /// <param name="topics">The topic names known.</param>
     public static IReadOnlyList<string> For(string before, string word, IReadOnlyCollection<string> topics)
     {
         var earlier = before.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);

@@ -4,10 +4,9 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Shell;
 
-/// <summary>Does what a line of the shell says, with the commands of the program.</summary>
+/// <summary>Dispatches shell commands to their implementations.</summary>
 internal static class ShellExecution
 {
-    /// <summary>Runs one command to its end.</summary>
     public static Task RunAsync(CommandSession session, ShellCommand command, CancellationToken cancellationToken) => command.Verb switch
     {
         ShellVerb.Register => RegisterCommand.RunAsync(session, command.Topic, command.Partitions ?? 1, cancellationToken),

@@ -4,10 +4,9 @@ using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Shell;
 
-/// <summary>Does what a line of the shell says about a consumer group.</summary>
+/// <summary>Dispatches the shell's consumer group commands.</summary>
 internal static class ShellGroups
 {
-    /// <summary>Runs one command to its end.</summary>
     public static Task RunAsync(CommandSession session, ShellCommand command, CancellationToken cancellationToken)
     {
         var topic = command.Topic;

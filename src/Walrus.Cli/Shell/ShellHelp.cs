@@ -3,7 +3,7 @@ using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Shell;
 
-/// <summary>What HELP shows.</summary>
+/// <summary>Formats the shell's HELP output.</summary>
 internal static class ShellHelp
 {
     /// <summary>Help on one command, or the table of all for an empty <paramref name="word"/>.</summary>

@@ -3,7 +3,6 @@ using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Shell;
 
-/// <content>Consumer groups.</content>
 internal static partial class ShellLineParser
 {
     private static ShellLine ParseGroup(ShellVerbInfo info, ReadOnlySpan<char> rest)
@@ -24,7 +23,7 @@ internal static partial class ShellLineParser
             : Invalid($"{info.Word} does not take that: {info.Usage}");
     }
 
-    /// <summary>True when what stands behind the group is what the command takes.</summary>
+    /// <summary>Validates the arguments after the group name.</summary>
     private static bool IsGroupLine(ShellVerb verb, string[] words) => verb switch
     {
         ShellVerb.Take or ShellVerb.Receive => words.Length == 1 || (words.Length == 2 && TryNumber(words[1], 1, Limits.GroupEntriesMax, out _)),

@@ -2,7 +2,6 @@ using Walrus.Cli.Settings;
 
 namespace Walrus.Cli.Shell;
 
-/// <content>What operators type: settings and nodes.</content>
 internal static partial class ShellLineParser
 {
     private static ShellLine ParseConfigure(ShellVerbInfo info, ReadOnlySpan<char> rest)

@@ -10,7 +10,6 @@ namespace Walrus.Cli.Shell;
 /// </summary>
 internal static partial class ShellLineParser
 {
-    /// <summary>Reads one line.</summary>
     public static ShellLine Parse(string line)
     {
         var rest = line.AsSpan().TrimStart();
@@ -43,7 +42,6 @@ internal static partial class ShellLineParser
         };
     }
 
-    /// <summary>What to say about a word that is no command.</summary>
     public static string UnknownWord(string word)
     {
         var nearest = NearestWord.Find(word, ShellVerbs.All.Select(info => info.Word).Where(NearestWord.IsHarmless));
@@ -60,7 +58,7 @@ internal static partial class ShellLineParser
             return mistake;
         }
 
-        // A blank left behind by accident must not append an empty entry.
+        // An accidental trailing space must not append an empty entry.
         if (rest.Length <= 1)
         {
             return Invalid($"PUT requires a payload: {info.Usage} (\"\" for an empty one)");

@@ -8,9 +8,8 @@ using Walrus.Client;
 namespace Walrus.Cli.Shell;
 
 /// <summary>
-/// The interactive shell, and the same commands read from a file. Interactive: a failed command is shown and the shell goes on, Ctrl-C ends
-/// the command or the line at hand, the exit code is 0. From a file: the exit code is that of the first command that failed; only a broker
-/// that is away, silent or none ends the run at once, since nothing after it could succeed.
+/// Runs the shell. Interactively, errors are printed, Ctrl-C cancels the current command, and the exit code is 0. A script exits with the
+/// code of its first failed command, and stops early only on a connection failure.
 /// </summary>
 internal sealed class ShellSession(CommandSession session, Func<string, CommandSession, Func<CancellationToken, Task<int>>?> oneShot)
 {
@@ -20,8 +19,6 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
     private ExitCode _firstFailure = ExitCode.Done;
     private bool _isCutOff;
 
-    /// <summary>Runs until the lines end.</summary>
-    /// <param name="cancellationToken">The program is to end.</param>
     public async Task<ExitCode> RunAsync(CancellationToken cancellationToken)
     {
         var console = session.Context.Console;
@@ -112,7 +109,7 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
         }
     }
 
-    /// <summary>What is no command of the shell may be one of the program, which says by itself what is wrong with it.</summary>
+    /// <summary>Tries a line that is not a shell command as a command-line command.</summary>
     private async Task RunOneShotAsync(string line, string mistake, CancellationToken cancellationToken)
     {
         if (oneShot(line, session) is not { } run)
@@ -154,7 +151,7 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
         {
             if (needsBroker)
             {
-                // One attempt: a request would wait for a broker that is away, and a person wants to know.
+                // Connect once to fail fast. A request would retry until its timeout.
                 await session.Client.ConnectAsync(command.Token);
             }
 
@@ -164,7 +161,7 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // Answers come in order: the next command must not wait behind the one that was given up.
+            // Responses are ordered, so reconnect to keep the cancelled request from blocking the next command.
             await session.ReconnectAsync();
             return Fail(ExitCode.Interrupted, "interrupted: the request may still have taken effect");
         }

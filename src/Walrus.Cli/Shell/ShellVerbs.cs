@@ -2,19 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Cli.Shell;
 
-/// <summary>One command of the shell, for parsing, completion and <c>help</c> alike.</summary>
-/// <param name="Verb">What it does.</param>
-/// <param name="Word">The word in capitals.</param>
-/// <param name="Usage">The whole form.</param>
-/// <param name="Summary">One line for <c>help</c>.</param>
-/// <param name="Example">A line that works.</param>
-/// <param name="TakesTopic">True when its first argument is a topic.</param>
+/// <summary>Describes a shell command for parsing, completion and help.</summary>
 internal sealed record ShellVerbInfo(ShellVerb Verb, string Word, string Usage, string Summary, string Example, bool TakesTopic);
 
 /// <summary>The table of the shell's commands.</summary>
 internal static class ShellVerbs
 {
-    /// <summary>All words, QUIT beside EXIT, in the order of <c>help</c>.</summary>
+    /// <summary>All commands, in help order.</summary>
     public static IReadOnlyList<ShellVerbInfo> All { get; } =
     [
         new(ShellVerb.Register, "REGISTER", "REGISTER <topic> [partitions]", "create a topic (no error when it exists)", "REGISTER logs", TakesTopic: true),
@@ -47,7 +41,7 @@ internal static class ShellVerbs
         new(ShellVerb.Exit, "QUIT", "QUIT", "leave (also EXIT or Ctrl-D)", "QUIT", TakesTopic: false),
     ];
 
-    /// <summary>The command that a word names, in capitals, small letters or mixed.</summary>
+    /// <summary>Finds a command by its case-insensitive keyword.</summary>
     public static bool TryFind(ReadOnlySpan<char> word, [NotNullWhen(true)] out ShellVerbInfo? info)
     {
         foreach (var candidate in All)

@@ -6,7 +6,7 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Shell;
 
-/// <summary>Lines of a pipe or a file: UTF-8, a carriage return before the newline dropped, no line longer than any broker takes.</summary>
+/// <summary>Reads UTF-8 lines from a pipe or file. Accepts CRLF and limits lines to the maximum frame size.</summary>
 internal sealed class StreamLineSource(Stream input) : ILineSource
 {
     private readonly LineSplitter _splitter = new(Limits.FrameBytesMax);

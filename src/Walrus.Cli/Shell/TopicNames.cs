@@ -2,10 +2,7 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Shell;
 
-/// <summary>
-/// The topic names that completion offers: what the broker said a few seconds ago. Asking goes on beside the typing, one question at a
-/// time, and a broker that is away costs nothing but fresh names.
-/// </summary>
+/// <summary>Caches topic names for completion. Refreshes in the background and keeps stale names on failure.</summary>
 internal sealed class TopicNames(Func<CancellationToken, Task<IReadOnlyList<TopicSummary>>> ask, TimeProvider time) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -13,13 +10,12 @@ internal sealed class TopicNames(Func<CancellationToken, Task<IReadOnlyList<Topi
     private Task _asking = Task.CompletedTask;
     private long? _askedAt;
 
-    /// <summary>The names known now.</summary>
     public IReadOnlyList<string> Known => Volatile.Read(ref _names);
 
-    /// <summary>The running question; for tests.</summary>
+    /// <summary>The current refresh, exposed for tests.</summary>
     public Task Asking => _asking;
 
-    /// <summary>Asks again when the names have grown old, or when told that they changed. Returns at once.</summary>
+    /// <summary>Starts a refresh if the cache is stale or the topics changed.</summary>
     public void Refresh(bool haveChanged = false)
     {
         var isFresh = _askedAt is { } askedAt && time.GetElapsedTime(askedAt) < Limits.ShellTopicsAgeMax;
@@ -32,7 +28,6 @@ internal sealed class TopicNames(Func<CancellationToken, Task<IReadOnlyList<Topi
         _asking = AskAsync();
     }
 
-    /// <summary>Stops asking.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -49,7 +44,7 @@ internal sealed class TopicNames(Func<CancellationToken, Task<IReadOnlyList<Topi
         }
         catch (Exception exception) when (exception is WalrusException or OperationCanceledException or ObjectDisposedException)
         {
-            // Completion goes on with the names it has; the command that is typed will say what is wrong.
+            // Keep the cached names. The next command reports the error.
         }
     }
 }

@@ -1,8 +1,6 @@
 namespace Walrus.Cli.Terminal;
 
-/// <summary>
-/// Standard output takes no more. When its reader has gone (<c>| head</c>) that is no error: the program just ends; a full disk is one.
-/// </summary>
+/// <summary>A write to the output failed. A closed pipe, as with <c>| head</c>, ends the program without an error.</summary>
 internal sealed class BrokenOutputException(IOException inner) : Exception(inner.Message, inner)
 {
     private const int Epipe = 32;

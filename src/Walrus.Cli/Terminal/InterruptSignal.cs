@@ -1,9 +1,6 @@
 namespace Walrus.Cli.Terminal;
 
-/// <summary>
-/// Ctrl-C, passed on to a handler: the shell takes it for the line or the command at hand; without a handler, it ends the program.
-/// Safe from any thread.
-/// </summary>
+/// <summary>Routes Ctrl-C to a handler, or cancels the program if there is none. Thread-safe.</summary>
 internal sealed class InterruptSignal : IDisposable
 {
     private readonly CancellationTokenSource _program = new();
@@ -12,7 +9,7 @@ internal sealed class InterruptSignal : IDisposable
     /// <summary>Cancelled when the program is to end.</summary>
     public CancellationToken Program => _program.Token;
 
-    /// <summary>Sends the following interrupts to <paramref name="taker"/>; null to give them back to the program.</summary>
+    /// <summary>Sets the Ctrl-C handler. Null restores the default.</summary>
     public void SendTo(Action? taker) => Volatile.Write(ref _taker, taker);
 
     /// <summary>Ctrl-C was pressed.</summary>
@@ -28,7 +25,7 @@ internal sealed class InterruptSignal : IDisposable
         }
     }
 
-    /// <summary>The program is asked to end, whatever handles interrupts (SIGTERM).</summary>
+    /// <summary>Cancels the program regardless of the handler, for SIGTERM.</summary>
     public void End() => _program.Cancel();
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ namespace Walrus.Cli.Terminal;
 /// <summary>A file with a password in its first line.</summary>
 internal static class PasswordFile
 {
-    /// <summary>The line without its end: editors add one.</summary>
+    /// <summary>Returns the first line without its line ending.</summary>
     /// <exception cref="CliException">The file cannot be read, or has no such line.</exception>
     public static string Read(string path)
     {

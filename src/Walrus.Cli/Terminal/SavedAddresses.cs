@@ -4,11 +4,9 @@ using Walrus.Client;
 namespace Walrus.Cli.Terminal;
 
 /// <summary>
-/// Names for addresses, in a file of the user's: one a line, the name, a blank, and the address as <c>--addr</c> takes it. The one named <see cref="Default"/>
-/// holds where none is given.
+/// Named broker addresses, stored as one <c>name address</c> per line. <c>WALRUS_ADDR</c> overrides the address named
+/// <see cref="Default"/>.
 /// </summary>
-/// <param name="path">The file; null keeps nothing.</param>
-/// <param name="fromEnvironment">What <c>WALRUS_ADDR</c> says: an address or a name, which goes before <see cref="Default"/>. Null when it is not set.</param>
 internal sealed class SavedAddresses(string? path, string? fromEnvironment)
 {
     public const string Default = "default";
@@ -35,7 +33,7 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
         }
     }
 
-    /// <summary>The servers that a text means: an address, several, a connection string, or a saved name; null for what holds when nothing is said.</summary>
+    /// <summary>Resolves an address list, connection string or saved name. Null selects the default address.</summary>
     public bool TryFind(string? text, out ServerList servers, out string? error)
     {
         text ??= fromEnvironment ?? Find(Default) ?? default(ServerAddress).ToString();
@@ -57,7 +55,7 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
         }
     }
 
-    /// <summary>Saves an address under a name, in place of what had it, or with null forgets the name.</summary>
+    /// <summary>Saves or replaces a named address. A null address deletes it.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void Save(string name, string? address)
     {

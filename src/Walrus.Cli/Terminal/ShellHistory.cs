@@ -3,13 +3,12 @@ using System.Text;
 namespace Walrus.Cli.Terminal;
 
 /// <summary>
-/// The lines typed in the shell, across runs. A file that cannot be read or written is no error: the history then lives for this run only.
-/// Bounded: the oldest lines go. The file is for its owner's eyes only, since payloads are in it; a line that starts with a blank is not
-/// kept at all.
+/// Persistent, size-limited shell history. Falls back to memory on I/O errors. The file is owner-only because it contains payloads. Lines
+/// that start with a space are not saved.
 /// </summary>
 internal sealed class ShellHistory
 {
-    /// <summary>A longer file is none that this type has written: appending stops when a later run cuts it.</summary>
+    /// <summary>A larger file is ignored and left unmodified.</summary>
     private const long FileBytesMax = 4L * Limits.ShellHistoryLines * Limits.ShellHistoryLineCharsMax;
 
     private readonly string? _path;
@@ -38,8 +37,7 @@ internal sealed class ShellHistory
         return string.IsNullOrEmpty(home) ? null : Path.Combine(home, ".local", "state", "walrus", "history");
     }
 
-    /// <summary>Reads the file; what is too much or too long is left out, and cut from the file too.</summary>
-    /// <param name="path">The file; null for a history of this run only.</param>
+    /// <summary>Loads the history and trims the file to the limits. A null path keeps the history in memory.</summary>
     public static ShellHistory Load(string? path)
     {
         var lines = new List<string>();
@@ -83,7 +81,7 @@ internal sealed class ShellHistory
         return history;
     }
 
-    /// <summary>Keeps a line, in the file too.</summary>
+    /// <summary>Appends a line to the history and its file.</summary>
     public void Add(string line)
     {
         if (!Keeps(line, _lines))

@@ -20,7 +20,7 @@ internal static class StandardStreams
     public static string? HistoryPath() =>
         ShellHistory.PathFrom(Environment.GetEnvironmentVariable("XDG_STATE_HOME"), Environment.GetEnvironmentVariable("HOME"));
 
-    /// <summary>Asks at the terminal without showing what is typed; null when standard input is none.</summary>
+    /// <summary>Prompts without echo. Returns null if standard input is redirected.</summary>
     public static string? AskSecret(string question)
     {
         if (Console.IsInputRedirected)
@@ -46,13 +46,12 @@ internal static class StandardStreams
         return typed.ToString();
     }
 
-    /// <summary>The user's addresses.</summary>
     public static SavedAddresses Addresses() => new(
         SavedAddresses.PathFrom(Environment.GetEnvironmentVariable("XDG_CONFIG_HOME"), Environment.GetEnvironmentVariable("HOME")),
         Environment.GetEnvironmentVariable("WALRUS_ADDR") is { Length: > 0 } address ? address : null);
 
-    // The runtime's console stream hides a closed pipe, and `export | head` would go on reading the topic for nothing. A file stream tells,
-    // but keeps a position of its own in files, which other processes that share the redirection would overwrite: so only for pipes.
+    // The console stream hides a closed pipe, so `export | head` would keep reading. FileStream reports it, but tracks its own file
+    // position, which breaks shared redirections. Use it only for unseekable output.
     private static Stream OpenOutput()
     {
         if (OperatingSystem.IsWindows())

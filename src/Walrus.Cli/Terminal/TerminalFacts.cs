@@ -1,11 +1,6 @@
 namespace Walrus.Cli.Terminal;
 
-/// <summary>What the program was started on. Read once, in the composition root.</summary>
-/// <param name="InputIsTerminal">The input is typed: the shell edits lines.</param>
-/// <param name="OutputIsTerminal">A person reads the output: tables, and no progress line in between.</param>
-/// <param name="ErrorIsTerminal">Progress may redraw its line.</param>
-/// <param name="ColoursAllowed">False when NO_COLOR is set (no-color.org) or TERM says that the terminal has none.</param>
-/// <param name="Width">Columns; 80 when unknown.</param>
+/// <summary>The terminal capabilities, read once at startup. NO_COLOR and <c>TERM=dumb</c> disable colors.</summary>
 internal sealed record TerminalFacts(
     bool InputIsTerminal,
     bool OutputIsTerminal,

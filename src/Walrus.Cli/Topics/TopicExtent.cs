@@ -3,18 +3,12 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Topics;
 
-/// <summary>The part of a partition that can be read.</summary>
-/// <param name="Start">The first offset that is still there.</param>
-/// <param name="End">Past the last entry, at the moment of asking.</param>
+/// <summary>A partition's readable offset range (end exclusive).</summary>
 internal readonly record struct TopicExtent(Offset Start, Offset End)
 {
-    /// <summary>Entries in it.</summary>
     public long Count => End - Start;
 
-    /// <summary>
-    /// Asks STATE; where the broker does not tell the end (the first Walrus does not), asks FETCH for single indexes of the open segment.
-    /// </summary>
-    /// <exception cref="WalrusException">The broker refuses or is gone.</exception>
+    /// <summary>Reads the range from STATE. The original Walrus omits the end offset, so that is found by probing with FETCH.</summary>
     public static async Task<TopicExtent> FindAsync(WalrusClient client, string topic, int partition, CancellationToken cancellationToken)
     {
         while (true)

@@ -3,10 +3,7 @@ namespace Walrus.Client;
 /// <summary>No connection to the broker could be made, so nothing was sent.</summary>
 public sealed class ConnectionFailedException : WalrusException
 {
-    /// <summary>Says where and why.</summary>
-    /// <param name="address">Where the broker was looked for.</param>
-    /// <param name="reason">Why there is no connection, as half a sentence.</param>
-    /// <param name="innerException">The socket's error, if there was one.</param>
+    /// <summary>Creates the exception for a failed attempt to connect to <paramref name="address"/>.</summary>
     public ConnectionFailedException(ServerAddress address, string reason, Exception? innerException = null)
         : base($"No connection to {address}: {reason}. Is the broker running there (its --client-host and --client-port)?", innerException)
     {
@@ -14,10 +11,10 @@ public sealed class ConnectionFailedException : WalrusException
         Reason = reason;
     }
 
-    /// <summary>Where the broker was looked for.</summary>
+    /// <summary>The address of the last connection attempt.</summary>
     public ServerAddress Address { get; }
 
-    /// <summary>Why there is no connection, as half a sentence.</summary>
+    /// <summary>The cause of the failure, as a short phrase.</summary>
     public string Reason { get; }
 
     /// <summary>True: nothing was sent, and a broker may come up.</summary>

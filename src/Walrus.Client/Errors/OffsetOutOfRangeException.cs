@@ -1,11 +1,9 @@
 namespace Walrus.Client;
 
-/// <summary>Reading was to begin, or to go on, at an offset that is gone: retention removed it.</summary>
+/// <summary>The requested offset is below the log start offset, because retention or a trim deleted it.</summary>
 public sealed class OffsetOutOfRangeException : WalrusException
 {
-    /// <summary>Says what is there.</summary>
-    /// <param name="offset">What was asked for.</param>
-    /// <param name="start">The first offset that can still be read.</param>
+    /// <summary>Creates the exception from the requested offset and the log start offset.</summary>
     public OffsetOutOfRangeException(long offset, long start)
         : base($"Offset {offset} was deleted; the log start offset is {start}.")
     {
@@ -13,12 +11,12 @@ public sealed class OffsetOutOfRangeException : WalrusException
         Start = start;
     }
 
-    /// <summary>What was asked for.</summary>
+    /// <summary>The requested offset.</summary>
     public long Offset { get; }
 
     /// <summary>The first offset that can still be read.</summary>
     public long Start { get; }
 
-    /// <summary>False: what is gone stays gone.</summary>
+    /// <summary>Always false.</summary>
     public override bool IsTransient => false;
 }

@@ -1,20 +1,17 @@
 namespace Walrus.Client;
 
 /// <summary>
-/// It is not known what became of a request: the connection ended after a PUT or GET may have reached the broker and before its answer came, or the broker lost
-/// the answer of the node that does it. The entry may be stored, the cursor may have moved; the client never asks again by itself, because that could store an
-/// entry twice or skip one.
+/// The request may or may not have taken effect, because its response was lost. The client does not retry automatically: a retry could
+/// duplicate or skip an entry.
 /// </summary>
 public sealed class OutcomeUnknownException : WalrusException
 {
-    /// <summary>Says what is unknown.</summary>
-    /// <param name="message">What was asked and what happened.</param>
-    /// <param name="innerException">Why the connection ended, or the broker's <see cref="ServerErrorException"/>.</param>
+    /// <summary>Creates the exception. The inner exception is the connection failure or the broker's error.</summary>
     public OutcomeUnknownException(string message, Exception? innerException = null)
         : base(message, innerException)
     {
     }
 
-    /// <summary>False: asking again is the caller's decision.</summary>
+    /// <summary>Always false: the caller must decide whether a retry is safe.</summary>
     public override bool IsTransient => false;
 }

@@ -1,17 +1,17 @@
 namespace Walrus.Client;
 
 /// <summary>
-/// More waits in a <see cref="WalrusProducer"/> than it holds (<see cref="Limits.ClientProducerBytesWaitingMax"/>): await earlier puts first. The entry was not
-/// taken.
+/// The producer rejected the entry because its buffer is full (<see cref="Limits.ClientProducerBytesWaitingMax"/>). Await earlier puts
+/// first.
 /// </summary>
 public sealed class ProducerFullException : WalrusException
 {
-    /// <summary>Says how much waits.</summary>
+    /// <summary>Creates the exception from the number of buffered bytes.</summary>
     public ProducerFullException(long bytesWaiting)
         : base($"The producer's buffer is full ({bytesWaiting} bytes). Await earlier puts before adding more.")
     {
     }
 
-    /// <summary>True: nothing was done, and room comes.</summary>
+    /// <summary>Always true: buffer space is freed as earlier puts complete.</summary>
     public override bool IsTransient => true;
 }

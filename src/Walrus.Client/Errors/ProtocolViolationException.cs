@@ -1,16 +1,14 @@
 namespace Walrus.Client;
 
-/// <summary>The peer sent what no broker sends (another service on that port, or a fault); the connection was closed.</summary>
+/// <summary>The peer sent an invalid response. Another service may be listening on that port.</summary>
 public sealed class ProtocolViolationException : WalrusException
 {
-    /// <summary>Says what came.</summary>
-    /// <param name="message">What was expected and what came instead.</param>
-    /// <param name="innerException">The parser's error, if there was one.</param>
+    /// <summary>Creates the exception.</summary>
     public ProtocolViolationException(string message, Exception? innerException = null)
         : base(message, innerException)
     {
     }
 
-    /// <summary>False: the peer is not what the client takes it for.</summary>
+    /// <summary>Always false.</summary>
     public override bool IsTransient => false;
 }

@@ -1,19 +1,16 @@
 namespace Walrus.Client;
 
-/// <summary>No answer came within <see cref="WalrusClientOptions.RequestTimeout"/>.</summary>
+/// <summary>No response arrived within <see cref="WalrusClientOptions.RequestTimeout"/>.</summary>
 public sealed class RequestTimeoutException : WalrusException
 {
-    /// <summary>Says what timed out.</summary>
-    /// <param name="message">What was asked and how long the wait was.</param>
-    /// <param name="isOutcomeUnknown">See <see cref="IsOutcomeUnknown"/>.</param>
-    /// <param name="innerException">Why the last of several attempts failed, if there were any.</param>
+    /// <summary>Creates the exception. The inner exception is the failure of the last attempt, if any.</summary>
     public RequestTimeoutException(string message, bool isOutcomeUnknown, Exception? innerException = null)
         : base(message, innerException)
     {
         IsOutcomeUnknown = isOutcomeUnknown;
     }
 
-    /// <summary>True for a PUT or GET that was already sent: it may have been done, or may yet be.</summary>
+    /// <summary>True if a non-idempotent request, such as PUT or GET, was already sent and may still take effect.</summary>
     public bool IsOutcomeUnknown { get; }
 
     /// <summary>True unless the outcome is unknown.</summary>

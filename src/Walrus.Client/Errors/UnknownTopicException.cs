@@ -2,13 +2,12 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>There is no topic of that name: it was not registered yet, or was deleted. <see cref="WalrusClient.RegisterAsync"/> makes it.</summary>
+/// <summary>The topic does not exist. Create it with <see cref="WalrusClient.RegisterAsync"/>.</summary>
 public sealed class UnknownTopicException : ServerErrorException
 {
     internal const string Start = "unknown topic ";
 
-    /// <summary>Names the topic.</summary>
-    /// <param name="topic">Its name.</param>
+    /// <summary>Creates the exception for <paramref name="topic"/>.</summary>
     public UnknownTopicException(string topic)
         : base(Start + topic, ServerErrorCode.UnknownTopic) => Topic = topic;
 

@@ -1,17 +1,13 @@
 namespace Walrus.Client;
 
-/// <summary>The root of everything that the client reports about the broker and the way to it. Wrong arguments are <see cref="ArgumentException"/>s.</summary>
+/// <summary>The base class of broker and network errors. Invalid arguments throw <see cref="ArgumentException"/> instead.</summary>
 public abstract class WalrusException : Exception
 {
-    /// <summary>Called by the leaves.</summary>
     private protected WalrusException(string message, Exception? innerException = null)
         : base(message, innerException)
     {
     }
 
-    /// <summary>
-    /// True when asking again may succeed and cannot do harm: nothing was done, or doing it twice is the same as once. False when it
-    /// would fail again, or might store an entry twice or skip one.
-    /// </summary>
+    /// <summary>True if a retry is safe and may succeed. False if it would fail again, or could duplicate or skip an entry.</summary>
     public abstract bool IsTransient { get; }
 }

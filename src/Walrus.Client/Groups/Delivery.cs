@@ -2,7 +2,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>An entry that a consumer group handed out, and the way to say what became of it.</summary>
+/// <summary>An entry delivered to a member of a consumer group.</summary>
 public sealed class Delivery
 {
     private readonly IGroupRequests _client;
@@ -21,16 +21,16 @@ public sealed class Delivery
     /// <summary>The topic.</summary>
     public string Topic => _topic;
 
-    /// <summary>The group that the entry was handed out to.</summary>
+    /// <summary>The consumer group.</summary>
     public string Group => _group;
 
-    /// <summary>All that the broker said.</summary>
+    /// <summary>The delivery as the broker sent it, including the receipt.</summary>
     public DeliveredEntry Entry { get; }
 
-    /// <summary>All that the entry consists of: only the value, unless <see cref="GroupOptions.IsWhole"/> asked for more.</summary>
+    /// <summary>The entry's content. Has only the value unless <see cref="GroupOptions.IsWhole"/> is set.</summary>
     public EntryData Data { get; }
 
-    /// <summary>The entry's bytes, the caller's own.</summary>
+    /// <summary>The entry's value. The caller owns the memory.</summary>
     public ReadOnlyMemory<byte> Payload => Entry.Payload;
 
     /// <summary>The entry's partition, from 0.</summary>
@@ -39,30 +39,27 @@ public sealed class Delivery
     /// <summary>The entry's offset in its partition, from 0.</summary>
     public long Offset => Entry.Offset;
 
-    /// <summary>How often the group's present owner has handed the entry out, this time included; above 1 it may have been processed before.</summary>
+    /// <summary>The delivery count, starting at 1. It restarts when the group's coordinator changes.</summary>
     public int Count => Entry.Count;
 
-    /// <summary>True when it was received, and is to be acknowledged; false when it was taken for good.</summary>
+    /// <summary>True if the entry came from RECEIVE and must be acknowledged. False if it came from TAKE.</summary>
     public bool IsToBeAcknowledged => Entry.Receipt != DeliveredEntry.NoReceipt;
 
-    /// <summary>
-    /// The entry is processed: once this completes with true it is never handed out again. False when it was handed out to another consumer meanwhile, which
-    /// has to acknowledge it now.
-    /// </summary>
-    /// <exception cref="InvalidOperationException">It was taken for good.</exception>
-    /// <exception cref="WalrusException">See the client's remarks; trying again does no harm.</exception>
+    /// <summary>Acknowledges the entry, so that it is not redelivered. Returns false if it has already been redelivered.</summary>
+    /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
+    /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
     public async Task<bool> AckAsync(CancellationToken cancellationToken = default) =>
         (await _client.AckAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
-    /// <summary>Gives the entry back, to be handed out again at once. False when it was not this consumer's any more.</summary>
-    /// <exception cref="InvalidOperationException">It was taken for good.</exception>
-    /// <exception cref="WalrusException">See the client's remarks; trying again does no harm.</exception>
+    /// <summary>Releases the entry for immediate redelivery. Returns false if this consumer no longer holds it.</summary>
+    /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
+    /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
     public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>
         (await _client.ReleaseAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
-    /// <summary>Keeps the entry for <paramref name="visibility"/> from now on. False when its time has passed.</summary>
-    /// <exception cref="InvalidOperationException">It was taken for good.</exception>
-    /// <exception cref="WalrusException">See the client's remarks; trying again does no harm.</exception>
+    /// <summary>Resets the visibility timeout to <paramref name="visibility"/> from now. Returns false if it has already expired.</summary>
+    /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
+    /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
     public async Task<bool> ExtendAsync(TimeSpan visibility, CancellationToken cancellationToken = default) =>
         (await _client.ExtendAsync(_topic, _group, [Receipt], visibility, cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 

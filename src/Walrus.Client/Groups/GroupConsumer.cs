@@ -4,8 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// Consumes for a group, batch after batch. Requests that wait have a connection of their own, because answers come in the order of requests: what is said
-/// about entries would have to wait, too.
+/// Streams a consumer group's deliveries. Long polls use a dedicated connection, because responses are ordered and a poll would block
+/// acknowledgements.
 /// </summary>
 internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions settings, RequestKind kind, GroupOptions options)
 {
@@ -14,14 +14,13 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
 
     private readonly PollDelay _pause = new(settings.TimeProvider, PauseMin, PauseMax);
 
-    /// <summary>The entries; enumerated once. What was received and not looked at is given back when the caller stops.</summary>
     public async IAsyncEnumerable<Delivery> ConsumeAsync(string topic, GroupRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         IGroupRequests receiving = client.CreateDedicated();
         await using (receiving.ConfigureAwait(false))
         {
-            // Entries of TAKE are not handed out again, so a consumer that stops still waits for them. But a request that waits at the broker may have nothing
-            // on its way.
+            // TAKE never redelivers, so a cancelled consumer still waits for the response in flight. The wait is shorter for a long poll,
+            // which may have no entries.
             using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, settings.TimeProvider);
             TimeSpan last = request.Wait > TimeSpan.Zero ? Limits.GroupLookMin : Limits.ClientLastEntryWait;
             using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
@@ -46,9 +45,9 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
                             cancellationToken.ThrowIfCancellationRequested();
                         }
 
-                        int index = handedOut++; // From here on it is the caller's to give back.
+                        int index = handedOut++; // The caller now owns this delivery.
 
-                        // An entry that was removed between the two requests is left out: without its key and headers it would pass for another one.
+                        // Skip an entry that was deleted between the two requests, instead of delivering it without its key and headers.
                         if (whole is null || whole[index] is not null)
                         {
                             yield return new Delivery(client, topic, request.Group.Value, batch[index], whole?[index]);
@@ -70,20 +69,18 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
                 }
                 else if (settings.TimeProvider.GetElapsedTime(asked) is var waited && (waited < PauseMin || waited < request.Wait / 2))
                 {
-                    // The broker does not wait, for it was told not to or too many wait there already; without a pause this would be a busy loop.
+                    // The broker returned early, because long polling is off or at its limit. Back off to avoid a busy loop.
                     await _pause.WaitAsync(cancellationToken).ConfigureAwait(false);
                 }
             }
         }
     }
 
-    /// <summary>
-    /// True when nothing was done for a reason that may pass, or what was done undoes itself: entries that were received and are not here come back.
-    /// </summary>
+    /// <summary>Whether a retry is safe. An unknown outcome of RECEIVE is safe, because unacknowledged entries are redelivered.</summary>
     private static bool MayPass(WalrusException failure, RequestKind kind) =>
         failure.IsTransient || (kind == RequestKind.Receive && failure is OutcomeUnknownException);
 
-    /// <summary>Asks again, also another server, while what fails may pass.</summary>
+    /// <summary>Retries transient failures, switching servers between attempts.</summary>
     private async Task<T> PersistAsync<T>(IGroupRequests receiving, Func<Task<T>> ask, CancellationToken cancellationToken)
     {
         long began = settings.TimeProvider.GetTimestamp();
@@ -99,13 +96,13 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
             }
             catch (WalrusException failure) when (MayPass(failure, kind) && settings.TimeProvider.GetElapsedTime(began) < options.RetryFor)
             {
-                receiving.TryAnotherServer(); // The node may be cut off from the others, which can do it.
+                receiving.TryAnotherServer(); // This node may be partitioned from the rest of the cluster.
                 await _pause.WaitAsync(cancellationToken).ConfigureAwait(false);
             }
         }
     }
 
-    /// <summary>Best effort: what is not given back comes back by itself when its time has passed.</summary>
+    /// <summary>Releases unread deliveries. Best effort: they are also redelivered after their visibility timeout.</summary>
     private async Task GiveBackAsync(string topic, GroupRequest request, IReadOnlyList<string> receipts)
     {
         if (receipts.Count == 0 || kind == RequestKind.Take)
@@ -120,7 +117,7 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         }
         catch (Exception gone) when (gone is WalrusException or ObjectDisposedException or OperationCanceledException)
         {
-            // The broker cannot be told, and the caller wants to stop.
+            // The visibility timeout releases the entries instead.
         }
     }
 }

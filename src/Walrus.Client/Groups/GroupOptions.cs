@@ -1,43 +1,40 @@
 namespace Walrus.Client;
 
-/// <summary>How <see cref="WalrusClient.ReceiveAsync"/> and <see cref="WalrusClient.TakeAsync"/> consume for a group.</summary>
+/// <summary>Options for <see cref="WalrusClient.ReceiveAsync"/> and <see cref="WalrusClient.TakeAsync"/>.</summary>
 public sealed record GroupOptions
 {
     /// <summary>
-    /// How long a received entry is this consumer's, from the moment in which the broker hands it out: what is not acknowledged then is handed out again. The
-    /// entries of a batch are received at once, so it is to be long enough for all of them.
+    /// The visibility timeout, after which an unacknowledged entry is redelivered. It must cover the processing of a whole batch. Default:
+    /// 30 seconds.
     /// </summary>
     public TimeSpan Visibility { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Entries asked for at once, 1 to <see cref="Limits.GroupEntriesMax"/>. Null (unless set) is 16 for what is acknowledged, and 1 for what is taken for
-    /// good: of those that were asked for and not looked at no consumer hears again.
+    /// Entries per request, from 1 to <see cref="Limits.GroupEntriesMax"/>. Default: 16 for RECEIVE, and 1 for TAKE, which loses any
+    /// entries that were fetched but not enumerated.
     /// </summary>
     public int? BatchEntries { get; init; }
 
     /// <summary>
-    /// True brings keys, headers and times, too (<see cref="Delivery.Data"/>), which takes one more request for each batch; an entry that retention removes
-    /// between the two is left out. A broker of version 0.1 has none.
+    /// Also loads keys, headers and timestamps into <see cref="Delivery.Data"/>, at the cost of another request per batch. An entry that
+    /// retention deletes between the requests is skipped. Version 0.1 brokers return only values.
     /// </summary>
     public bool IsWhole { get; init; }
 
-    /// <summary>True waits for new entries for ever; false (unless set) ends the stream when there are none.</summary>
+    /// <summary>Whether to wait for new entries at the end of the log. Default: false, which ends the stream.</summary>
     public bool Follow { get; init; }
 
     /// <summary>
-    /// How long one request waits at the broker when following, at most <see cref="Limits.GroupWaitMax"/>, and half of the client's request timeout. Where it
-    /// does not wait, the client asks again after pauses of up to a second.
+    /// The long-poll duration when following. Capped at <see cref="Limits.GroupWaitMax"/> and half the request timeout. Default: 5 seconds.
     /// </summary>
     public TimeSpan Wait { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long to try again, without any success, when the broker cannot hand out entries at the moment or cannot be reached. Zero gives up at once. Two
-    /// minutes unless set: more than it takes to find out, with the default timeouts, that a connection has fallen silent.
+    /// How long to retry while the broker is unavailable. Zero disables retries. Default: 2 minutes, which is long enough to detect a dead
+    /// connection.
     /// </summary>
     public TimeSpan RetryFor { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>Checks the bounds.</summary>
-    /// <exception cref="ArgumentException">One is broken.</exception>
     internal void Check()
     {
         if (Visibility < Limits.GroupVisibilityMin || Visibility > Limits.GroupVisibilityMax)

@@ -2,16 +2,12 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>Brings what TAKE and RECEIVE leave out of the entries that they hand out: keys, headers and times.</summary>
+/// <summary>Loads the keys, headers and timestamps that TAKE and RECEIVE responses omit.</summary>
 internal static class WholeEntries
 {
-    private const int OverheadBytesExpected = 512; // Key, headers, and what a batch has beside its entries.
+    private const int OverheadBytesExpected = 512; // An estimate for the key, headers and batch header.
 
-    /// <summary>
-    /// The same entries, in the same order; null for those that were removed since, by retention or with their topic. A broker that gives text only has nothing
-    /// to add to them.
-    /// </summary>
-    /// <exception cref="WalrusException">See the client's remarks; asking again does no harm.</exception>
+    /// <summary>Returns the full entries in the same order, with null for each entry that has since been deleted. Safe to retry.</summary>
     public static async Task<EntryData?[]> ReadAsync(IReadRequests client, TopicName topic, IReadOnlyList<DeliveredEntry> entries, CancellationToken cancellationToken)
     {
         try
@@ -36,13 +32,13 @@ internal static class WholeEntries
             {
                 while (next < order.Length && entries[order[next]] is var entry && entry.Partition == first.Partition && entry.Offset <= record.Offset.Value)
                 {
-                    // A topic that was deleted and made again has other entries at these offsets.
+                    // A recreated topic has different entries at these offsets.
                     bool isSame = entry.Offset == record.Offset.Value && entry.Payload.Span.SequenceEqual(record.Value.GetValueOrDefault().Span);
                     whole[order[next++]] = isSame ? EntryData.Of(record) : null;
                 }
             }
 
-            next += next < order.Length && entries[order[next]] == first ? 1 : 0; // It is gone.
+            next += next < order.Length && entries[order[next]] == first ? 1 : 0; // Skip a deleted entry.
         }
 
         return whole;
@@ -60,7 +56,7 @@ internal static class WholeEntries
         }
     }
 
-    /// <summary>As many bytes as the entries of one partition that follow one another may take.</summary>
+    /// <summary>Estimates the read size for a run of consecutive offsets in one partition.</summary>
     private static int BytesOf(IReadOnlyList<DeliveredEntry> entries, int[] order, int from)
     {
         long bytes = 0;

@@ -4,33 +4,33 @@ using System.Text;
 namespace Walrus.Client;
 
 /// <summary>
-/// Entries that a hosted consumer has given up lie in a topic of their own, as they were, with headers behind their own ones that say what failed.
-/// <see cref="ReturnAsync"/> sends them back.
+/// Dead-letter support for hosted consumers. An entry that fails too often is copied to a dead-letter topic, with added headers that
+/// describe the failure.
 /// </summary>
 public static class DeadLetter
 {
     /// <summary>Header: the topic from which the entry came.</summary>
     public const string TopicHeader = "walrus-dead-topic";
 
-    /// <summary>Header: its partition there.</summary>
+    /// <summary>The header with the source partition.</summary>
     public const string PartitionHeader = "walrus-dead-partition";
 
-    /// <summary>Header: its offset there.</summary>
+    /// <summary>The header with the source offset.</summary>
     public const string OffsetHeader = "walrus-dead-offset";
 
-    /// <summary>Header: the group whose consumer has given it up.</summary>
+    /// <summary>The header with the consumer group whose handler failed.</summary>
     public const string GroupHeader = "walrus-dead-group";
 
-    /// <summary>Header: how often it was tried.</summary>
+    /// <summary>The header with the number of attempts.</summary>
     public const string TriesHeader = "walrus-dead-tries";
 
     /// <summary>Header: the type of the last exception.</summary>
     public const string ErrorHeader = "walrus-dead-error";
 
-    /// <summary>Header: its message, at most <see cref="MessageCharsMax"/> characters.</summary>
+    /// <summary>The header with the last exception's message, truncated to 1,000 characters.</summary>
     public const string MessageHeader = "walrus-dead-message";
 
-    /// <summary>Header of an entry that was sent back: hosted consumers of other groups, which have had it, pass it over.</summary>
+    /// <summary>The header that restricts a republished entry to one group. Hosted consumers of other groups skip the entry.</summary>
     public const string OnlyGroupHeader = "walrus-only-group";
 
     private const string Start = "walrus-dead-";
@@ -38,13 +38,13 @@ public static class DeadLetter
     private const int MessageCharsMax = 1_000;
 
     /// <summary>
-    /// Sends all dead letters of a topic back to where they came from, in their order, and returns how many that were. One that is interrupted goes on where it
-    /// was; the last entry may then go back twice.
+    /// Republishes all dead letters to their source topics, in order, and returns their count. After an interruption, the next call resumes
+    /// and may duplicate one entry.
     /// </summary>
     /// <param name="client">Used for both topics.</param>
     /// <param name="deadLetterTopic">Such as <c>orders.billing.dead</c>.</param>
     /// <param name="cancellationToken">Stops between two entries.</param>
-    /// <exception cref="WalrusException">See the client's remarks.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public static async Task<int> ReturnAsync(WalrusClient client, string deadLetterTopic, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(client);
@@ -57,13 +57,14 @@ public static class DeadLetter
                 returned++;
             }
 
-            _ = await letter.AckAsync(CancellationToken.None).ConfigureAwait(false); // Also of what is no dead letter: it would come again and again.
+            // Also acknowledge other entries, or they would be redelivered forever.
+            _ = await letter.AckAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
         return returned;
     }
 
-    /// <summary>The entry with what is to be known of its failure.</summary>
+    /// <summary>Copies the entry and adds the failure headers.</summary>
     internal static EntryData Of(Delivery delivery, string topic, string group, Exception failure) => new()
     {
         Value = delivery.Data.Value,

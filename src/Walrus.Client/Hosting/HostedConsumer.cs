@@ -5,7 +5,7 @@ using Walrus.Client.Telemetry;
 
 namespace Walrus.Client.Hosting;
 
-/// <summary>Consumes a topic for a group for as long as the application runs, whatever becomes of the cluster meanwhile.</summary>
+/// <summary>A background service that passes a group's deliveries to a handler, and retries through cluster outages.</summary>
 internal sealed partial class HostedConsumer<THandler>(
     WalrusClient client, IServiceScopeFactory scopes, string topic, string group, WalrusConsumerOptions options, TimeProvider time, ILogger log) : BackgroundService
     where THandler : class, IWalrusHandler
@@ -16,7 +16,7 @@ internal sealed partial class HostedConsumer<THandler>(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // One at a time: what was handed out and waits here would not be renewed.
+        // Fetch one entry at a time, because the visibility timeout of a buffered entry would not be renewed.
         GroupOptions receiving = new() { Follow = true, BatchEntries = 1, IsWhole = true, Visibility = options.Visibility, RetryFor = TimeSpan.MaxValue };
         ParallelOptions parallel = new() { MaxDegreeOfParallelism = options.Concurrency, CancellationToken = stoppingToken };
         PollDelay pause = new(time, PauseMin, PauseMax);
@@ -79,7 +79,7 @@ internal sealed partial class HostedConsumer<THandler>(
         }
     }
 
-    /// <summary>An entry that failed comes again after the pause: until then this consumer holds it and does nothing with it.</summary>
+    /// <summary>Schedules a retry by setting the visibility timeout, or dead-letters the entry after its last attempt.</summary>
     private async Task PutAwayAsync(Delivery delivery, Exception failure)
     {
         if (delivery.Count < options.TriesMax)
@@ -96,14 +96,15 @@ internal sealed partial class HostedConsumer<THandler>(
         }
         catch (BrokerTooOldException)
         {
-            await client.PutAsync(dead, delivery.Payload).ConfigureAwait(false); // Such a broker has given text, and takes it back; the log says what failed.
+            // A text-only broker cannot store the failure headers. The failure is logged.
+            await client.PutAsync(dead, delivery.Payload).ConfigureAwait(false);
         }
 
         _ = await delivery.AckAsync().ConfigureAwait(false);
         LogDead(topic, group, delivery.Partition, delivery.Offset, dead);
     }
 
-    /// <summary>Renews the entry's time while its handler works.</summary>
+    /// <summary>Renews the visibility timeout while the handler runs.</summary>
     private async Task KeepAsync(Delivery delivery, CancellationToken done)
     {
         using PeriodicTimer timer = new(options.Visibility / 3, time);
@@ -116,11 +117,11 @@ internal sealed partial class HostedConsumer<THandler>(
         }
         catch (OperationCanceledException)
         {
-            // Its handler has come to an end.
+            // The handler has finished.
         }
     }
 
-    /// <summary>Tells the broker what became of an entry. When it cannot be told, the entry comes again.</summary>
+    /// <summary>Sends a request about a delivery and logs any failure. The entry is then redelivered.</summary>
     private async Task SayAsync(Func<Task> say)
     {
         try

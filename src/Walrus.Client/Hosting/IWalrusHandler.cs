@@ -1,18 +1,16 @@
 namespace Walrus.Client;
 
 /// <summary>
-/// Deals with entries of a consumer group, for <see cref="WalrusServiceCollectionExtensions.AddWalrusConsumer"/>. Each entry has a handler of its own, in a
-/// scope of its own.
+/// Processes entries for <see cref="WalrusServiceCollectionExtensions.AddWalrusConsumer"/>. The handler is resolved in a new scope for each
+/// entry.
 /// </summary>
 public interface IWalrusHandler
 {
     /// <summary>
-    /// Deals with an entry, which is acknowledged when this returns. When it throws, the entry comes again after a pause, and after some tries goes to the dead
-    /// letters. It may come again in any case, also to another consumer: when this program is killed, or a node of the cluster.
+    /// Processes an entry. Returning acknowledges it. Throwing retries it after a delay, and eventually dead-letters it. Delivery is at
+    /// least once, so the handler must be idempotent.
     /// </summary>
-    /// <param name="entry">
-    /// The entry. What becomes of it is said by returning or throwing: call neither <see cref="Delivery.AckAsync"/> nor <see cref="Delivery.ReleaseAsync"/>.
-    /// </param>
-    /// <param name="cancellationToken">Cancelled when the application stops: then the entry is given back.</param>
+    /// <param name="entry">The delivery. Do not acknowledge or release it yourself.</param>
+    /// <param name="cancellationToken">Cancelled at application shutdown, which releases the entry.</param>
     Task HandleAsync(Delivery entry, CancellationToken cancellationToken);
 }

@@ -1,30 +1,30 @@
 namespace Walrus.Client;
 
-/// <summary>How a hosted consumer deals with its entries.</summary>
+/// <summary>Options for a hosted consumer.</summary>
 public sealed class WalrusConsumerOptions
 {
     /// <summary>
-    /// Entries that are dealt with at once, 1 unless set. With 1, and one instance of the application, entries of a partition come in their order, but for
-    /// those that come again.
+    /// The number of entries processed concurrently. Default: 1, which preserves partition order in a single application instance, except
+    /// for redeliveries.
     /// </summary>
     public int Concurrency { get; set; } = 1;
 
-    /// <summary>How long an entry stays this consumer's when the program dies. While its handler works this is renewed, however long that takes.</summary>
+    /// <summary>
+    /// The visibility timeout, after which a crashed consumer's entry is redelivered. Renewed while the handler runs. Default: 30 seconds.
+    /// </summary>
     public TimeSpan Visibility { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How often an entry is tried before it goes to the dead letters; counted by the group's owner in the cluster, which begins anew when it changes.
+    /// The number of attempts before an entry is dead-lettered. The count restarts when the group's coordinator changes. Default: 5.
     /// </summary>
     public int TriesMax { get; set; } = 5;
 
-    /// <summary>The pause before an entry comes again whose handler has thrown.</summary>
+    /// <summary>The delay before a failed entry is redelivered. Default: 5 seconds.</summary>
     public TimeSpan RetryAfter { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The topic for entries that failed too often; null is <c>TOPIC.GROUP.dead</c>. It is made when it is needed first.</summary>
+    /// <summary>The dead-letter topic, created on first use. Default: <c>TOPIC.GROUP.dead</c>.</summary>
     public string? DeadLetterTopic { get; set; }
 
-    /// <summary>Checks the bounds.</summary>
-    /// <exception cref="ArgumentException">One is broken.</exception>
     internal void Check()
     {
         new GroupOptions { Visibility = Visibility }.Check();

@@ -3,10 +3,9 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Walrus.Client;
 
 /// <summary>
-/// Says whether the application can reach a broker whose cluster has a leader: <c>services.AddHealthChecks().AddCheck&lt;WalrusHealthCheck&gt;("walrus")</c>,
-/// beside <see cref="WalrusServiceCollectionExtensions.AddWalrusClient"/>.
+/// Reports healthy if a broker is reachable and its cluster has a leader. Requires
+/// <see cref="WalrusServiceCollectionExtensions.AddWalrusClient"/>.
 /// </summary>
-/// <param name="client">The application's client.</param>
 public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
 {
     /// <inheritdoc/>

@@ -13,11 +13,9 @@ namespace Walrus.Client;
 public static class WalrusServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds one <see cref="WalrusClient"/> for the whole application, connected lazily and closed with the container. It logs to the
-    /// application's loggers and runs by its <see cref="TimeProvider"/> where one is registered, unless <paramref name="configure"/> says otherwise.
+    /// Registers a singleton <see cref="WalrusClient"/> that connects lazily. By default it uses the container's logger factory and
+    /// <see cref="TimeProvider"/>.
     /// </summary>
-    /// <param name="services">The application's services.</param>
-    /// <param name="configure">Sets the address and what else is to differ from the defaults.</param>
     public static IServiceCollection AddWalrusClient(this IServiceCollection services, Action<WalrusClientOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -34,15 +32,14 @@ public static class WalrusServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Consumes a topic for a group while the application runs, at least once. Each entry goes to a <typeparamref name="THandler"/> in a scope of its own and
-    /// is acknowledged when that returns. What fails comes again after a pause, and after five tries goes to the topic <c>TOPIC.GROUP.dead</c> with headers
-    /// that say what failed (<see cref="DeadLetter"/>). Outages of the cluster are waited out.
+    /// Registers a hosted consumer with at-least-once delivery. Each entry is handled in its own scope. A failed entry is retried and
+    /// eventually dead-lettered (<see cref="DeadLetter"/>).
     /// </summary>
-    /// <typeparam name="THandler">Deals with the entries; registered as a scoped service unless it is one already.</typeparam>
-    /// <param name="services">The application's services, with those of <see cref="AddWalrusClient"/>.</param>
-    /// <param name="topic">The topic; made when it is not there.</param>
-    /// <param name="group">The group, whose consumers share the entries, in all instances of the application.</param>
-    /// <param name="configure">Sets what is to differ from the defaults.</param>
+    /// <typeparam name="THandler">The handler. Registered as scoped unless already registered.</typeparam>
+    /// <param name="services">The services, which must include <see cref="AddWalrusClient"/>.</param>
+    /// <param name="topic">The topic. Created if it does not exist.</param>
+    /// <param name="group">The consumer group, shared by all application instances.</param>
+    /// <param name="configure">Overrides the default options.</param>
     public static IServiceCollection AddWalrusConsumer<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>(
         this IServiceCollection services, string topic, string group, Action<WalrusConsumerOptions>? configure = null)
         where THandler : class, IWalrusHandler
@@ -55,7 +52,7 @@ public static class WalrusServiceCollectionExtensions
         options.Check();
         services.TryAddScoped<THandler>();
 
-        // Not AddHostedService, which takes each type once: a handler may serve several topics.
+        // AddHostedService registers each type only once, but a handler may serve several topics.
         return services.AddSingleton<IHostedService>(provider => new HostedConsumer<THandler>(
             provider.GetRequiredService<WalrusClient>(),
             provider.GetRequiredService<IServiceScopeFactory>(),

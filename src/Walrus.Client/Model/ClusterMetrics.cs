@@ -2,16 +2,16 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>The answering node's view of the cluster, as METRICS tells it.</summary>
+/// <summary>A node's Raft state, as returned by METRICS.</summary>
 public sealed record ClusterMetrics
 {
-    /// <summary>The answering node.</summary>
+    /// <summary>The id of the responding node.</summary>
     public required long Id { get; init; }
 
     /// <summary><c>Leader</c>, <c>Follower</c>, <c>Candidate</c> or <c>Learner</c>.</summary>
     public required string State { get; init; }
 
-    /// <summary>Null while the node knows none.</summary>
+    /// <summary>The Raft leader's id, or null if none is known.</summary>
     public required long? CurrentLeader { get; init; }
 
     /// <summary>The Raft term.</summary>
@@ -20,7 +20,7 @@ public sealed record ClusterMetrics
     /// <summary>Index of the last entry in the node's Raft log.</summary>
     public required long LastLogIndex { get; init; }
 
-    /// <summary>How far the node applied its log.</summary>
+    /// <summary>The last Raft log index that the node has applied.</summary>
     public required long LastAppliedIndex { get; init; }
 
     /// <summary>Lists of voters: one, or two during a joint change.</summary>

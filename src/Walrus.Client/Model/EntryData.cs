@@ -4,12 +4,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>
-/// What an entry consists of: a value, and if wanted a key, headers and a time. The memory is the caller's: leave it unchanged until the put completes.
-/// </summary>
+/// <summary>An entry's value and its optional key, headers and timestamp. Do not modify the memory until the put completes.</summary>
 public sealed class EntryData
 {
-    /// <summary>An entry without a value, which Kafka calls a tombstone, unless one is set.</summary>
+    /// <summary>Creates an entry. It is a tombstone unless <see cref="Value"/> is set.</summary>
     public EntryData()
     {
     }
@@ -20,17 +18,18 @@ public sealed class EntryData
     /// <summary>An entry with this text, as UTF-8.</summary>
     public EntryData(string text) => Value = Encoding.UTF8.GetBytes(text);
 
-    /// <summary>Any bytes; null is none, which text commands show as empty.</summary>
+    /// <summary>The value, or null for a tombstone. Text commands show a tombstone as empty.</summary>
     public ReadOnlyMemory<byte>? Value { get; init; }
 
-    /// <summary>Any bytes; null for none. Entries with equal keys go to the same partition, unless one is named.</summary>
+    /// <summary>The key, or null. Equal keys go to the same partition unless a partition is specified.</summary>
     public ReadOnlyMemory<byte>? Key { get; init; }
 
     /// <summary>Names and values, in order; names may repeat, values may be null. At most <see cref="Limits.EntryHeadersMax"/>.</summary>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> Headers { get; init; } = [];
 
     /// <summary>
-    /// When the entry came about, to the millisecond. Null for one that is put takes the client's clock; for one that was read, the broker did not tell.
+    /// The timestamp, with millisecond precision. When writing, null uses the client's clock. When reading, null means that it is
+    /// unavailable.
     /// </summary>
     public DateTimeOffset? Time { get; init; }
 
@@ -61,7 +60,7 @@ public sealed class EntryData
 
     internal BatchRecord ToRecord(DateTimeOffset now) => new(Value) { Key = Key, Headers = ClientTelemetry.WithTrace(Headers), Timestamp = EntryTimestamp.From(Time ?? now) };
 
-    /// <summary>Foreign producers may say anything.</summary>
+    /// <summary>Returns null for an out-of-range timestamp, which a Kafka producer can write.</summary>
     private static DateTimeOffset? TimeOf(EntryTimestamp time) =>
         time >= EntryTimestamp.From(DateTimeOffset.MinValue) && time <= EntryTimestamp.From(DateTimeOffset.MaxValue) ? time.ToDateTimeOffset() : null;
 }

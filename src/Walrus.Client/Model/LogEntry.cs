@@ -1,21 +1,21 @@
 namespace Walrus.Client;
 
-/// <summary>An entry and where it lies.</summary>
+/// <summary>An entry with its position in the log.</summary>
 /// <param name="Segment">The segment's number, from 1.</param>
-/// <param name="Index">The entry's place in its segment, from 0.</param>
+/// <param name="Index">The entry's index in its segment, from 0.</param>
 /// <param name="Partition">The partition, from 0.</param>
-/// <param name="Payload">The entry's bytes, the caller's own.</param>
+/// <param name="Payload">The value. The caller owns the memory.</param>
 public readonly record struct LogEntry(int Segment, long Index, int Partition, ReadOnlyMemory<byte> Payload)
 {
     private readonly EntryData? _data;
 
-    /// <summary>All that the entry consists of: key, headers and time, too. Of a broker of version 0.1 only the value.</summary>
+    /// <summary>The value, key, headers and timestamp. Version 0.1 brokers return only the value.</summary>
     public EntryData Data
     {
         get => _data ?? new EntryData(Payload);
         init => _data = value;
     }
 
-    /// <summary>The entry's offset: its place in its partition, over all segments. Ascends; some offsets may have no entry.</summary>
+    /// <summary>The offset in the partition. Offsets increase but may have gaps.</summary>
     public long Offset { get; init; }
 }

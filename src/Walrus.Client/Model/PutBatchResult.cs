@@ -1,16 +1,11 @@
 namespace Walrus.Client;
 
-/// <summary>What became of a batch of PUTs.</summary>
-/// <param name="Acknowledged">
-/// How many entries, from the first, were acknowledged without a gap. All of them when <paramref name="FirstError"/> is null.
-/// </param>
-/// <param name="AcknowledgedAfterError">
-/// Entries behind the first refused one that had been sent already and were stored all the same. Nothing further is sent after an error.
-/// </param>
+/// <summary>The result of a batch of PUTs.</summary>
+/// <param name="Acknowledged">The number of entries acknowledged before the first error.</param>
+/// <param name="AcknowledgedAfterError">The number of later entries that were already in flight and were stored.</param>
 /// <param name="FirstError">
-/// Why the entry after those was not acknowledged: <see cref="ServerErrorException"/> when the broker refused it,
-/// <see cref="OutcomeUnknownException"/> or <see cref="RequestTimeoutException"/> when it and those behind it may or may not be stored,
-/// <see cref="ConnectionFailedException"/> when it was not sent. Null when all went well.
+/// Null on success. After <see cref="OutcomeUnknownException"/> or <see cref="RequestTimeoutException"/>, unacknowledged entries may have
+/// been stored.
 /// </param>
 public readonly record struct PutBatchResult(int Acknowledged, int AcknowledgedAfterError, WalrusException? FirstError)
 {

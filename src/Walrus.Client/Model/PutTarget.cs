@@ -1,6 +1,6 @@
 namespace Walrus.Client;
 
-/// <summary>Which partition an entry goes to. The default is the one whose turn it is.</summary>
+/// <summary>Selects an entry's partition. The default is round-robin.</summary>
 public readonly record struct PutTarget
 {
     private readonly int _partitionPlusOne;
@@ -14,7 +14,7 @@ public readonly record struct PutTarget
         _isKeyed = isKeyed;
     }
 
-    /// <summary>The partitions of the topic in turn.</summary>
+    /// <summary>Selects partitions round-robin.</summary>
     public static PutTarget InTurn => default;
 
     /// <summary>One partition, from 0.</summary>
@@ -28,7 +28,7 @@ public readonly record struct PutTarget
     /// <summary>Equal keys go to the same partition: CRC-32C of the key, modulo the partitions. The key is not stored.</summary>
     public static PutTarget ByKey(ReadOnlySpan<byte> key) => new(0, Crc32C.Compute(key), isKeyed: true);
 
-    /// <summary>The partition of a topic that has so many; <paramref name="turn"/> counts the entries that go by turn.</summary>
+    /// <summary>Returns the partition. <paramref name="turn"/> is the round-robin counter.</summary>
     internal int Choose(int partitions, ref uint turn) =>
         _partitionPlusOne > 0 ? _partitionPlusOne - 1
         : _isKeyed ? (int)(_hash % (uint)partitions)

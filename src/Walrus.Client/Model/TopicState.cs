@@ -2,7 +2,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>A topic's segments, as STATE tells them; the plain fields are of partition 0.</summary>
+/// <summary>A topic's segments, as returned by STATE. The top-level properties describe partition 0.</summary>
 public sealed record TopicState
 {
     /// <summary>The open segment's number, from 1.</summary>
@@ -20,10 +20,12 @@ public sealed record TopicState
     /// <summary>Segment number to its leader, the open segment included.</summary>
     public required IReadOnlyDictionary<int, long> SegmentLeaders { get; init; }
 
-    /// <summary>Every partition in order; empty from a broker that does not tell.</summary>
+    /// <summary>All partitions in order. Empty if the broker does not report them.</summary>
     public required IReadOnlyList<PartitionState> Partitions { get; init; }
 
-    /// <summary>Another for a topic that was made anew under the name; <see cref="TopicId.None"/> from a broker that does not tell.</summary>
+    /// <summary>
+    /// Distinguishes a recreated topic from its predecessor. <see cref="TopicId.None"/> if the broker does not report it.
+    /// </summary>
     internal TopicId Id { get; init; }
 
     internal static TopicState From(StateDocument document) => new()
@@ -39,12 +41,14 @@ public sealed record TopicState
 }
 
 /// <summary>One partition's segments.</summary>
-/// <param name="Partition">From 0.</param>
+/// <param name="Partition">The zero-based number.</param>
 /// <param name="CurrentSegment">The open segment's number, from 1.</param>
 /// <param name="LeaderNode">The node that leads the open segment.</param>
 /// <param name="LastSealedEntryOffset">The offset at which the open segment begins.</param>
 /// <param name="StartOffset">The first offset that can still be read.</param>
-/// <param name="EndOffset">Past the last entry that readers see; null while that is not known, because the open segment's leader is gone.</param>
+/// <param name="EndOffset">
+/// The end offset visible to readers (exclusive); null while that is not known, because the open segment's leader is gone.
+/// </param>
 /// <param name="SealedSegments">Segment number to entry count, for each sealed segment.</param>
 public sealed record PartitionState(
     int Partition,

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Walrus.Client;
 
-/// <summary>How a client proves its identity, and whether others on the way can read along.</summary>
+/// <summary>Authentication and TLS settings.</summary>
 public sealed record ClientSecurity
 {
     /// <summary>No login and no TLS.</summary>
@@ -13,32 +13,32 @@ public sealed record ClientSecurity
     /// <summary>The user; null for a client that does not log in.</summary>
     public string? User { get; init; }
 
-    /// <summary>The user's password. It is proved by SCRAM, and never sent.</summary>
+    /// <summary>The password for SCRAM authentication. It is never sent to the broker.</summary>
     public string? Password { get; init; }
 
     /// <summary>
-    /// Where tokens (JWT) come from, for clusters that take those of a login service: asked for each new connection, and when a token has ended. In place of
-    /// user and password; needs TLS, or a broker on this machine.
+    /// Supplies a JWT instead of a user name and password. Called for each new connection and after a token expires. Requires TLS or a
+    /// local broker.
     /// </summary>
     public Func<CancellationToken, ValueTask<string>>? Token { get; init; }
 
     /// <summary>True for connections with TLS.</summary>
     public bool UseTls { get; init; }
 
-    /// <summary>The authorities that a broker's certificate may come from; null for those that the machine trusts.</summary>
+    /// <summary>The trusted CA certificates, or null for the system trust store.</summary>
     public X509Certificate2Collection? Authorities { get; init; }
 
-    /// <summary>The client's own certificate with its key, for clusters that tell users by theirs; null for none.</summary>
+    /// <summary>The client certificate and private key for mutual TLS, or null.</summary>
     public X509Certificate2? Certificate { get; init; }
 
     /// <summary>The intermediate certificates that are sent with <see cref="Certificate"/>; null for none.</summary>
     public X509Certificate2Collection? Intermediates { get; init; }
 
-    /// <summary>With files as <c>walrus-cli certs</c> makes them. Any of them turns TLS on.</summary>
+    /// <summary>Returns a copy with TLS enabled and certificates loaded from PEM files.</summary>
     /// <param name="authorities">PEM: the authorities to trust; null for those of the machine.</param>
     /// <param name="certificate">PEM: the client's certificate, followed by any intermediates; null for none.</param>
     /// <param name="key">PEM: its key without a password; null when it is in the same file.</param>
-    /// <exception cref="CryptographicException">A file holds something else.</exception>
+    /// <exception cref="CryptographicException">A file is not valid PEM.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public ClientSecurity WithFiles(string? authorities, string? certificate = null, string? key = null)
     {
@@ -68,7 +68,7 @@ public sealed record ClientSecurity
         return security with { Certificate = own, Intermediates = [.. chain.Skip(1)] };
     }
 
-    /// <summary>What a handshake with a broker at <paramref name="host"/> uses.</summary>
+    /// <summary>Builds the TLS handshake options for <paramref name="host"/>.</summary>
     internal SslClientAuthenticationOptions ForHost(string host)
     {
         SslClientAuthenticationOptions options = new() { TargetHost = host };

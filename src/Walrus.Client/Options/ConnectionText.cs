@@ -4,14 +4,13 @@ using System.Security.Cryptography;
 namespace Walrus.Client;
 
 /// <summary>
-/// A whole connection in one text: <c>walrus://user:secret@node1:8080,node2:8080?tls=true&amp;ca=ca.crt&amp;cert=me.crt&amp;key=me.key</c>. All but the servers
-/// may be left out.
+/// Parses a connection string: <c>walrus://user:secret@node1:8080,node2:8080?tls=true&amp;ca=ca.crt</c>. Only the servers are required.
 /// </summary>
 internal static class ConnectionText
 {
     private const string Scheme = "walrus://";
 
-    /// <summary>Reads it; on failure <paramref name="error"/> says what is wrong, as a sentence for users.</summary>
+    /// <summary>On failure, <paramref name="error"/> is a user-facing message.</summary>
     public static bool TryRead(string? text, ClientSecurity before, out IReadOnlyList<ServerAddress> servers, out ClientSecurity security, [NotNullWhen(false)] out string? error)
     {
         security = before;

@@ -1,14 +1,16 @@
 namespace Walrus.Client;
 
-/// <summary>How <see cref="WalrusClient.ConsumeAsync"/> goes on when nothing is there.</summary>
+/// <summary>Polling options for <see cref="WalrusClient.ConsumeAsync"/>.</summary>
 public sealed record ConsumeOptions
 {
-    /// <summary>True waits for new entries for ever; false (unless set) ends the stream at the first EMPTY.</summary>
+    /// <summary>Whether to wait for new entries at the end of the log. Default: false, which ends the stream.</summary>
     public bool Follow { get; init; }
 
-    /// <summary>The pause after the first EMPTY when following; it doubles with each further one and starts again after an entry.</summary>
+    /// <summary>
+    /// The initial poll delay when following. It doubles after each empty poll and resets after an entry. Default: 10 ms.
+    /// </summary>
     public TimeSpan PollDelayMin { get; init; } = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The longest pause when following, and so the longest delay of an entry in a quiet topic.</summary>
+    /// <summary>The maximum poll delay when following. Default: 500 ms.</summary>
     public TimeSpan PollDelayMax { get; init; } = TimeSpan.FromMilliseconds(500);
 }

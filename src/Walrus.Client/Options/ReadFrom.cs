@@ -13,7 +13,7 @@ public readonly record struct ReadFrom
     /// <summary>At the first entry that can still be read. Also the default.</summary>
     public static ReadFrom Start => default;
 
-    /// <summary>Behind the last entry there is when reading begins: only new entries. Needs a broker that tells the end in STATE.</summary>
+    /// <summary>Starts at the log end offset, so only new entries are read. The broker must report that offset in STATE.</summary>
     public static ReadFrom End => new(ReadFromKind.End, default, 0);
 
     internal ReadFromKind Kind { get; }
@@ -31,8 +31,8 @@ public readonly record struct ReadFrom
     }
 
     /// <summary>At an entry of a segment, as a <see cref="LogEntry"/> names it.</summary>
-    /// <param name="segment">From 1.</param>
-    /// <param name="index">From 0.</param>
+    /// <param name="segment">The number, starting at 1.</param>
+    /// <param name="index">The zero-based number.</param>
     public static ReadFrom At(int segment, long index)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(segment, 1);
@@ -41,7 +41,6 @@ public readonly record struct ReadFrom
     }
 }
 
-/// <summary>The kinds of <see cref="ReadFrom"/>.</summary>
 internal enum ReadFromKind
 {
     Start,

@@ -17,7 +17,7 @@ public readonly record struct ServerAddress
     /// <summary>Wraps a host and a port.</summary>
     /// <param name="host">A name or an address, IPv6 with or without brackets.</param>
     /// <param name="port">1 to 65535.</param>
-    /// <exception cref="ArgumentException">Either is none.</exception>
+    /// <exception cref="ArgumentException">The host or port is invalid.</exception>
     public ServerAddress(string host, int port)
     {
         ArgumentNullException.ThrowIfNull(host);
@@ -43,14 +43,14 @@ public readonly record struct ServerAddress
     public int Port => _port == 0 ? DefaultPort : _port;
 
     /// <summary>Parses <c>host:port</c>.</summary>
-    /// <exception cref="FormatException">It is no address; the message says what is wrong with it.</exception>
+    /// <exception cref="FormatException">The address is invalid.</exception>
     public static ServerAddress Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
         return TryParse(text, out ServerAddress address, out string? error) ? address : throw new FormatException(error);
     }
 
-    /// <summary>Parses <c>host:port</c>; on failure <paramref name="error"/> says what is wrong, as a sentence for users.</summary>
+    /// <summary>Parses <c>host:port</c>. On failure, <paramref name="error"/> is a user-facing message.</summary>
     public static bool TryParse(string? text, out ServerAddress address, out string? error)
     {
         address = default;
@@ -95,8 +95,8 @@ public readonly record struct ServerAddress
     }
 
     /// <summary>
-    /// Parses <c>host:port</c> once or several times, with commas between them, and with or without <c>walrus://</c> before them; on failure
-    /// <paramref name="error"/> says what is wrong, as a sentence for users.
+    /// Parses comma-separated <c>host:port</c> pairs with an optional <c>walrus://</c> prefix. On failure, <paramref name="error"/> is a
+    /// user-facing message.
     /// </summary>
     public static bool TryParseList(string? text, out IReadOnlyList<ServerAddress> addresses, out string? error)
     {

@@ -2,21 +2,21 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Client;
 
-/// <summary>How a <see cref="WalrusClient"/> reaches its broker. Read once, when the client is made; later changes do nothing.</summary>
+/// <summary>Options for <see cref="WalrusClient"/>. The client copies them at construction.</summary>
 public sealed class WalrusClientOptions
 {
     private string _host = default(ServerAddress).Host;
     private int _port = default(ServerAddress).Port;
     private IReadOnlyList<ServerAddress> _servers = [];
 
-    /// <summary>A name or address; 127.0.0.1 unless set. Setting it makes that server the only one.</summary>
+    /// <summary>A name or address; 127.0.0.1 by default. Setting it makes that server the only one.</summary>
     public string Host
     {
         get => _servers.Count > 0 ? _servers[0].Host : _host;
         set => (_host, _port, _servers) = (value, Port, []);
     }
 
-    /// <summary>1 to 65535; 8080 unless set. Setting it makes that server the only one.</summary>
+    /// <summary>1 to 65535; 8080 by default. Setting it makes that server the only one.</summary>
     public int Port
     {
         get => _servers.Count > 0 ? _servers[0].Port : _port;
@@ -24,8 +24,8 @@ public sealed class WalrusClientOptions
     }
 
     /// <summary>
-    /// Nodes of the cluster, up to <see cref="Limits.ClientServersMax"/>: any of them does everything. The client is connected to one, and goes to the next by
-    /// itself when that one cannot be reached, dies or refuses the connection.
+    /// Up to <see cref="Limits.ClientServersMax"/> nodes. Any node serves any request. The client connects to one and fails over to the
+    /// next.
     /// </summary>
     public IReadOnlyList<ServerAddress> Servers
     {
@@ -38,10 +38,11 @@ public sealed class WalrusClientOptions
     }
 
     /// <summary>
-    /// The servers as <c>host:port</c>, with commas between them, IPv6 in brackets: <c>node1:8080,node2:8080</c>. With <c>walrus://</c> before them it may say
-    /// the rest, too: <c>walrus://user:secret@node1:8080,node2:8080?tls=true&amp;ca=ca.crt</c> sets <see cref="Security"/>. Reading it gives the servers only.
+    /// Comma-separated <c>host:port</c> pairs, or a connection string such as
+    /// <c>walrus://user:secret@node1:8080?tls=true&amp;ca=ca.crt</c>, which also sets <see cref="Security"/>. The getter returns only the
+    /// servers.
     /// </summary>
-    /// <exception cref="FormatException">It is no such list; the message says what is wrong with it.</exception>
+    /// <exception cref="FormatException">The value is invalid.</exception>
     public string Address
     {
         get => string.Join(',', Servers);
@@ -50,18 +51,19 @@ public sealed class WalrusClientOptions
             : throw new FormatException(error);
     }
 
-    /// <summary>How long one attempt to connect may take, looking up the host's name included.</summary>
+    /// <summary>The timeout of one connection attempt, including DNS resolution. Default: 5 seconds.</summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long a request waits in all: for a connection, for its turn, and for its answer. For a batch, how long it goes without progress.
+    /// The total timeout of a request, including connecting and queueing. For a batch, the maximum time without progress. Default: 30
+    /// seconds.
     /// </summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The pause after the first failed attempt to connect; it doubles with each further one.</summary>
+    /// <summary>The initial reconnect backoff, which doubles after each failure. Default: 50 ms.</summary>
     public TimeSpan ReconnectDelayMin { get; set; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The longest pause between attempts to connect.</summary>
+    /// <summary>The maximum reconnect backoff. Default: 5 seconds.</summary>
     public TimeSpan ReconnectDelayMax { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -70,27 +72,26 @@ public sealed class WalrusClientOptions
     /// </summary>
     public int? ReconnectJitterSeed { get; set; }
 
-    /// <summary>Requests sent and not yet answered, at most; further ones wait for their turn.</summary>
+    /// <summary>The maximum number of requests in flight. Further requests are queued.</summary>
     public int MaxInFlight { get; set; } = Limits.ClientInFlightRequestsDefault;
 
     /// <summary>
-    /// The longest request sent, in bytes of the frame's body; a longer one is refused before it is sent. The broker has a limit of its
-    /// own (<c>--max-frame-bytes</c>, 1 MiB unless set there).
+    /// The maximum request body size in bytes, checked before sending. The broker has its own limit (<c>--max-frame-bytes</c>).
     /// </summary>
     public int MaxFrameBytes { get; set; } = Limits.FrameBytesMax;
 
-    /// <summary>The login, and TLS; neither unless set.</summary>
+    /// <summary>Authentication and TLS settings. Both are off by default.</summary>
     public ClientSecurity Security { get; set; } = ClientSecurity.None;
 
-    /// <summary>The clock of all timeouts and pauses.</summary>
+    /// <summary>The clock for timestamps, timeouts and backoff.</summary>
 #pragma warning disable RS0030 // A library's default has to be the machine's clock; tests and simulations set their own.
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 #pragma warning restore RS0030
 
-    /// <summary>Where the client logs connections made, failed and lost; null for nowhere.</summary>
+    /// <summary>Receives connection events. Null disables logging.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
-    /// <summary>A copy that later changes do not reach, checked.</summary>
+    /// <summary>Validates the options and returns a copy.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range; the message names it.</exception>
     internal WalrusClientOptions Snapshot()
     {

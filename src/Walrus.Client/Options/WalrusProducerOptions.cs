@@ -2,21 +2,21 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Client;
 
-/// <summary>How a <see cref="WalrusProducer"/> reaches its cluster. Read once, when the producer is made; later changes do nothing.</summary>
+/// <summary>Options for <see cref="WalrusProducer"/>. The producer copies them at construction.</summary>
 public sealed class WalrusProducerOptions
 {
     /// <summary>
-    /// Nodes of the cluster, 1 to <see cref="Limits.ClientServersMax"/>: any node takes any entry, and when one does not answer the next is asked.
-    /// 127.0.0.1:8080 unless set.
+    /// From 1 to <see cref="Limits.ClientServersMax"/> nodes, between which the producer fails over. Default: 127.0.0.1:8080.
     /// </summary>
     public IReadOnlyList<ServerAddress> Servers { get; set; } = [default];
 
     /// <summary>
-    /// How long an entry is tried before its put fails: up to <see cref="Limits.ProducerDeliveryMax"/>, because the cluster has to remember it as long.
+    /// How long an entry is retried. At most <see cref="Limits.ProducerDeliveryMax"/>, because deduplication state expires. Default: 2
+    /// minutes.
     /// </summary>
     public TimeSpan DeliveryTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>How long one node's answer is waited for before another one is asked, which is safe: the cluster recognises what it has.</summary>
+    /// <summary>How long to wait for a response before retrying on another node. Default: 4 seconds.</summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(4);
 
     /// <summary>How long one attempt to connect may take.</summary>
@@ -28,32 +28,30 @@ public sealed class WalrusProducerOptions
     /// <summary>The longest pause between attempts.</summary>
     public TimeSpan RetryDelayMax { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// Entries that wait while five batches of their partition are on their way leave together, up to so many bytes; a single entry may be larger.
-    /// </summary>
+    /// <summary>The maximum batch size in bytes. A single entry may exceed it. Default: 256 KiB.</summary>
     public int BatchBytes { get; set; } = 256 * 1024;
 
     /// <summary>As <see cref="WalrusClientOptions.MaxFrameBytes"/>.</summary>
     public int MaxFrameBytes { get; set; } = Limits.FrameBytesMax;
 
     /// <summary>
-    /// True ends a partition with the first put that fails: those behind it fail with the same exception, and all that come later, so that what is stored has
-    /// no gap. Another producer goes on. False (unless set) goes on with the next.
+    /// If true, the first failed put also fails all later puts to its partition, so the stored entries have no gap. Create a new producer
+    /// to continue. Default: false.
     /// </summary>
     public bool StopAtFailure { get; set; }
 
     /// <summary>As <see cref="WalrusClientOptions.Security"/>.</summary>
     public ClientSecurity Security { get; set; } = ClientSecurity.None;
 
-    /// <summary>The clock of all timeouts and pauses.</summary>
+    /// <summary>The clock for timestamps, timeouts and backoff.</summary>
 #pragma warning disable RS0030 // A library's default has to be the machine's clock; tests and simulations set their own.
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 #pragma warning restore RS0030
 
-    /// <summary>Where connections made, failed and lost are logged; null for nowhere.</summary>
+    /// <summary>Receives connection events. Null disables logging.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
-    /// <summary>A copy that later changes do not reach, checked.</summary>
+    /// <summary>Validates the options and returns a copy.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range; the message names it.</exception>
     internal WalrusProducerOptions Snapshot()
     {
@@ -74,7 +72,7 @@ public sealed class WalrusProducerOptions
         return copy;
     }
 
-    /// <summary>The options of the connection to one of them.</summary>
+    /// <summary>Builds the client options for one server.</summary>
     internal WalrusClientOptions ClientOptions(ServerAddress server) => new()
     {
         Servers = [server],

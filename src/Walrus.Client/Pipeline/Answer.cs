@@ -3,14 +3,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>An answer that owns its bytes.</summary>
-/// <param name="Kind">Never <see cref="ResponseKind.Malformed"/>.</param>
-/// <param name="Payload">The entry or the JSON text; empty where there is none.</param>
-/// <param name="Next">FETCH: the index to fetch next.</param>
-/// <param name="ErrorMessage">The broker's text, for <see cref="ResponseKind.Error"/>.</param>
+/// <summary>A response that owns its payload. It is never <see cref="ResponseKind.Malformed"/>.</summary>
 internal readonly record struct Answer(ResponseKind Kind, byte[] Payload, long Next, string ErrorMessage)
 {
-    /// <summary>Copies what must outlive the receive buffer: the one copy that an entry takes on its way in.</summary>
+    /// <summary>Copies the payload out of the receive buffer. This is the only copy on the receive path.</summary>
     public static Answer From(in Response response) => new(
         response.Kind,
         response.Kind == ResponseKind.Ok && !response.Payload.IsEmpty ? response.Payload.ToArray() : [],

@@ -2,10 +2,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>
-/// Many PUTs as one request: as many frames as the in-flight limit lets through, one object and one wait for all. Stops writing at the
-/// first refused entry, and then still counts the answers to those that were on their way.
-/// </summary>
+/// <summary>Pipelines many PUTs under one task. Stops sending at the first error, but still counts the responses in flight.</summary>
 internal sealed class BatchRequest : PendingRequest
 {
     private readonly IReadOnlyList<ReadOnlyMemory<byte>> _payloads;
@@ -59,7 +56,7 @@ internal sealed class BatchRequest : PendingRequest
         return IsWritten && FramesUnanswered == 0;
     }
 
-    /// <summary>The broker's faults are part of the result, so that the count is not lost; cancellation and disposal are thrown.</summary>
+    /// <summary>Returns broker errors in the result, to preserve the acknowledged count. Cancellation and disposal are thrown.</summary>
     protected override void OnFailure(Exception failure)
     {
         if (failure is WalrusException fault)
@@ -73,8 +70,7 @@ internal sealed class BatchRequest : PendingRequest
     }
 
     /// <summary>
-    /// The first one counts. But a refusal says that nothing is stored from there on, and that is not so once it is not known what became of an entry behind
-    /// it.
+    /// Keeps the first error, except that an unknown outcome replaces a rejection, because a later entry may have been stored.
     /// </summary>
     private void Note(WalrusException fault)
     {
@@ -84,9 +80,7 @@ internal sealed class BatchRequest : PendingRequest
         }
     }
 
-    /// <summary>
-    /// A batch without unanswered frames goes on where it was; one with them was failed before this is called.
-    /// </summary>
+    /// <summary>Nothing to rewind: a batch with frames in flight has already been failed, and any other batch continues.</summary>
     protected override void OnRewind()
     {
     }

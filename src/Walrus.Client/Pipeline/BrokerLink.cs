@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Client;
 
 /// <summary>
-/// Keeps a connection to one of the servers while one is wanted: by waiting requests or by a caller of <see cref="ConnectAsync"/>. One background
-/// loop, started on first use, stopped by <see cref="DisposeAsync"/>; should it die, the cause is given to every later caller.
+/// Connects on demand and fails over between servers. A background loop starts on first use. If the loop crashes, all later calls fail with
+/// its exception.
 /// </summary>
 internal sealed class BrokerLink : IAsyncDisposable
 {
@@ -40,16 +40,16 @@ internal sealed class BrokerLink : IAsyncDisposable
         _backoff = new Backoff(options.ReconnectDelayMin, options.ReconnectDelayMax, new Random(seed).NextDouble);
     }
 
-    /// <summary>The server that is asked at present.</summary>
+    /// <summary>The current server.</summary>
     public ServerAddress Address => _servers[Volatile.Read(ref _present)];
 
-    /// <summary>True while a connection stands.</summary>
+    /// <summary>Whether a connection is open. A network failure may not have been detected yet.</summary>
     public bool IsConnected => Volatile.Read(ref _connection) is not null;
 
-    /// <summary>Why there is no connection; null while there is one, and before the first attempt.</summary>
+    /// <summary>The last connection failure. Null while connected and before the first attempt.</summary>
     public ConnectionFailedException? LastFailure => _lastFailure;
 
-    /// <summary>Says that a request waits.</summary>
+    /// <summary>Signals that a request is queued.</summary>
     public void Wake()
     {
         if (Volatile.Read(ref _loop) is null)
@@ -63,7 +63,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     /// <summary>Whether there is another server to go to.</summary>
     public bool HasOthers => _servers.Count > 1;
 
-    /// <summary>Completes once connected; fails when the present or next round over all servers does, which is not held back by a pause.</summary>
+    /// <summary>Connects without waiting for the backoff. Fails after each server has been tried once.</summary>
     /// <exception cref="ConnectionFailedException">The attempt failed.</exception>
     public Task ConnectAsync(CancellationToken cancellationToken)
     {
@@ -88,14 +88,14 @@ internal sealed class BrokerLink : IAsyncDisposable
             _attempt ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             attempt = _attempt.Task;
             _pause?.TrySetResult();
-            Start(); // Here, so that the attempt is ended also when the client is disposed right behind this.
+            Start(); // Start under the lock, so that a concurrent dispose still completes the attempt.
         }
 
         Wake();
         return attempt.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Gives up the present connection; requests that may be repeated go out on the next one.</summary>
+    /// <summary>Closes the current connection. Idempotent requests are resent on the next connection.</summary>
     public void Abort(Exception cause)
     {
         Connection? connection;
@@ -107,7 +107,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         connection?.Abort(cause);
     }
 
-    /// <summary>Ends the connection and the loop; completes with the loop's end and never fails. Further calls wait for the same end.</summary>
+    /// <summary>Closes the connection and waits for the loop to stop. Never throws, and may be called repeatedly.</summary>
     public async ValueTask DisposeAsync()
     {
         bool isFirst;
@@ -228,12 +228,12 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
         else
         {
-            // A peer that takes connections and drops them is as good as none: without a pause this would be a busy loop.
+            // Back off if the peer accepts connections and then drops them, to avoid a busy loop.
             await PauseAsync(_backoff.Next()).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Asks each server once, from the present one on; the failure is that of the last.</summary>
+    /// <summary>Tries each server once, starting with the current one, and returns the last failure.</summary>
     private async Task<(Connection? Connection, ConnectionFailedException? Failure)> TryConnectAsync()
     {
         for (int tried = 1; ; tried++)
@@ -281,7 +281,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         TakeAttempt()?.TrySetException(failure.InnerException as LoginFailedException ?? (Exception)failure);
         if (failure.InnerException is LoginFailedException refused)
         {
-            _queue.FailWaiting(() => refused); // It would be refused again and again until their time is over.
+            _queue.FailWaiting(() => refused); // Retrying a rejected login would only make the requests time out.
         }
 
         await PauseAsync(pause).ConfigureAwait(false);

@@ -6,8 +6,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// One TCP connection: a loop that gathers waiting requests into large writes, and a loop that reads the answers. Lives until either
-/// fails; owns the socket.
+/// One TCP connection, with a write loop that coalesces requests and a read loop for responses. Owns the socket and closes when either loop
+/// fails.
 /// </summary>
 internal sealed class Connection : IDisposable
 {
@@ -28,14 +28,14 @@ internal sealed class Connection : IDisposable
         _time = time;
     }
 
-    /// <summary>True once the peer answered anything: it is a broker, and the next reconnect need not hold back.</summary>
+    /// <summary>True after the first valid response, which resets the reconnect backoff.</summary>
     public bool HasAnswered { get; private set; }
 
-    /// <summary>Connects and logs in. <paramref name="options"/>: how.</summary>
-    /// <exception cref="SocketException">There is no way there.</exception>
+    /// <summary>Connects and authenticates.</summary>
+    /// <exception cref="SocketException">The host is unreachable.</exception>
     /// <exception cref="IOException">The connection ended during the login, or the broker does not speak TLS.</exception>
-    /// <exception cref="LoginFailedException">The broker does not let the client in, or is not to be trusted.</exception>
-    /// <exception cref="OperationCanceledException">The token said so.</exception>
+    /// <exception cref="LoginFailedException">The login or the certificate validation failed.</exception>
+    /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
     public static async Task<Connection> OpenAsync(ServerAddress address, WalrusClientOptions options, RequestQueue queue, WakeSignal work, CancellationToken cancellationToken)
     {
         Wire? wire = null;
@@ -65,8 +65,8 @@ internal sealed class Connection : IDisposable
     }
 
     /// <summary>
-    /// Runs until the connection ends, and says why: the broker closed it, the network broke, the peer is no broker (<see cref="ProtocolViolationException"/>),
-    /// or it has no room for this connection and did nothing of what came on it (<see cref="ServerErrorException"/>).
+    /// Runs until the connection closes and returns the cause. A <see cref="ServerErrorException"/> means that the broker was at its
+    /// connection limit and executed no request.
     /// </summary>
     public async Task<Exception> RunAsync()
     {
@@ -75,11 +75,11 @@ internal sealed class Connection : IDisposable
         Task<Exception> ended = await Task.WhenAny(reading, writing).ConfigureAwait(false);
         Dispose();
         Exception[] causes = await Task.WhenAll(reading, writing).ConfigureAwait(false);
-        // The reader knows better: it may have found the reason in what came before the end.
+        // Prefer the reader's error, because the broker may have sent a reason before closing.
         return _abortCause ?? causes[0] as WalrusException ?? await ended.ConfigureAwait(false);
     }
 
-    /// <summary>Gives up on a peer that says nothing; <see cref="RunAsync"/> then tells this cause.</summary>
+    /// <summary>Closes the connection and makes <see cref="RunAsync"/> return <paramref name="cause"/>.</summary>
     public void Abort(Exception cause)
     {
         _abortCause ??= cause;
@@ -106,8 +106,8 @@ internal sealed class Connection : IDisposable
                 if (output.WrittenBytes == 0 && lent.IsEmpty)
                 {
                     await _work.WaitAsync().ConfigureAwait(false);
-                    // Lets the callers that were answered together ask again together: with 64 callers in a loop this made twelve
-                    // times as many requests per second (1.0 M instead of 0.08 M), because writes carry many instead of two or three.
+                    // Yield so that concurrent callers can enqueue requests for the same write. With 64 callers, this raised throughput
+                    // from 0.08 M to 1.0 M requests/s.
                     await Task.Yield();
                     continue;
                 }
@@ -155,7 +155,7 @@ internal sealed class Connection : IDisposable
                 input.UsedUpTo(bytes.Length);
                 if (_queue.HasWaiting)
                 {
-                    // Answers make room below the in-flight limit.
+                    // The responses freed in-flight slots.
                     _work.Raise();
                 }
             }
@@ -213,10 +213,10 @@ internal sealed class Connection : IDisposable
         }
     }
 
-    /// <summary>Whether a full broker says so; it does to every new connection, asked or not.</summary>
+    /// <summary>Detects the unsolicited error that a broker sends when it is at its connection limit.</summary>
     private static bool IsRefusal(in ReadOnlySequence<byte> body)
     {
-        Response response = ResponseParser.Parse(RequestKind.Put, body); // An error is the same for all.
+        Response response = ResponseParser.Parse(RequestKind.Put, body); // Errors have the same format for every request kind.
         return response.Kind == ResponseKind.Error && ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.TooManyConnections;
     }
 }

@@ -11,8 +11,8 @@ internal static class Login
 {
     private const int NonceBytes = 18;
 
-    /// <summary>Proves the password by the strongest mechanism that the broker has keys of the user for.</summary>
-    /// <exception cref="LoginFailedException">The broker refuses, or does not know the password itself.</exception>
+    /// <summary>Authenticates with SCRAM, trying the strongest mechanism first.</summary>
+    /// <exception cref="LoginFailedException">The login was rejected, or the server signature is invalid.</exception>
     /// <exception cref="IOException">The connection ended.</exception>
     public static async Task RunAsync(Wire wire, ServerAddress address, string user, string password, CancellationToken cancellationToken)
     {
@@ -29,8 +29,8 @@ internal static class Login
         throw new LoginFailedException(address, ServerErrors.Classify(problem!) == ServerErrorCode.UnknownCommand ? "this broker version does not support logins" : problem!);
     }
 
-    /// <summary>Shows a token.</summary>
-    /// <exception cref="LoginFailedException">The broker refuses it.</exception>
+    /// <summary>Authenticates with OAUTHBEARER.</summary>
+    /// <exception cref="LoginFailedException">The broker rejected the token.</exception>
     /// <exception cref="IOException">The connection ended.</exception>
     public static async Task ShowAsync(Wire wire, ServerAddress address, string token, CancellationToken cancellationToken)
     {
@@ -41,7 +41,7 @@ internal static class Login
         }
     }
 
-    /// <summary>Null when the client is in, else why not.</summary>
+    /// <summary>Returns null on success, or the reason for the failure.</summary>
     private static async Task<string?> TryAsync(Wire wire, ScramMechanism mechanism, string user, string password, CancellationToken cancellationToken)
     {
         ScramClient scram = new(mechanism, user, password, Convert.ToBase64String(RandomNumberGenerator.GetBytes(NonceBytes)));
@@ -82,7 +82,7 @@ internal static class Login
         };
     }
 
-    /// <summary>The body of the next frame. The broker says nothing behind it before it is asked again.</summary>
+    /// <summary>Reads one frame body. The broker sends nothing further until the next request.</summary>
     private static async Task<byte[]> ReceiveAsync(Wire wire, CancellationToken cancellationToken)
     {
         byte[] bytes = new byte[Limits.LoginBytesMax * 2];

@@ -1,4 +1,4 @@
 namespace Walrus.Client;
 
-/// <summary>The token that a connection was opened with has ended: what was asked since then was not done, and goes out again with a new one.</summary>
+/// <summary>The connection's login has expired. Requests in flight were not executed and are resent after a new login.</summary>
 internal sealed class LoginEndedException() : Exception("the login has expired");

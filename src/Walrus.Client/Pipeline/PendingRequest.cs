@@ -3,16 +3,15 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// One or more frames that a caller waits for. Every member but <see cref="Publish"/> is called under the lock of the
-/// <see cref="RequestQueue"/>, which owns the request from its submission until it is settled <b>and</b> in none of the two queues.
+/// A request of one or more frames. It is queued, then in flight, then settled (its result is final). All members except
+/// <see cref="Publish"/> run under the <see cref="RequestQueue"/> lock.
 /// </summary>
 /// <remarks>
-/// waiting → in flight → settled. A request settled early (cancelled, timed out) while in flight stays in the order of answers as a
-/// placeholder: its answers are dropped as they come.
+/// A request that is cancelled or times out in flight stays in the queue as a placeholder, so that responses still match by order. The
+/// queue owns a request until it is settled and dequeued.
 /// </remarks>
 internal abstract class PendingRequest
 {
-    /// <summary>The command.</summary>
     public RequestKind Kind { get; protected set; }
 
     /// <summary>The topic; <c>default</c> for requests without one.</summary>
@@ -21,28 +20,30 @@ internal abstract class PendingRequest
     /// <summary>The clock's timestamp at which the request fails.</summary>
     public long Deadline { get; set; }
 
-    /// <summary>What cancels the wait.</summary>
     public CancellationToken CancellationToken { get; private set; }
 
     /// <summary>True once the outcome is fixed. An idle object in the pool stays settled, so that a late cancellation finds nothing to do.</summary>
     public bool IsSettled { get; private set; }
 
-    /// <summary>True while it stands in the waiting line; a batch between two portions does so and is in flight as well.</summary>
+    /// <summary>True while in the send queue. A partly sent batch is both queued and in flight.</summary>
     public bool IsWaiting { get; set; }
 
-    /// <summary>True while it has a place in the order of answers.</summary>
+    /// <summary>True while in the in-flight queue.</summary>
     public bool IsInFlight { get; set; }
 
-    /// <summary>Frames handed to the socket on the present connection and not answered.</summary>
+    /// <summary>The number of frames sent on the current connection that await a response.</summary>
     public int FramesUnanswered { get; private set; }
 
-    /// <summary>True when asking twice is the same as asking once, so that a broken connection is no reason to fail.</summary>
+    /// <summary>True if the request is idempotent and can be resent after a connection failure.</summary>
     public bool IsRepeatable => Kind is not (RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.Get or RequestKind.Take or RequestKind.Delete or RequestKind.Seek or RequestKind.Forget);
 
     /// <summary>True when nothing is left to write.</summary>
     public abstract bool IsWritten { get; }
 
-    /// <summary>Its frame, when that is sent from where it lies and <see cref="Write"/> leaves it out; else empty. It may be read after the request has failed.</summary>
+    /// <summary>
+    /// The frame, if it is sent directly from the caller's memory without copying; otherwise empty. The socket may still read it after the
+    /// request fails.
+    /// </summary>
     public virtual ReadOnlyMemory<byte> LentFrame => default;
 
     /// <summary>For messages: <c>PUT logs</c>.</summary>
@@ -50,7 +51,7 @@ internal abstract class PendingRequest
 
     private string KindWord => RequestKinds.WordOf(Kind);
 
-    /// <summary>Starts a use of this object.</summary>
+    /// <summary>Resets this object for a new request.</summary>
     public void Begin(long deadline, CancellationToken cancellationToken)
     {
         Deadline = deadline;
@@ -67,7 +68,7 @@ internal abstract class PendingRequest
         FramesUnanswered++;
     }
 
-    /// <summary>Takes the answer to the oldest unanswered frame. True when that settles the request.</summary>
+    /// <summary>Accepts the response to the oldest frame in flight. Returns true if it completes the request.</summary>
     public bool Accept(in Answer answer)
     {
         FramesUnanswered--;
@@ -87,7 +88,7 @@ internal abstract class PendingRequest
         IsSettled = true;
     }
 
-    /// <summary>The connection is gone, and with it the frames on it: all of them are to be written again.</summary>
+    /// <summary>Prepares to resend all frames after a connection failure.</summary>
     public void Rewind()
     {
         FramesUnanswered = 0;
@@ -95,19 +96,17 @@ internal abstract class PendingRequest
         OnRewind();
     }
 
-    /// <summary>Hands the outcome to the waiter. Called once, after settling, outside the lock: what waits may run arbitrary code.</summary>
+    /// <summary>Completes the caller's task. Called once, outside the lock, because continuations may run arbitrary code.</summary>
     public abstract void Publish();
 
-    /// <summary>Adds one frame to the output.</summary>
     protected abstract void WriteFrame(FrameBuffer output);
 
-    /// <summary>Records an answer. True when it is the last that the request needs.</summary>
+    /// <summary>Records a response. Returns true if it completes the request.</summary>
     protected abstract bool OnAnswer(in Answer answer);
 
-    /// <summary>Records a failure.</summary>
     protected abstract void OnFailure(Exception failure);
 
-    /// <summary>What an <c>ERR</c> means: that nothing was done, or that the outcome is unknown.</summary>
+    /// <summary>Maps an <c>ERR</c> response to an exception.</summary>
     protected WalrusException FailureOf(in Answer answer)
     {
         ServerErrorException error = ServerErrorException.Of(answer.ErrorMessage);
@@ -119,6 +118,6 @@ internal abstract class PendingRequest
         return error.Code is ServerErrorCode.OutcomeUnknown or ServerErrorCode.UnknownProducer ? new OutcomeUnknownException($"{Description}: {error.Message}", error) : error;
     }
 
-    /// <summary>Begins writing again, for what can be written again.</summary>
+    /// <summary>Resets the write position for a resend.</summary>
     protected abstract void OnRewind();
 }

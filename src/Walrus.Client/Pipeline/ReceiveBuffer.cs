@@ -3,8 +3,7 @@ using System.Buffers;
 namespace Walrus.Client;
 
 /// <summary>
-/// The bytes received and not yet used, contiguous. Grows by doubling, as bytes come and not as a header promises, and shrinks back once
-/// empty. One owner, which returns the memory with <see cref="Dispose"/>.
+/// A pooled, contiguous receive buffer. It grows only as bytes arrive, never by a declared length, and shrinks when empty.
 /// </summary>
 internal sealed class ReceiveBuffer : IDisposable
 {
@@ -19,10 +18,10 @@ internal sealed class ReceiveBuffer : IDisposable
         _bytes = ArrayPool<byte>.Shared.Rent(initialBytes);
     }
 
-    /// <summary>What was received and not yet used; valid until the next <see cref="Room"/>.</summary>
+    /// <summary>The unconsumed bytes. Valid until the next call to <see cref="Room"/>.</summary>
     public ReadOnlySequence<byte> Unused => new(_bytes, _start, _end - _start);
 
-    /// <summary>Room for the next receive, at least one byte.</summary>
+    /// <summary>Returns free space for the next receive, at least one byte.</summary>
     public Memory<byte> Room()
     {
         if (_start == _end)
@@ -34,7 +33,8 @@ internal sealed class ReceiveBuffer : IDisposable
             }
         }
 
-        // A small rest is moved to the front, so that one receive brings many answers; a long one only when nothing else makes room.
+        // Compact a small remainder early, so that one receive can read many responses. Move a large remainder only when the buffer is
+        // full.
         if (_end == _bytes.Length || (_start > 0 && _end - _start < _bytes.Length / 4 && _bytes.Length - _end < _bytes.Length / 2))
         {
             if (_start > _bytes.Length / 2)

@@ -4,10 +4,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>Takes requests, gives them to the link, and fails those whose time is over.</summary>
+/// <summary>Queues requests for the connection and enforces their timeouts.</summary>
 internal sealed class RequestPipeline : IAsyncDisposable
 {
-    // Deadlines are looked at in steps of this part of the timeout: one timer for all requests instead of one for each.
+    // One timer serves all requests. Its resolution is the timeout divided by this number.
     private const int DeadlineSteps = 16;
 
     private readonly TimeProvider _time;
@@ -35,7 +35,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
 
     public SingleRequest Rent() => _pool.Rent();
 
-    /// <summary>Submits; when this returns, the request is on its way and the caller may take its awaitable, once.</summary>
+    /// <summary>Queues the request. The caller may then await it exactly once.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled already: nothing is sent.</exception>
     /// <exception cref="ObjectDisposedException">The client was disposed.</exception>
     public void Submit(SingleRequest request, CancellationToken cancellationToken)
@@ -47,7 +47,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
     /// <summary>Submits a batch and waits for it.</summary>
     public async Task<PutBatchResult> RunAsync(BatchRequest batch, CancellationToken cancellationToken)
     {
-        // Watched first: the link may send thousands of entries before this thread runs again, and a cancellation has to stop them.
+        // Register for cancellation first: the connection may send thousands of entries before this thread runs again.
         CancellationTokenRegistration registration = Watch(batch, cancellationToken);
         try
         {
@@ -88,7 +88,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
 
     private void Expire()
     {
-        // Cleared first: a request submitted while this looks around arms the timer again.
+        // Clear the flag first, so that a request submitted during the scan rearms the timer.
         Volatile.Write(ref _isTimerArmed, 0);
         long now = _time.GetTimestamp();
         long? next = _queue.Expire(now, FailureOf);
@@ -99,7 +99,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
         }
         else if (silent is { } then)
         {
-            // Looked at also when no caller waits any more: or else the next request would be lost to find it out.
+            // Check for a dead connection even when no caller waits, or the next request would be lost on it.
             next = Math.Min(next ?? then, then);
         }
 
@@ -111,7 +111,8 @@ internal sealed class RequestPipeline : IAsyncDisposable
         TimeSpan left = _time.GetElapsedTime(_time.GetTimestamp(), earliest);
         TimeSpan step = _timeout / DeadlineSteps;
         Volatile.Write(ref _isTimerArmed, 1);
-        _timer.Change(left < step ? step : left < _timeout ? left : _timeout, Timeout.InfiniteTimeSpan); // What comes meanwhile is due after one timeout.
+        // A request submitted meanwhile is due after one timeout.
+        _timer.Change(left < step ? step : left < _timeout ? left : _timeout, Timeout.InfiniteTimeSpan);
     }
 
     private Exception FailureOf(PendingRequest request, bool mayBeSent)

@@ -3,17 +3,15 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// What the callers wait for: requests waiting to be written, and requests in flight in the order in which their answers come. All
-/// decisions about a request are made here, under one lock that is held for short copies only; outcomes are published outside it.
-/// Knows no socket and no clock: time is a timestamp that the caller passes in.
+/// Tracks queued and in-flight requests, and matches responses by order. State changes under one lock, and callers are completed outside
+/// it. Performs no I/O and reads no clock.
 /// </summary>
 /// <remarks>
-/// Memory: frames, other than a producer's own, exist only in the writer's buffer and are written only up to the in-flight limit. A waiting request is one small
-/// object and the caller's own payload, which the caller, being made to wait, does not add to.
+/// Frames are serialized only up to the in-flight limit. A queued request holds just a reference to the caller's payload.
 /// </remarks>
 internal sealed class RequestQueue
 {
-    // Settled requests are dropped from the waiting line when they are half of it and more than this: rare, and never a long walk for one.
+    // The send queue is compacted when settled requests exceed both this count and half its length, which amortizes the scan.
     private const int SettledWaitingTolerated = 64;
 
     private readonly Lock _lock = new();
@@ -26,9 +24,6 @@ internal sealed class RequestQueue
     private int _settledWaiting;
     private Func<Exception>? _closed;
 
-    /// <summary>An empty queue.</summary>
-    /// <param name="inFlightMax">Frames written and not answered, at most.</param>
-    /// <param name="timeoutTicks">A request's whole time, in ticks of the clock's timestamps.</param>
     public RequestQueue(int inFlightMax, long timeoutTicks)
     {
         _inFlightMax = inFlightMax;
@@ -47,7 +42,7 @@ internal sealed class RequestQueue
         }
     }
 
-    /// <summary>Objects in the waiting line, those included that no one waits for any more: what the line's memory is bounded by.</summary>
+    /// <summary>The length of the send queue, including cancelled and expired requests.</summary>
     internal int WaitingIncludingSettled
     {
         get
@@ -79,10 +74,9 @@ internal sealed class RequestQueue
     }
 
     /// <summary>
-    /// Writes waiting requests to <paramref name="output"/>, which they enter the order of answers with, until the buffer has about
-    /// <paramref name="bytesTarget"/> or the in-flight limit is reached. From then on their bytes count as sent.
+    /// Serializes queued requests until <paramref name="bytesTarget"/> or the in-flight limit is reached. They count as sent from then on.
     /// </summary>
-    /// <returns>A <see cref="PendingRequest.LentFrame"/> to send behind the buffer, or nothing.</returns>
+    /// <returns>A <see cref="PendingRequest.LentFrame"/> to send after the buffer, or empty.</returns>
     public ReadOnlyMemory<byte> TakeForWriting(FrameBuffer output, int bytesTarget, long now)
     {
         lock (_lock)
@@ -118,7 +112,7 @@ internal sealed class RequestQueue
         }
     }
 
-    /// <summary>The peer sent something, if only a part of an answer.</summary>
+    /// <summary>Records that bytes arrived, even a partial response.</summary>
     public void Heard(long now)
     {
         lock (_lock)
@@ -128,8 +122,8 @@ internal sealed class RequestQueue
     }
 
     /// <summary>
-    /// When answers are owed and nothing was heard for two timeouts; null when none are owed. Then the peer, or the way to it, is dead, and TCP may take a
-    /// quarter of an hour to say so. One timeout is not enough: a slow answer may still come, and keeps its place.
+    /// The time at which the connection counts as dead: two request timeouts without any bytes while requests are in flight. Null if none
+    /// are in flight. TCP alone can take 15 minutes to detect this.
     /// </summary>
     public long? SilentAt
     {
@@ -142,7 +136,7 @@ internal sealed class RequestQueue
         }
     }
 
-    /// <summary>Which question the next answer belongs to; null when none is open, so that an answer is one too many.</summary>
+    /// <summary>Returns the request that the next response belongs to, or null if none is in flight.</summary>
     public PendingRequest? NextAnswered()
     {
         lock (_lock)
@@ -151,7 +145,7 @@ internal sealed class RequestQueue
         }
     }
 
-    /// <summary>Gives the answer to the request that <see cref="NextAnswered"/> returned.</summary>
+    /// <summary>Passes a response to the oldest request in flight.</summary>
     public void Accept(in Answer answer, long now)
     {
         PendingRequest request;
@@ -163,7 +157,7 @@ internal sealed class RequestQueue
             isSettled = request.Accept(answer);
             if (isSettled && request.IsWaiting)
             {
-                // A batch that stops at an error still stands at the head of the waiting line.
+                // A batch that stopped at an error is still at the head of the send queue.
                 RemoveFirstWaiting();
             }
             else if (!isSettled)
@@ -180,7 +174,7 @@ internal sealed class RequestQueue
         }
     }
 
-    /// <summary>Settles a request whose caller no longer waits; what was sent keeps its place in the order of answers.</summary>
+    /// <summary>Cancels a request. If it was sent, it stays as a placeholder for its response.</summary>
     public void Cancel(PendingRequest request, CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -197,10 +191,10 @@ internal sealed class RequestQueue
         request.Publish();
     }
 
-    /// <summary>Fails what is past its deadline.</summary>
-    /// <param name="now">The clock's timestamp.</param>
-    /// <param name="failureOf">Makes the failure of a request; the second argument says whether its bytes may have been sent.</param>
-    /// <returns>The earliest deadline left, or null when nothing waits.</returns>
+    /// <summary>
+    /// Fails expired requests and returns the earliest remaining deadline, or null. The second argument of <paramref name="failureOf"/> is
+    /// true if the request may have been sent.
+    /// </summary>
     public long? Expire(long now, Func<PendingRequest, bool, Exception> failureOf)
     {
         List<PendingRequest> expired = [];
@@ -241,8 +235,7 @@ internal sealed class RequestQueue
     }
 
     /// <summary>
-    /// The connection is gone. Requests of which <paramref name="mayRepeat"/> is true go back to the front of the waiting line in their order; the others fail,
-    /// because their bytes may have been sent.
+    /// Handles a lost connection. Repeatable requests return to the front of the send queue in order, and other in-flight requests fail.
     /// </summary>
     public void Break(Predicate<PendingRequest> mayRepeat, Func<PendingRequest, Exception> failureOf)
     {
@@ -274,14 +267,14 @@ internal sealed class RequestQueue
         Publish(failed);
     }
 
-    /// <summary>Refuses all further requests and fails all there are.</summary>
-    /// <param name="refusal">Makes the exception of later submissions and of requests that were not sent.</param>
-    /// <param name="failureOf">Makes the failure of a request whose bytes may have been sent.</param>
+    /// <summary>Fails all current and future requests.</summary>
+    /// <param name="refusal">Creates the exception for unsent requests.</param>
+    /// <param name="failureOf">Creates the exception for requests that may have been sent.</param>
     public void Close(Func<Exception> refusal, Func<PendingRequest, Exception> failureOf)
     {
         lock (_lock)
         {
-            _closed ??= refusal; // From here on nothing is written: what goes back to the waiting line stays there until it is refused.
+            _closed ??= refusal; // This stops the writer, so requests that are requeued below are not sent.
         }
 
         Break(static request => request.IsRepeatable, failureOf);
@@ -310,7 +303,7 @@ internal sealed class RequestQueue
         Publish(refused);
     }
 
-    /// <summary>Drops placeholders that no answer is owed to any more, and returns the first that one is.</summary>
+    /// <summary>Removes finished placeholders and returns the oldest request that awaits a response.</summary>
     private PendingRequest? Head()
     {
         while (_inFlight.Count > 0)
@@ -323,7 +316,7 @@ internal sealed class RequestQueue
 
             if (!head.IsSettled)
             {
-                // A batch between two portions: nothing is behind it, because it still stands at the head of the waiting line.
+                // A partly sent batch. No request follows it, because it still heads the send queue.
                 return null;
             }
 

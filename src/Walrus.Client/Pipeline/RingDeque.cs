@@ -1,6 +1,6 @@
 namespace Walrus.Client;
 
-/// <summary>A queue in a growing ring, open at both ends: requests that are to be sent again go back to the front. Not for concurrent use.</summary>
+/// <summary>A double-ended queue in a growable ring buffer. Not thread-safe.</summary>
 internal sealed class RingDeque<T>
     where T : class
 {
@@ -11,7 +11,7 @@ internal sealed class RingDeque<T>
 
     public int Count { get; private set; }
 
-    /// <summary>The item <paramref name="index"/> places behind the first.</summary>
+    /// <summary>The item at <paramref name="index"/>, counted from the front.</summary>
     public T this[int index] => _items[(_head + index) & (_items.Length - 1)]!;
 
     public void AddLast(T item)
@@ -29,7 +29,6 @@ internal sealed class RingDeque<T>
         Count++;
     }
 
-    /// <summary>Removes the first item; there is one.</summary>
     public void RemoveFirst()
     {
         _items[_head] = null;
@@ -37,7 +36,7 @@ internal sealed class RingDeque<T>
         Count--;
     }
 
-    /// <summary>Keeps the order of those that stay.</summary>
+    /// <summary>Removes matching items and preserves the order of the rest.</summary>
     public void RemoveWhere(Predicate<T> match)
     {
         int kept = 0;

@@ -5,8 +5,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// A request of one frame, awaited through itself and reused: a warm PUT allocates nothing. Each awaitable is awaited once, as with
-/// every <see cref="ValueTask"/>. The payload is borrowed from the caller until the awaitable completes; a <see cref="LentFrame"/> also after a failure.
+/// A pooled single-frame request that backs its own <see cref="ValueTask"/>, so a steady-state PUT does not allocate. It borrows the
+/// payload until completion. A <see cref="LentFrame"/> stays borrowed after a failure.
 /// </summary>
 internal sealed class SingleRequest :
     PendingRequest,
@@ -41,7 +41,7 @@ internal sealed class SingleRequest :
 
     public override ReadOnlyMemory<byte> LentFrame => Kind == RequestKind.Produce && _payload.Length >= LentFrameBytesMin ? _payload : default;
 
-    /// <summary>Makes this a request without further arguments than a topic.</summary>
+    /// <summary>Configures a request whose only argument is the topic.</summary>
     public SingleRequest As(RequestKind kind, TopicName topic = default)
     {
         Kind = kind;
@@ -68,7 +68,7 @@ internal sealed class SingleRequest :
         return As(RequestKind.Put, topic);
     }
 
-    /// <summary>PRODUCE or APPEND, as the whole frame: it says the same with every attempt.</summary>
+    /// <summary>Configures a request from a serialized frame, so that every attempt sends identical bytes.</summary>
     public SingleRequest AsFrame(RequestKind kind, TopicName topic, ReadOnlyMemory<byte> frame)
     {
         _payload = frame;
@@ -129,14 +129,14 @@ internal sealed class SingleRequest :
         return As(RequestKind.SetAccess);
     }
 
-    /// <summary>TAKE to FORGET.</summary>
+    /// <summary>Configures a consumer group request.</summary>
     public SingleRequest AsGroup(RequestKind kind, TopicName topic, GroupRequest group)
     {
         _group = group;
         return As(kind, topic);
     }
 
-    /// <summary>Ties the wait to a token; called once, after submission and before the awaitable is handed out.</summary>
+    /// <summary>Stores the cancellation registration. Called once, after submission and before the task is returned.</summary>
     public void Watch(CancellationTokenRegistration registration) => _registration = registration;
 
     public ValueTask AsTask() => new(this, _core.Version);
@@ -332,8 +332,7 @@ internal sealed class SingleRequest :
     }
 
     /// <summary>
-    /// Only requests that were answered come back: those that failed may still have their place in the order of answers, and
-    /// failures are rare enough for the collector.
+    /// Returns a successful request to the pool. Failed requests are not reused, because they may still be in-flight placeholders.
     /// </summary>
     private void Recycle()
     {

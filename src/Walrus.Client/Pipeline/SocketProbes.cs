@@ -2,16 +2,13 @@ using System.Net.Sockets;
 
 namespace Walrus.Client;
 
-/// <summary>
-/// Has the system find out about connections that are dead without a goodbye: a NAT or a load balancer has forgotten them, or the peer has lost its power.
-/// Probes also keep an idle connection from being forgotten.
-/// </summary>
+/// <summary>Enables TCP keep-alive, to detect half-open connections and to keep NAT and load balancer mappings alive.</summary>
 internal static class SocketProbes
 {
     // linux/tcp.h: TCP_USER_TIMEOUT, in milliseconds. Other systems have nothing of the kind.
     private const int TcpUserTimeout = 18;
 
-    /// <summary>Sets it on a socket that is not connected yet.</summary>
+    /// <summary>Configures a socket before it connects.</summary>
     public static void Set(Socket socket, TimeSpan silenceMax)
     {
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);

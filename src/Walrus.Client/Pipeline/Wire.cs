@@ -12,11 +12,13 @@ internal sealed class Wire : IDisposable
 
     private Wire(Socket socket) => _socket = socket;
 
-    /// <summary>Connects, the look-up of the name included. <paramref name="silenceMax"/>: how long the peer's system may leave bytes unacknowledged.</summary>
-    /// <exception cref="SocketException">There is no way there.</exception>
+    /// <summary>
+    /// Resolves the host and connects. <paramref name="silenceMax"/> limits how long sent bytes may stay unacknowledged by TCP.
+    /// </summary>
+    /// <exception cref="SocketException">The host is unreachable.</exception>
     /// <exception cref="AuthenticationException">The broker's certificate is not trusted, or is for another name.</exception>
     /// <exception cref="IOException">The broker does not speak TLS.</exception>
-    /// <exception cref="OperationCanceledException">The token said so.</exception>
+    /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
     public static async Task<Wire> OpenAsync(ServerAddress address, TimeSpan silenceMax, ClientSecurity security, CancellationToken cancellationToken)
     {
         Wire wire = new(new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
@@ -39,11 +41,11 @@ internal sealed class Wire : IDisposable
         }
     }
 
-    /// <summary>What has come, up to the size of <paramref name="room"/>; 0 when the peer has closed.</summary>
+    /// <summary>Reads available bytes. Returns 0 when the peer has closed the connection.</summary>
     public ValueTask<int> ReceiveAsync(Memory<byte> room, CancellationToken cancellationToken = default) =>
         _tls is { } tls ? tls.ReadAsync(room, cancellationToken) : _socket.ReceiveAsync(room, cancellationToken);
 
-    /// <summary>Sends some of the bytes, and says how many.</summary>
+    /// <summary>Returns the number of bytes sent, which may be fewer than given.</summary>
     public ValueTask<int> SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken = default) =>
         _tls is { } tls ? SendAsync(tls, bytes, cancellationToken) : _socket.SendAsync(bytes, cancellationToken);
 

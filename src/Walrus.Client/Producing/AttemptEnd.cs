@@ -2,35 +2,31 @@ using Walrus.Protocol;
 
 namespace Walrus.Client.Producing;
 
-/// <summary>What an attempt to store a batch came to.</summary>
+/// <summary>The outcome of one attempt to send a batch.</summary>
 internal enum AttemptFate
 {
-    /// <summary>It is stored.</summary>
     Stored = 0,
 
-    /// <summary>Nothing was done, and it may be tried again.</summary>
+    /// <summary>The attempt had no effect and can be retried.</summary>
     NotNow = 1,
 
-    /// <summary>This attempt has done nothing: another number comes next, or the partition does not know the producer.</summary>
+    /// <summary>The attempt had no effect: the sequence number was unexpected, or the producer is unknown.</summary>
     OutOfOrder = 2,
 
-    /// <summary>It may or may not be stored.</summary>
+    /// <summary>The batch may have been stored.</summary>
     Unknown = 3,
 
-    /// <summary>Nothing was done, and it would be refused again.</summary>
+    /// <summary>The batch was rejected permanently.</summary>
     Refused = 4,
 }
 
-/// <summary>How an attempt ended.</summary>
-/// <param name="Fate">What it came to.</param>
-/// <param name="Cause">Why it is not stored; null when it is.</param>
 internal readonly record struct AttemptEnd(AttemptFate Fate, WalrusException? Cause = null)
 {
-    /// <summary>Whether another server may do better: this one did not answer, or could not reach the leader.</summary>
+    /// <summary>Whether to fail over, because this server did not respond or could not reach the leader.</summary>
     public bool IsServersFault => Cause is ConnectionFailedException or RequestTimeoutException or OutcomeUnknownException or ProtocolViolationException
         || (Cause is ServerErrorException && Fate == AttemptFate.NotNow);
 
-    /// <summary>Reads an exception of the client.</summary>
+    /// <summary>Classifies a client exception.</summary>
     public static AttemptEnd Of(WalrusException cause) => cause switch
     {
         ConnectionFailedException or RequestTimeoutException { IsOutcomeUnknown: false } => new AttemptEnd(AttemptFate.NotNow, cause),

@@ -1,8 +1,8 @@
 namespace Walrus.Client.Producing;
 
 /// <summary>
-/// The puts of one producer that have not ended: bounds their memory, and tells a flush when they have. A put ends here and nowhere else, so its caller finds
-/// its room free, and a flush finds its task complete. Thread-safe.
+/// Tracks a producer's incomplete puts, for the buffer limit and for flushes. All puts complete here, so their memory is accounted for
+/// before callers or flushes resume. Thread-safe.
 /// </summary>
 internal sealed class OpenPuts
 {
@@ -10,8 +10,8 @@ internal sealed class OpenPuts
     private PutRound _round = new();
     private long _bytes;
 
-    /// <summary>Lets a put in.</summary>
-    /// <exception cref="ProducerFullException">Too much waits already.</exception>
+    /// <summary>Reserves buffer space for a put.</summary>
+    /// <exception cref="ProducerFullException">The buffer is full.</exception>
     public void Add(ProducerItem item)
     {
         lock (_gate)
@@ -27,7 +27,7 @@ internal sealed class OpenPuts
         }
     }
 
-    /// <summary>The entries are stored, one behind the other from <paramref name="offset"/> on.</summary>
+    /// <summary>Completes the puts with consecutive offsets, starting at <paramref name="offset"/>.</summary>
     public void Complete(List<ProducerItem> items, int partition, long offset)
     {
         lock (_gate)
@@ -40,7 +40,6 @@ internal sealed class OpenPuts
         }
     }
 
-    /// <summary>The entry is given up.</summary>
     public void Fail(ProducerItem item, Exception cause)
     {
         lock (_gate)
@@ -50,7 +49,7 @@ internal sealed class OpenPuts
         }
     }
 
-    /// <summary>Completes when all that are open now have ended.</summary>
+    /// <summary>Completes when all currently pending puts have completed.</summary>
     public Task FlushAsync(CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -66,7 +65,7 @@ internal sealed class OpenPuts
         }
     }
 
-    /// <summary>An entry costs something also when it is empty.</summary>
+    /// <summary>Includes a fixed overhead, so that empty entries also count.</summary>
     private static long BytesOf(ProducerItem item) => (long)item.Bytes + Limits.ReplyBytesMin;
 
     private void Remove(ProducerItem item)

@@ -2,34 +2,32 @@ using Walrus.Protocol;
 
 namespace Walrus.Client.Producing;
 
-/// <summary>Entries of one partition that are sent as one, with one number. Never taken apart again: so every attempt says the same.</summary>
+/// <summary>A batch for one partition. It is never split, so every retry sends the same sequence numbers and bytes.</summary>
 internal sealed class ProducerBatch(List<ProducerItem> items, OpenPuts puts)
 {
     private FrameBuffer? _frame;
     private ProducerStamp? _stamp;
 
-    /// <summary>Entries in it.</summary>
     public int Count => items.Count;
 
-    /// <summary>When it is given up: when its oldest entry is.</summary>
+    /// <summary>The delivery deadline of the oldest entry.</summary>
     public long Deadline => items[0].Deadline;
 
-    /// <summary>The attempt that is under way, or was the last.</summary>
+    /// <summary>The current or last send attempt.</summary>
     public Task<long>? Attempt { get; set; }
 
-    /// <summary>True once an attempt ended with an unknown outcome. Stays so: what was sent may arrive late.</summary>
+    /// <summary>True once an attempt had an unknown outcome. It stays true, because that request may arrive late.</summary>
     public bool MayBeStored { get; set; }
 
-    /// <summary>Whether it has its number.</summary>
     public bool IsNumbered => _stamp is not null;
 
-    /// <summary>The frame to send, once it has its number and until <see cref="Complete"/>.</summary>
+    /// <summary>The serialized frame. Valid from <see cref="Number"/> until <see cref="Complete"/>.</summary>
     public ReadOnlyMemory<byte> Frame => _frame!.WrittenMemory;
 
-    /// <summary>What the frame is: text, as long as that says everything.</summary>
+    /// <summary>PRODUCE if all entries are plain text, otherwise APPEND.</summary>
     public RequestKind Kind => items.TrueForAll(static item => item.IsText) ? RequestKind.Produce : RequestKind.Append;
 
-    /// <summary>Gives it its number, for all attempts.</summary>
+    /// <summary>Assigns the sequence number and serializes the frame.</summary>
     public void Number(TopicName topic, int partition, ProducerStamp stamp)
     {
         FrameBuffer frame = new(FrameWriter.HeaderBytes);
@@ -46,7 +44,7 @@ internal sealed class ProducerBatch(List<ProducerItem> items, OpenPuts puts)
         _frame = frame;
     }
 
-    /// <summary>Takes the number back: it surely was not stored, and its producer is another one from now on.</summary>
+    /// <summary>Clears the sequence number for a new producer id. Safe only if the batch was definitely not stored.</summary>
     public void Renumber()
     {
         _stamp = null;
@@ -55,10 +53,10 @@ internal sealed class ProducerBatch(List<ProducerItem> items, OpenPuts puts)
         MayBeStored = false;
     }
 
-    /// <summary>All of it is stored from <paramref name="offset"/> on.</summary>
+    /// <summary>Completes the batch's puts, starting at <paramref name="offset"/>.</summary>
     public void Complete(int partition, long offset)
     {
-        // An attempt that got no answer may still be sending from the frame. Then, and at other ends, the collector gets it.
+        // An attempt without a response may still be reading the frame, so that buffer must not return to the pool.
         if (!MayBeStored)
         {
             _frame?.Dispose();
@@ -67,6 +65,5 @@ internal sealed class ProducerBatch(List<ProducerItem> items, OpenPuts puts)
         puts.Complete(items, partition, offset);
     }
 
-    /// <summary>All of it is given up.</summary>
     public void Fail(Exception cause) => items.ForEach(item => puts.Fail(item, cause));
 }

@@ -2,10 +2,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client.Producing;
 
-/// <summary>An entry that waits to be stored, and the source of the task that its caller has.</summary>
-/// <param name="record">What it consists of; the caller leaves its memory unchanged until the end.</param>
-/// <param name="target">Where it goes.</param>
-/// <param name="deadline">The clock's timestamp at which it is given up.</param>
+/// <summary>A pending entry and its caller's task. The record's memory is borrowed until the task completes.</summary>
 internal sealed class ProducerItem(in BatchRecord record, PutTarget target, long deadline)
     : TaskCompletionSource<ProducedEntry>(TaskCreationOptions.RunContinuationsAsynchronously)
 {
@@ -15,12 +12,12 @@ internal sealed class ProducerItem(in BatchRecord record, PutTarget target, long
 
     public long Deadline { get; } = deadline;
 
-    /// <summary>True when text says all of it, so that brokers of version 0.1 take it, too.</summary>
+    /// <summary>True for a plain UTF-8 value, which version 0.1 brokers also accept.</summary>
     public bool IsText { get; init; }
 
-    /// <summary>About so many bytes does it take in a request.</summary>
+    /// <summary>The approximate serialized size.</summary>
     public int Bytes { get; init; }
 
-    /// <summary>The flush that waits for it; null before it is let in, and after its end.</summary>
+    /// <summary>The flush generation of this put. Null unless the put is pending.</summary>
     public PutRound? Round { get; set; }
 }

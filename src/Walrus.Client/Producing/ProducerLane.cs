@@ -3,9 +3,8 @@ using Walrus.Protocol;
 namespace Walrus.Client.Producing;
 
 /// <summary>
-/// One partition of a producer: numbers its batches, keeps up to <see cref="Limits.ProducerBatchesInFlightMax"/> of them on their way, and sends all that are
-/// not stored again, in order, when one of them fails. Once it is not known any more what became of a batch, it takes a new producer id (KIP-360): what follows
-/// must not depend on it.
+/// The idempotent sender for one partition. Assigns sequence numbers, keeps up to <see cref="Limits.ProducerBatchesInFlightMax"/> batches
+/// in flight, and resends them in order after a failure. After abandoning a batch, it switches to a new producer id (KIP-360).
 /// </summary>
 internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int partition, Action lookAgain)
 {
@@ -19,7 +18,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     private int _failures;
     private Exception? _stoppedBy;
 
-    /// <summary>Takes an entry in; its place in the order is decided here.</summary>
+    /// <summary>Enqueues an entry. The order of calls determines the order in the partition.</summary>
     public void Add(ProducerItem item)
     {
         lock (_gate)
@@ -70,7 +69,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
     }
 
-    /// <summary>Fills the window. False when there is nothing to do: then the lane sleeps, and nothing may be done any more.</summary>
+    /// <summary>Fills the send window. Returns false if it is empty, and the send loop must then exit without touching any state.</summary>
     private bool FillOrSleep()
     {
         lock (_gate)
@@ -108,9 +107,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         return new ProducerBatch(items, parts.Puts);
     }
 
-    /// <summary>
-    /// Sends what has not been sent, and waits until the first batch has come to an end, or more has come. On a failure all that was on its way has ended.
-    /// </summary>
+    /// <summary>Sends batches until the window is empty or one fails. After a failure, no request is in flight.</summary>
     private async Task<AttemptEnd> SendAsync()
     {
         WalrusClient server = parts.Servers.Present(out int place);
@@ -128,13 +125,13 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
         catch (WalrusException cause)
         {
-            // Before anything was sent.
+            // No batch was sent yet.
             end = new AttemptEnd(cause is ServerErrorException { Code: ServerErrorCode.UnknownCommand } ? AttemptFate.Refused : AttemptFate.NotNow, cause);
         }
 
         if (end.Fate != AttemptFate.Stored)
         {
-            await round.CancelAsync().ConfigureAwait(false); // What was not sent yet need not be.
+            await round.CancelAsync().ConfigureAwait(false); // Cancel the batches that are still unsent.
             await SettleAsync().ConfigureAwait(false);
             if (end.IsServersFault)
             {
@@ -189,7 +186,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
     }
 
-    /// <summary>How a batch's attempt ended; one that is stored leaves the window.</summary>
+    /// <summary>Awaits a batch's attempt, and removes the batch from the window if it was stored.</summary>
     private async Task<AttemptEnd> EndOfAsync(ProducerBatch batch)
     {
         AttemptEnd end;
@@ -197,7 +194,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         {
             long offset = await batch.Attempt!.ConfigureAwait(false);
             _ = _window.Remove(batch);
-            _failures = 0; // Here, because a busy partition is never done.
+            _failures = 0; // Reset the backoff here, because the window of a busy partition never empties.
             batch.Complete(partition, offset);
             return new AttemptEnd(AttemptFate.Stored);
         }
@@ -214,7 +211,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         return end;
     }
 
-    /// <summary>Waits for everything that is on its way; what is not stored is to be sent again.</summary>
+    /// <summary>Awaits all attempts in flight and marks the failed batches for resending.</summary>
     private async Task SettleAsync()
     {
         foreach (ProducerBatch batch in _window.ToArray())
@@ -227,17 +224,17 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
     }
 
-    /// <summary>What to do about the first batch's failure. Nothing is on its way.</summary>
+    /// <summary>Handles the failure of the oldest batch. No request is in flight.</summary>
     private void Decide(AttemptEnd end)
     {
         if (_window.Count == 0)
         {
-            return; // It was stored after all.
+            return; // The batch was stored after all.
         }
 
         if (end.Fate is AttemptFate.Refused or AttemptFate.OutOfOrder)
         {
-            lookAgain(); // The topic may have been deleted and made anew.
+            lookAgain(); // The topic may have been recreated.
         }
 
         ProducerBatch head = _window[0];
@@ -253,7 +250,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
         else if (end.Fate == AttemptFate.OutOfOrder && !head.MayBeStored)
         {
-            // The leader has forgotten this producer, or lost what it acknowledged (acks other than quorum). The batch is not there: it goes under another id.
+            // The leader expired this producer, or lost acknowledged batches (acks other than quorum). This batch was not stored, so resend
+            // it under a new id.
             Renew(mayBeStored: false);
         }
     }
@@ -273,8 +271,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     }
 
     /// <summary>
-    /// Ends those behind whose time is over as well: an attempt for each would let the last of many wait for minutes more. What may be stored has left the
-    /// window by now.
+    /// Fails all other expired entries immediately, instead of after one attempt each. Batches that may be stored have already left the
+    /// window.
     /// </summary>
     private void GiveUpOthers(RequestTimeoutException cause)
     {
@@ -294,8 +292,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     }
 
     /// <summary>
-    /// Goes on as another producer. What may be stored under the old id must not be sent again; that is nothing when the first batch surely is not, because its
-    /// number is missing to all behind it.
+    /// Switches to a new producer id. Batches that may be stored under the old id fail, because resending could duplicate them. If the
+    /// oldest batch was not stored, the sequence gap guarantees that no later batch was.
     /// </summary>
     private void Renew(bool mayBeStored)
     {

@@ -1,6 +1,6 @@
 namespace Walrus.Client.Producing;
 
-/// <summary>What the partitions of one producer share.</summary>
+/// <summary>The dependencies that all partition senders of a producer share.</summary>
 internal sealed class ProducerParts(WalrusProducerOptions options, ServerRing servers, CancellationToken stop)
 {
     public WalrusProducerOptions Options { get; } = options;
@@ -12,10 +12,9 @@ internal sealed class ProducerParts(WalrusProducerOptions options, ServerRing se
     /// <summary>Cancelled when the producer is disposed.</summary>
     public CancellationToken Stop { get; } = stop;
 
-    /// <summary>Whether a deadline is over.</summary>
     public bool IsOver(long deadline) => Options.TimeProvider.GetTimestamp() >= deadline;
 
-    /// <summary>Waits longer each time.</summary>
+    /// <summary>Waits with exponential backoff.</summary>
     public Task PauseAsync(int round)
     {
         TimeSpan pause = Options.RetryDelayMin * (1 << Math.Min(round, 10));

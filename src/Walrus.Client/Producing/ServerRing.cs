@@ -1,6 +1,6 @@
 namespace Walrus.Client.Producing;
 
-/// <summary>The servers that a producer knows, and the one that it asks at present: all partitions the same one, until it fails. Thread-safe.</summary>
+/// <summary>A producer's server list. All partitions use the same server until it fails. Thread-safe.</summary>
 internal sealed class ServerRing : IAsyncDisposable
 {
     private readonly Lazy<WalrusClient>[] _clients;
@@ -9,14 +9,14 @@ internal sealed class ServerRing : IAsyncDisposable
     public ServerRing(WalrusProducerOptions options) =>
         _clients = [.. options.Servers.Select(server => new Lazy<WalrusClient>(() => new WalrusClient(options.ClientOptions(server))))];
 
-    /// <summary>The one to ask, and its place.</summary>
+    /// <summary>Returns the current server's client and index.</summary>
     public WalrusClient Present(out int place)
     {
         place = Volatile.Read(ref _present);
         return _clients[place].Value;
     }
 
-    /// <summary>The one at <paramref name="place"/> does not do: the next is asked, unless another caller has said so before.</summary>
+    /// <summary>Fails over from the server at index <paramref name="place"/>, unless another caller already has.</summary>
     public void Leave(int place) => Interlocked.CompareExchange(ref _present, (place + 1) % _clients.Length, place);
 
     /// <inheritdoc/>

@@ -1,8 +1,6 @@
 namespace Walrus.Client.Producing;
 
-/// <summary>
-/// The partitions of one topic, and which entry goes where. Entries that come before the number of partitions is known wait for it, in order. Thread-safe.
-/// </summary>
+/// <summary>Routes a topic's entries to partitions. Entries are queued in order until the partition count is known. Thread-safe.</summary>
 internal sealed class TopicRoute
 {
     private readonly Lock _gate = new();
@@ -20,7 +18,7 @@ internal sealed class TopicRoute
         _topic = topic;
     }
 
-    /// <summary>Takes an entry in; its place in the order is decided here.</summary>
+    /// <summary>Enqueues an entry. The order of calls determines the order in the partition.</summary>
     public void Add(ProducerItem item)
     {
         lock (_gate)
@@ -43,7 +41,7 @@ internal sealed class TopicRoute
         _ = Task.Run(LookAsync);
     }
 
-    /// <summary>What is known may be out of date: the next entry waits for an answer.</summary>
+    /// <summary>Invalidates the partition count, so that the next entry refreshes it.</summary>
     private void Forget()
     {
         lock (_gate)
@@ -61,7 +59,7 @@ internal sealed class TopicRoute
         }
         else
         {
-            _isKnown = false; // It may have been made since.
+            _isKnown = false; // The partition may have been added since the last refresh.
             _parts.Puts.Fail(item, new ServerErrorException($"unknown partition {partition} of topic {_topic}"));
         }
     }
@@ -108,7 +106,7 @@ internal sealed class TopicRoute
     {
         lock (_gate)
         {
-            // Those that are there stay: they have the order of what waits in them.
+            // Keep the existing senders, which hold the order of their queued entries.
             _lanes = [.. _lanes.Take(partitions), .. Enumerable.Range(0, partitions).Skip(_lanes.Length).Select(partition => new ProducerLane(_parts, _topic, partition, Forget))];
             _isKnown = true;
             _isLooking = false;
@@ -119,7 +117,7 @@ internal sealed class TopicRoute
         }
     }
 
-    /// <summary>Ends those that wait and are <paramref name="over"/>. False when no caller waits any more: the next one looks again.</summary>
+    /// <summary>Fails the queued entries that match <paramref name="over"/>. Returns false if the queue is then empty.</summary>
     private bool Fail(Exception cause, Func<ProducerItem, bool> over)
     {
         lock (_gate)

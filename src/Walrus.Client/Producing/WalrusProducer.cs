@@ -7,14 +7,13 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// Stores each entry once, also when nodes die and connections break while it is on its way: the cluster recognises what it has stored already (KIP-98), so
-/// this producer tries again, on whatever node answers, until <see cref="WalrusProducerOptions.DeliveryTimeout"/>. Entries of one partition keep the order of
-/// the calls. Thread-safe.
+/// An idempotent producer (KIP-98). It retries across nodes until <see cref="WalrusProducerOptions.DeliveryTimeout"/> without writing
+/// duplicates, and preserves call order within a partition. Thread-safe.
 /// </summary>
 /// <remarks>
-/// <para>A put that fails says whether the entry may be stored all the same: <see cref="OutcomeUnknownException"/>, or <see cref="RequestTimeoutException.IsOutcomeUnknown"/>. Putting that entry
-/// again is a new entry to the cluster. Those after it do not depend on it.</para>
-/// <para>Puts do not wait for their turn: what cannot be sent yet is kept in memory, up to <see cref="Limits.ClientProducerBytesWaitingMax"/> bytes, and leaves in batches.</para>
+/// <para>After an <see cref="OutcomeUnknownException"/>, or a timeout with <see cref="RequestTimeoutException.IsOutcomeUnknown"/>, the
+/// entry may be stored. Putting it again can create a duplicate.</para>
+/// <para>Entries are buffered, up to <see cref="Limits.ClientProducerBytesWaitingMax"/> bytes, and sent in batches.</para>
 /// </remarks>
 public sealed class WalrusProducer : IAsyncDisposable
 {
@@ -37,13 +36,15 @@ public sealed class WalrusProducer : IAsyncDisposable
         _deliveryTicks = (long)(_options.DeliveryTimeout.TotalSeconds * _options.TimeProvider.TimestampFrequency);
     }
 
-    /// <summary>Stores an entry. Completes when it is acknowledged, with its place. The place in the order is decided before this returns its task.</summary>
+    /// <summary>
+    /// Appends an entry and returns its partition and offset once acknowledged. Its order is fixed before this method returns.
+    /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="payload">Any bytes; may be empty. Leave it unchanged until the task completes.</param>
-    /// <param name="target">Which partition; the default takes them in turn.</param>
-    /// <param name="cancellationToken">Stops the wait; the entry is stored all the same.</param>
-    /// <exception cref="ArgumentException">The payload is too long for a request, or the name is none.</exception>
-    /// <exception cref="ProducerFullException">Too much waits already.</exception>
+    /// <param name="target">Which partition; the default is round-robin.</param>
+    /// <param name="cancellationToken">Stops the wait; the entry is still stored.</param>
+    /// <exception cref="ArgumentException">The payload is too long for a request, or the topic name is invalid.</exception>
+    /// <exception cref="ProducerFullException">The buffer is full.</exception>
     /// <exception cref="WalrusException">It was not stored, or the outcome is unknown: see the type's remarks.</exception>
     public Task<ProducedEntry> PutAsync(string topic, ReadOnlyMemory<byte> payload, PutTarget target = default, CancellationToken cancellationToken = default)
     {
@@ -51,16 +52,16 @@ public sealed class WalrusProducer : IAsyncDisposable
         return Put(topic, new ProducerItem(record, target, Deadline) { IsText = Utf8.IsValid(payload.Span), Bytes = payload.Length }, cancellationToken);
     }
 
-    /// <summary>
-    /// Stores an entry with key, headers and time. As the other <see cref="PutAsync(string, ReadOnlyMemory{byte}, PutTarget, CancellationToken)"/> otherwise.
-    /// </summary>
+    /// <summary>Appends an entry with a key, headers and timestamp, and returns its partition and offset once acknowledged.</summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="entry">The entry.</param>
-    /// <param name="target">Which partition; the default takes that of the key, or the partitions in turn when there is none.</param>
-    /// <param name="cancellationToken">Stops the wait; the entry is stored all the same.</param>
-    /// <exception cref="ArgumentException">The entry is too long for a request, a header's name has a lone surrogate, or the name is none.</exception>
-    /// <exception cref="ProducerFullException">Too much waits already.</exception>
-    /// <exception cref="BrokerTooOldException">The broker takes text only.</exception>
+    /// <param name="target">Which partition; the default selects by key, or round-robin without a key.</param>
+    /// <param name="cancellationToken">Stops the wait; the entry is still stored.</param>
+    /// <exception cref="ArgumentException">
+    /// The entry is too long for a request, a header's name has a lone surrogate, or the topic name is invalid.
+    /// </exception>
+    /// <exception cref="ProducerFullException">The buffer is full.</exception>
+    /// <exception cref="BrokerTooOldException">The broker supports only text.</exception>
     /// <exception cref="WalrusException">It was not stored, or the outcome is unknown: see the type's remarks.</exception>
     public Task<ProducedEntry> PutAsync(string topic, EntryData entry, PutTarget target = default, CancellationToken cancellationToken = default)
     {
@@ -70,7 +71,7 @@ public sealed class WalrusProducer : IAsyncDisposable
         return PutRecordAsync(topic, record, chosen, cancellationToken);
     }
 
-    /// <summary>Stores a record as it is, with a time that need not be a date.</summary>
+    /// <summary>Appends a record unchanged, even if its timestamp is not a valid date.</summary>
     internal Task<ProducedEntry> PutRecordAsync(string topic, in BatchRecord record, PutTarget target, CancellationToken cancellationToken) =>
         Put(topic, new ProducerItem(record, target, Deadline) { Bytes = (int)Math.Min(RecordBatchWriter.RecordBytesMax(record), int.MaxValue) }, cancellationToken);
 
@@ -79,7 +80,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     private Task<ProducedEntry> Put(string topic, ProducerItem item, CancellationToken cancellationToken) =>
         ClientTelemetry.IsOn ? Measure(topic, item, cancellationToken) : PutItem(topic, item, cancellationToken);
 
-    /// <summary>By itself because what a lambda sees is an object that is made when its method begins.</summary>
+    /// <summary>A separate method, so that the closure is allocated only when telemetry is enabled.</summary>
     private Task<ProducedEntry> Measure(string topic, ProducerItem item, CancellationToken cancellationToken) =>
         ClientTelemetry.SendAsync(topic, _options.TimeProvider, () => PutItem(topic, item, cancellationToken));
 
@@ -95,12 +96,12 @@ public sealed class WalrusProducer : IAsyncDisposable
         return cancellationToken.CanBeCanceled ? item.Task.WaitAsync(cancellationToken) : item.Task;
     }
 
-    /// <summary>Completes when everything that was put before has come to its end, good or bad.</summary>
+    /// <summary>Completes when all earlier puts have succeeded or failed.</summary>
     public Task FlushAsync(CancellationToken cancellationToken = default) => _parts.Puts.FlushAsync(cancellationToken);
 
     /// <summary>
-    /// Ends everything: what is not acknowledged fails with <see cref="ObjectDisposedException"/> and may be stored. <see cref="FlushAsync"/> first, to wait
-    /// for it.
+    /// Stops the producer. Unacknowledged puts throw <see cref="ObjectDisposedException"/> but may be stored. Call <see cref="FlushAsync"/>
+    /// first to wait for them.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

@@ -2,19 +2,19 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>Reads a partition's entries in blocks of many: the next one is on its way while one is handed out. Not for concurrent use.</summary>
+/// <summary>Reads a partition with READ requests and prefetches the next block. Not thread-safe.</summary>
 internal sealed class BlockReader(IReadRequests client, TopicName topic, int partition)
 {
-    private const int BytesFirst = 64 * 1024; // At the tail there is little, and a reader that goes on gets more each time.
+    private const int BytesFirst = 64 * 1024; // Start small for tailing readers. The size doubles with each read.
 
     private readonly Queue<FoundEntry> _found = new();
     private Task<(Offset Base, IReadOnlyList<BatchRecord> Records)?>? _coming;
     private int _segment;
     private int _bytes = BytesFirst;
 
-    /// <summary>The first entry at <paramref name="at"/> or behind it in its segment; null when there is none.</summary>
-    /// <exception cref="BrokerTooOldException">The broker gives single entries only.</exception>
-    /// <exception cref="WalrusException">See the client's remarks.</exception>
+    /// <summary>Returns the segment's first entry at or after <paramref name="at"/>, or null.</summary>
+    /// <exception cref="BrokerTooOldException">The broker does not support READ.</exception>
+    /// <exception cref="WalrusException">The request failed.</exception>
     public async ValueTask<FoundEntry?> TakeAsync(TopicId id, SegmentPosition at, CancellationToken cancellationToken)
     {
         if (at.Segment != _segment)
@@ -56,7 +56,7 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
         }
     }
 
-    /// <summary>Forgets what was read ahead: what failed about it will fail again when it is asked for.</summary>
+    /// <summary>Discards prefetched entries and their errors. A persistent error recurs on the next read.</summary>
     public async ValueTask DropAsync()
     {
         _found.Clear();

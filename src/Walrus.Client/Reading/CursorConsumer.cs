@@ -2,13 +2,13 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Client;
 
-/// <summary>Takes entries through the shared cursor, one GET at a time: an entry asked for ahead and not handed out would be lost to all consumers.</summary>
+/// <summary>Consumes through the shared cursor, one GET at a time. Prefetching would lose entries when the consumer stops.</summary>
 internal static class CursorConsumer
 {
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ConsumeAsync(
         IReadRequests client, string topic, PollDelay poll, bool follow, TimeProvider time, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // The entry of a GET that was sent is not handed out again, so a consumer that stops still takes it, unless the broker is slow to answer.
+        // GET never redelivers, so a cancelled consumer still waits briefly for the response in flight.
         using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, time);
         using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
             _ => timeout.CancelAfter(client.IsConnected ? Limits.ClientLastEntryWait : TimeSpan.Zero), state: null);

@@ -4,8 +4,7 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// One reading of a partition by position: READs ahead in blocks, or FETCHes ahead where the broker does not know these, hands entries out in order, walks from
-/// segment to segment by what STATE says, and moves no cursor.
+/// Streams a partition in order across segments without moving a cursor. Prefetches with READ, or with FETCH on older brokers.
 /// </summary>
 internal sealed class EntryReader
 {
@@ -23,11 +22,9 @@ internal sealed class EntryReader
     private BlockReader? _blocks;
     private TopicId _id;
     private SegmentPosition _at;
-    private bool _isReached; // Everything before the present position was read, or is not asked for.
+    private bool _isReached; // True if all wanted entries before the current position were read.
     private long _nextAsked;
 
-    /// <summary>Checks the options.</summary>
-    /// <exception cref="ArgumentException">An option is out of its range.</exception>
     public EntryReader(IReadRequests client, TopicName topic, ReadOptions options, TimeProvider time)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(options.Partition, nameof(options));
@@ -42,10 +39,9 @@ internal sealed class EntryReader
         _blocks = new BlockReader(client, topic, options.Partition);
     }
 
-    /// <summary>The entries; enumerated once.</summary>
     public async IAsyncEnumerable<LogEntry> ReadAsync(ReadFrom from, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // Ends the questions still open when the caller stops early: their answers are dropped as they come.
+        // Cancels prefetch requests if the caller stops early.
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
@@ -71,7 +67,7 @@ internal sealed class EntryReader
                 (FoundEntry? found, ServerErrorException? unknown) = await TakeAsync(map.CountOf(_at.Segment) ?? long.MaxValue, stop.Token).ConfigureAwait(false);
                 if (found is { } entry)
                 {
-                    // Its own index: the one that was asked for may have no entry.
+                    // Use the entry's actual index, because the requested index may be in a gap.
                     long index = Math.Max(entry.Next - 1, _at.Index);
                     yield return new LogEntry(_at.Segment, index, _options.Partition, entry.Payload) { Offset = segmentBase + index, Data = entry.Data! };
                     await AdvanceAsync(entry).ConfigureAwait(false);
@@ -84,7 +80,8 @@ internal sealed class EntryReader
                 if (IsRemoved(map) || (unknown is not null && map.OffsetOf(_at) < map.StartOffset))
                 {
                     long offset = before.OffsetOf(_at) ?? throw unknown ?? new ServerErrorException(ErrorTexts.UnknownSegment(_topic, new SegmentNumber(_at.Segment)));
-                    // Its end, if the segment was read to that; otherwise entries are gone. Beyond the start, it has lost some that were read.
+                    // Continue if the deleted segment was fully read; otherwise Resolve throws. The offset exceeds the log start if entries
+                    // that were already read were truncated.
                     MoveTo(map.Resolve(ReadFrom.Offset(_isReached ? Math.Min(offset, map.StartOffset) : offset)));
                     continue;
                 }
@@ -118,7 +115,7 @@ internal sealed class EntryReader
         TopicState state = await StateAsync(cancellationToken).ConfigureAwait(false);
         if (_id != TopicId.None && _id != state.Id)
         {
-            throw new UnknownTopicException(_topic.Value); // As FETCH is answered: it was deleted, and there is another of its name.
+            throw new UnknownTopicException(_topic.Value); // The topic was recreated. FETCH reports the same error.
         }
 
         _id = state.Id;
@@ -143,7 +140,7 @@ internal sealed class EntryReader
         }
     }
 
-    /// <summary>A follower waits for what may pass. Asking again costs nothing, because no cursor moves.</summary>
+    /// <summary>Whether to retry. Only a following reader retries, which is safe because no cursor moves.</summary>
     private bool MayPass(WalrusException failure) => failure.IsTransient && _options.Follow && _options.RetryFor > TimeSpan.Zero;
 
     private void MoveTo(SegmentPosition position)
@@ -165,8 +162,7 @@ internal sealed class EntryReader
     }
 
     /// <summary>
-    /// The entry at the present position, if there is one, or the broker's word that it does not know the segment. A follower waits for an answer, and asks for
-    /// the same entry again.
+    /// Returns the entry at the current position, if any, or the unknown-segment error. A following reader retries transient failures.
     /// </summary>
     private async ValueTask<(FoundEntry? Found, ServerErrorException? Unknown)> TakeAsync(long segmentEnd, CancellationToken cancellationToken)
     {
@@ -194,12 +190,12 @@ internal sealed class EntryReader
             catch (WalrusException failure) when (MayPass(failure))
             {
                 await DropComingAsync().ConfigureAwait(false);
-                _ = await MapAsync(cancellationToken).ConfigureAwait(false); // Tries for as long as it may.
+                _ = await MapAsync(cancellationToken).ConfigureAwait(false); // Retries until RetryFor expires.
             }
         }
     }
 
-    /// <summary>Whether the present segment was given up as a whole.</summary>
+    /// <summary>Whether the current segment was deleted.</summary>
     private bool IsRemoved(SegmentMap map) => _at.Segment < map.CurrentSegment && map.CountOf(_at.Segment) is null;
 
     private async ValueTask AdvanceAsync(FoundEntry entry)
@@ -220,7 +216,7 @@ internal sealed class EntryReader
         }
     }
 
-    /// <summary>Takes and forgets what was asked for ahead and is not there; what failed about it will fail again when asked for.</summary>
+    /// <summary>Discards prefetched entries and their errors. A persistent error recurs on the next read.</summary>
     private async ValueTask DropComingAsync()
     {
         _ahead.Miss();
@@ -237,14 +233,14 @@ internal sealed class EntryReader
             }
             catch (WalrusException)
             {
-                // Not handed out, so not reported: the same question is asked again.
+                // The entry will be requested again.
             }
         }
 
         _nextAsked = _at.Index;
     }
 
-    /// <summary>Whether EMPTY at the present position means the end of the log, by a state that was asked for afterwards.</summary>
+    /// <summary>Whether an EMPTY response means the end of the log, according to a STATE response that was requested after it.</summary>
     private bool IsAtEnd(SegmentMap map, ref SegmentPosition? emptyAt)
     {
         if (map.StepOver(_at, _isReached) != _at)
@@ -254,7 +250,7 @@ internal sealed class EntryReader
 
         if (map.CountOf(_at.Segment) is { } count)
         {
-            // It was open when EMPTY was said, and grew before it was sealed. Said twice, it is not so.
+            // The segment may have grown between the EMPTY response and its sealing. A second EMPTY is a protocol error.
             bool isRepeated = emptyAt == _at;
             emptyAt = _at;
             return isRepeated

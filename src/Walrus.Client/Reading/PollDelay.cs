@@ -1,6 +1,6 @@
 namespace Walrus.Client;
 
-/// <summary>The pause of a follower that found nothing: doubling, and short again after an entry.</summary>
+/// <summary>Exponential backoff for polls and retries.</summary>
 internal sealed class PollDelay
 {
     private readonly TimeProvider _time;
@@ -8,8 +8,6 @@ internal sealed class PollDelay
     private readonly TimeSpan _max;
     private TimeSpan _next;
 
-    /// <summary>Checks the two bounds.</summary>
-    /// <exception cref="ArgumentException">A bound is not above zero, or the longest pause is below the shortest.</exception>
     public PollDelay(TimeProvider time, TimeSpan min, TimeSpan max)
     {
         if (min <= TimeSpan.Zero || max < min || max > Limits.ClientWaitMax)
@@ -23,10 +21,9 @@ internal sealed class PollDelay
         _next = min;
     }
 
-    /// <summary>Something was found.</summary>
     public void Reset() => _next = _min;
 
-    /// <summary>Waits, and longer the next time.</summary>
+    /// <summary>Waits, then doubles the delay.</summary>
     public Task WaitAsync(CancellationToken cancellationToken)
     {
         TimeSpan pause = _next;

@@ -1,8 +1,8 @@
 namespace Walrus.Client;
 
 /// <summary>
-/// How many entries to ask for ahead: one until the first comes (at the tail there is nothing ahead), then doubling up to what the
-/// options and the byte budget allow, judged by the largest entry seen lately. Pure; not for concurrent use.
+/// Sizes the prefetch window. It starts at one entry and doubles, limited by the options and by a byte budget based on the largest recent
+/// entry. Not thread-safe.
 /// </summary>
 internal sealed class ReadAhead
 {
@@ -19,10 +19,9 @@ internal sealed class ReadAhead
         _max = max;
     }
 
-    /// <summary>Entries to have on their way, the next one included.</summary>
+    /// <summary>The number of FETCH requests to keep in flight.</summary>
     public int Window => (int)Math.Clamp(Limits.ClientReadAheadBytes / _largest, 1, _window);
 
-    /// <summary>An entry came.</summary>
     public void Hit(int payloadBytes)
     {
         // A large entry is remembered for a while: the next ones are likely to be like it.
@@ -30,6 +29,5 @@ internal sealed class ReadAhead
         _window = Math.Min(_window * 2, _max);
     }
 
-    /// <summary>The end was met.</summary>
     public void Miss() => _window = 1;
 }

@@ -2,12 +2,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>A place in a partition.</summary>
-/// <param name="Segment">From 1.</param>
-/// <param name="Index">From 0, in the segment.</param>
+/// <summary>A segment number, starting at 1, and an index in that segment, starting at 0.</summary>
 internal readonly record struct SegmentPosition(int Segment, long Index);
 
-/// <summary>One partition's segments as STATE told them: turns offsets into positions and says where segments end. Pure.</summary>
+/// <summary>Converts between offsets and segment positions, using one partition of a STATE response.</summary>
 internal sealed class SegmentMap
 {
     private readonly IReadOnlyDictionary<int, long> _sealedCounts;
@@ -32,7 +30,7 @@ internal sealed class SegmentMap
 
     /// <summary>Takes one partition out of a topic's state.</summary>
     /// <exception cref="ServerErrorException">The topic has no such partition.</exception>
-    /// <exception cref="NotSupportedException">The broker tells of partition 0 only.</exception>
+    /// <exception cref="NotSupportedException">The broker reports partition 0 only.</exception>
     public static SegmentMap Of(TopicName topic, TopicState state, int partition)
     {
         if (partition < state.Partitions.Count)
@@ -55,10 +53,10 @@ internal sealed class SegmentMap
     /// <summary>Entries of a sealed segment; null for one that is open or unknown.</summary>
     public long? CountOf(int segment) => _sealedCounts.TryGetValue(segment, out long count) ? count : null;
 
-    /// <summary>Where reading begins.</summary>
+    /// <summary>Resolves the start position of a read.</summary>
     /// <exception cref="OffsetOutOfRangeException">The offset is gone.</exception>
-    /// <exception cref="NotSupportedException">The end is asked for and the broker never tells it.</exception>
-    /// <exception cref="ServerErrorException">The end is asked for and is not known at the moment.</exception>
+    /// <exception cref="NotSupportedException">The broker does not report end offsets.</exception>
+    /// <exception cref="ServerErrorException">The end offset is temporarily unknown.</exception>
     public SegmentPosition Resolve(ReadFrom from) => from.Kind switch
     {
         ReadFromKind.SegmentIndex => new SegmentPosition(from.Segment.Value, from.Number),
@@ -69,16 +67,14 @@ internal sealed class SegmentMap
         _ => _startOffset is { } start ? AtOffset(start) : First().Position,
     };
 
-    /// <summary>Whether the partition ends there, so that only new entries are asked for; false when the end is not known.</summary>
+    /// <summary>Whether the position is the log end. False if the end is unknown.</summary>
     public bool IsEnd(SegmentPosition position) => position.Segment == CurrentSegment && _openBase + position.Index == _endOffset;
 
-    /// <summary>
-    /// The position itself, or the one that follows when its segment is sealed and ends before it. What lies beyond a sealed end
-    /// counts on in the next segment.
-    /// </summary>
+    /// <summary>Moves a position beyond the end of a sealed segment into the following segments.</summary>
     /// <param name="position">The position.</param>
     /// <param name="isReached">
-    /// True when everything before it was read: if its segment ends before it all the same, entries were lost, and what took their place is new.
+    /// True if all earlier entries were read. An overshoot then means that the segment was truncated, so reading continues at the start of
+    /// the next segment.
     /// </param>
     public SegmentPosition StepOver(SegmentPosition position, bool isReached)
     {
@@ -90,7 +86,7 @@ internal sealed class SegmentMap
         return position;
     }
 
-    /// <summary>The offset of a position in the unbroken chain that ends in the open segment; null when its segment is not in that.</summary>
+    /// <summary>Returns the position's offset, or null if its segment is not retained.</summary>
     public long? OffsetOf(SegmentPosition position)
     {
         long segmentBase = _openBase;
@@ -119,7 +115,7 @@ internal sealed class SegmentMap
             : throw new OffsetOutOfRangeException(offset, StartOffset);
     }
 
-    /// <summary>The first segment of the unbroken chain that ends in the open one.</summary>
+    /// <summary>Returns the start of the oldest retained segment.</summary>
     private (SegmentPosition Position, long Offset) First()
     {
         long segmentBase = _openBase;

@@ -24,10 +24,10 @@ internal static class ClientTelemetry
     private static readonly Counter<long> Consumed = Meter.CreateCounter<long>("messaging.client.consumed.messages", "{message}", "Entries delivered to this client's group consumers.");
     private static readonly Histogram<double> Processed = Meter.CreateHistogram<double>("messaging.process.duration", "s", "Duration of a handler call.");
 
-    /// <summary>Whether anything of a put is to be measured.</summary>
+    /// <summary>Whether any listener records spans or metrics of puts.</summary>
     public static bool IsOn => Source.HasListeners() || Durations.Enabled || Sent.Enabled;
 
-    /// <summary>Measures the putting of an entry.</summary>
+    /// <summary>Records the span and metrics of a put.</summary>
     public static async Task<T> SendAsync<T>(string topic, TimeProvider time, Func<Task<T>> send)
     {
         using Activity? span = Source.StartActivity($"put {topic}", ActivityKind.Producer);
@@ -50,7 +50,7 @@ internal static class ClientTelemetry
         }
     }
 
-    /// <summary>Entries were handed out to a group.</summary>
+    /// <summary>Counts entries delivered to a group.</summary>
     public static void Received(string topic, string group, int entries)
     {
         if (Consumed.Enabled && entries > 0)
@@ -59,7 +59,7 @@ internal static class ClientTelemetry
         }
     }
 
-    /// <summary>Measures a handler's work, as a part of the trace that the entry's headers name.</summary>
+    /// <summary>Records a handler call as a child of the trace context in the entry's headers.</summary>
     public static async Task ProcessAsync((string Topic, int Partition, long Offset) entry, string group, Func<string, string?> findHeader, TimeProvider time, Func<Task> process)
     {
         string topic = entry.Topic;
@@ -84,7 +84,7 @@ internal static class ClientTelemetry
         }
     }
 
-    /// <summary>The headers, and behind them the place in the present trace, if there is one and the sender has not named another.</summary>
+    /// <summary>Appends the current W3C trace context, unless the headers already have one.</summary>
     public static IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> WithTrace(IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> headers)
     {
         if (Activity.Current is not { IdFormat: ActivityIdFormat.W3C, Id: { } id } span || headers.Any(static header => header.Key == TraceParent))

@@ -1,18 +1,17 @@
 namespace Walrus.Durable.Forwarding;
 
-/// <summary>Which entries of a log have arrived: all below a number, and some above. Not for concurrent use.</summary>
+/// <summary>Tracks delivered entries as a watermark plus a set of numbers above it. Not thread-safe.</summary>
 internal sealed class ArrivedEntries(long first)
 {
     private readonly HashSet<long> _above = [];
     private long _since;
 
-    /// <summary>All entries below this one have arrived.</summary>
+    /// <summary>All entries below this number are delivered.</summary>
     public long All { get; private set; } = first;
 
-    /// <summary>How many have arrived since the beginning.</summary>
+    /// <summary>The number of entries delivered since construction.</summary>
     public long Count => _since + _above.Count;
 
-    /// <summary>One more.</summary>
     public void Add(long number)
     {
         _ = _above.Add(number);

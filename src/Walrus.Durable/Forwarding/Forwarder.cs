@@ -3,10 +3,10 @@ using Walrus.Durable.Outbox;
 
 namespace Walrus.Durable.Forwarding;
 
-/// <summary>Takes entries out of a producer's log in their order, gives each to its partition, and gives up those that have arrived. Thread-safe.</summary>
+/// <summary>Reads the local log in order, routes entries to their partitions, and trims delivered entries. Thread-safe.</summary>
 internal sealed partial class Forwarder : IAsyncDisposable
 {
-    private const int EntriesMax = 20_000; // In memory, of all partitions together.
+    private const int EntriesMax = 20_000; // The in-memory limit across all partitions.
     private const int BytesMax = 32 * 1024 * 1024;
     private const int TrimEntriesMin = 1_000;
 
@@ -43,7 +43,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         _running = Task.Run(RunAsync);
     }
 
-    /// <summary>Entries that did not arrive yet.</summary>
+    /// <summary>The number of entries whose delivery is not yet confirmed.</summary>
     public long Waiting
     {
         get
@@ -55,7 +55,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    /// <summary>What keeps entries from leaving; null while nothing does.</summary>
+    /// <summary>The error that currently blocks forwarding, or null.</summary>
     public string? Problem
     {
         get
@@ -85,7 +85,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
 
             await Task.WhenAny(progress, _running).WaitAsync(cancellationToken).ConfigureAwait(false);
             ObjectDisposedException.ThrowIf(_stop.IsCancellationRequested, this);
-            await (_running.IsFaulted ? _running : Task.CompletedTask).ConfigureAwait(false); // The log is damaged.
+            await (_running.IsFaulted ? _running : Task.CompletedTask).ConfigureAwait(false); // Rethrows a failure to read the log.
         }
     }
 
@@ -130,11 +130,11 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // It is closed.
+            // The producer was disposed.
         }
     }
 
-    /// <summary>By how many partitions those of a topic's entries are chosen. Waits for as long as no broker can tell.</summary>
+    /// <summary>Returns the topic's stored partition count, or retries until a broker reports it.</summary>
     private async Task<int> CountAsync(TopicName topic)
     {
         TimeSpan pause = TimeSpan.FromMilliseconds(50);
@@ -159,7 +159,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits while there is too much in memory.</summary>
+    /// <summary>Waits until the entry fits within the memory limits.</summary>
     private async Task EnterAsync(StoredEntry entry)
     {
         while (true)
@@ -224,7 +224,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    /// <summary>What is not written is only done again: no caller waits, and the log tells of a disk that has failed when the next entry is put.</summary>
+    /// <summary>Tracks a background trim. A lost trim is harmless, and the next put reports a disk failure.</summary>
     private void Save(Task write)
     {
         lock (_gate)

@@ -2,40 +2,36 @@ using Walrus.Durable.Outbox;
 
 namespace Walrus.Durable.Forwarding;
 
-/// <summary>Where the entries of a producer go. Calls for one partition come one after the other.</summary>
+/// <summary>The cluster that entries are forwarded to. Calls for one partition are never concurrent.</summary>
 internal interface IDurableTarget : IAsyncDisposable
 {
-    /// <summary>What keeps it from its brokers while it waits for them by itself; null while nothing does.</summary>
+    /// <summary>The connection error that the target is retrying internally, or null.</summary>
     string? Problem => null;
 
-    /// <summary>How many partitions a topic has, which is made when it is not there.</summary>
-    /// <exception cref="TargetException">No broker can tell at the moment.</exception>
+    /// <summary>Returns the topic's partition count, creating the topic if needed.</summary>
+    /// <exception cref="TargetException">No broker is available.</exception>
     Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken);
 
-    /// <summary>The partition of an entry whose sender has named none: always the same one for the same entry.</summary>
+    /// <summary>Selects a partition for an entry that has none. Must be deterministic.</summary>
     int Choose(StoredEntry entry, int partitions);
 
-    /// <summary>
-    /// Makes ready to send to a partition, once in the life of a program, and again after a failure that says so: finds out what has arrived, where the broker
-    /// does not find that out by itself.
-    /// </summary>
+    /// <summary>Prepares to send to a partition. Determines which entries were delivered if the broker cannot deduplicate them.</summary>
     /// <param name="place">The partition.</param>
-    /// <param name="state">What is known of it; null when nothing has been sent there.</param>
-    /// <param name="first">The number of the first entry that is to be sent.</param>
-    /// <param name="mustLook">After a failure: what is known does not hold.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="TargetException">It cannot be told now.</exception>
+    /// <param name="state">The last checkpoint, or null if nothing was sent.</param>
+    /// <param name="first">The number of the first entry to send.</param>
+    /// <param name="mustLook">True if a failure invalidated the checkpoint.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <exception cref="TargetException">The broker is unavailable.</exception>
     Task<LaneState> BeginAsync(LanePlace place, LaneState? state, long first, bool mustLook, CancellationToken cancellationToken);
 
-    /// <summary>Sends entries in their order, and returns how far the partition is then: some may have to be sent again.</summary>
-    /// <exception cref="TargetException">It is not known to have arrived.</exception>
+    /// <summary>Sends entries in order and returns the new checkpoint, which may cover only some of them.</summary>
+    /// <exception cref="TargetException">Delivery was not confirmed.</exception>
     Task<LaneState> SendAsync(LanePlace place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken);
 }
 
-/// <summary>Entries could not be sent, or it is not known whether they were. It is tried again for as long as it takes.</summary>
-/// <param name="message">Why, for people.</param>
-/// <param name="mustLook">What is known of the partition does not hold any more.</param>
-/// <param name="innerException">What the client said.</param>
+/// <summary>
+/// A send failed or has an unknown outcome, and will be retried. <paramref name="mustLook"/> requires a scan of the partition first.
+/// </summary>
 internal sealed class TargetException(string message, bool mustLook = false, Exception? innerException = null) : Exception(message, innerException)
 {
     public bool MustLook { get; } = mustLook;

@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Durable.Forwarding;
 
-/// <summary>Sends the entries of one partition, one batch after the other: what is not known to have arrived is sent again before anything behind it.</summary>
+/// <summary>Forwards one partition's entries, one batch at a time. An unconfirmed batch is retried before any later batch.</summary>
 internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget target, ForwarderParts parts)
 {
     private const int EntriesMax = 500;
@@ -13,22 +13,21 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
-    private readonly Channel<StoredEntry> _waiting = Channel.CreateUnbounded<StoredEntry>(new UnboundedChannelOptions { SingleReader = true }); // The forwarder bounds what all lanes have.
+    // The forwarder limits the total across partitions.
+    private readonly Channel<StoredEntry> _waiting = Channel.CreateUnbounded<StoredEntry>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<StoredEntry> _batch = [];
     private LaneState? _state = store.StateOf(place);
     private int _failures;
 
-    /// <summary>One more entry, behind all before.</summary>
     public void Add(StoredEntry entry) => _ = _waiting.Writer.TryWrite(entry);
 
-    /// <summary>Sends until it is stopped.</summary>
     public async Task RunAsync()
     {
         bool isReady = false;
         bool mustLook = false;
         while (await FillAsync().ConfigureAwait(false))
         {
-            Arrived(); // A look may have found more than the batch that was here then.
+            Arrived(); // An earlier scan may have found these entries already delivered.
             if (_batch.Count == 0)
             {
                 continue;
@@ -64,7 +63,7 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
         }
     }
 
-    /// <summary>Takes entries together that are to be sent together. A batch that has not arrived stays as it is. False when it is to stop.</summary>
+    /// <summary>Builds the next batch, or keeps an undelivered batch unchanged. Returns false on shutdown.</summary>
     private async Task<bool> FillAsync()
     {
         if (parts.Stop.IsCancellationRequested)
@@ -96,8 +95,8 @@ internal sealed class Lane(LanePlace place, EntryStore store, IDurableTarget tar
     }
 
     /// <summary>
-    /// The note is on the disk before anything leaves by it, and before entries are given up by it. A log that had given up entries beyond its note would send
-    /// the next ones under the numbers of those, and the broker would take them for repeats.
+    /// Persists the checkpoint before any send or trim relies on it. Otherwise a restart could reuse sequence numbers, and the broker would
+    /// drop new entries as duplicates.
     /// </summary>
     private async Task NoteAsync(LaneState reached)
     {

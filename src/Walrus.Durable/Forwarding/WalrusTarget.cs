@@ -7,8 +7,7 @@ using Walrus.Protocol;
 namespace Walrus.Durable.Forwarding;
 
 /// <summary>
-/// Sends entries to a Walrus cluster. The log is one producer to it over all lives of the program, under the same id, and its entries keep their numbers: so
-/// the cluster recognises what it has, and says what comes next.
+/// Forwards entries to Walrus. The producer id and sequence numbers persist across restarts, so the cluster deduplicates retries.
 /// </summary>
 internal sealed class WalrusTarget : IDurableTarget
 {
@@ -52,7 +51,7 @@ internal sealed class WalrusTarget : IDurableTarget
     {
         if (state is { } known && !mustLook)
         {
-            return known; // The cluster says what it has when it is sent again.
+            return known; // The cluster deduplicates resent batches.
         }
 
         try
@@ -74,7 +73,7 @@ internal sealed class WalrusTarget : IDurableTarget
         RequestWriter.WriteAppend(frame, place.Topic, place.Partition, RecordBatchWriter.Write([.. entries.Select(entry => entry.ToSend(_log).ToRecord(_time.GetUtcNow()))], state.Producer));
         try
         {
-            // A partition that has forgotten a producer refuses all of its batches but the first, which it takes for that of a new one.
+            // After a producer expires, the broker accepts its first batch again as new. Scan before sending that batch.
             if (state.Producer.First == SequenceNumber.First && (await LookAsync(place, state, cancellationToken).ConfigureAwait(false)).Next is var next && next > entries[0].Number)
             {
                 return After(state, entries, entries.Count(entry => entry.Number < next));
@@ -85,7 +84,7 @@ internal sealed class WalrusTarget : IDurableTarget
         }
         catch (ServerErrorException refusal) when (ProducerTexts.TryReadOutOfOrder(refusal.Message, out int expected))
         {
-            // What has numbers below that is there: only this log has ever used this producer's id.
+            // All sequence numbers below the expected one are stored, because only this log uses the producer id.
             int there = unchecked(expected - state.Producer.First.Value) & int.MaxValue;
             return there is > 0 and < int.MaxValue / 2
                 ? After(state, entries, Math.Min(there, entries.Count))
@@ -116,9 +115,7 @@ internal sealed class WalrusTarget : IDurableTarget
             : throw new TargetException($"There is no {place}.");
     }
 
-    /// <summary>
-    /// The first entry that is not there, and where those behind it will lie: by the headers of what this log has stored since the state was noted.
-    /// </summary>
+    /// <summary>Scans the partition from the last checkpoint, and uses the entry headers to find the first undelivered entry.</summary>
     private async Task<(long Next, long From)> LookAsync(LanePlace place, LaneState last, CancellationToken cancellationToken)
     {
         (long next, long from) = (last.Next, last.From);
@@ -137,7 +134,7 @@ internal sealed class WalrusTarget : IDurableTarget
         }
         catch (ServerErrorException refusal) when (refusal.Code == ServerErrorCode.AccessDenied)
         {
-            // It may write and not read: entries may come twice, and their header tells.
+            // Without a read grant, duplicates are possible. Consumers can detect them by the entry header.
         }
 
         return (next, from);

@@ -5,23 +5,23 @@ using Walrus.Storage;
 
 namespace Walrus.Durable;
 
-/// <summary>How a <see cref="DurableProducer"/> keeps entries, and where they go.</summary>
+/// <summary>Options for <see cref="DurableProducer"/>.</summary>
 public sealed record DurableProducerOptions
 {
-    /// <summary>The folder of its log, which one producer has at a time. What is in it when the program ends leaves with the next one that opens it.</summary>
+    /// <summary>The directory of the local log. Only one producer can open it at a time.</summary>
     public required string Directory { get; init; }
 
-    /// <summary>The nodes of a Walrus cluster, as <see cref="WalrusClientOptions.Address"/> takes them. Not looked at when entries go elsewhere.</summary>
+    /// <summary>The Walrus cluster, in the format of <see cref="WalrusClientOptions.Address"/>. Ignored when forwarding to Kafka.</summary>
     public string Address { get; init; } = default(ServerAddress).ToString();
 
-    /// <summary>A disk that fails on command, for tests; null for the disk as it is.</summary>
+    /// <summary>Injects disk faults in tests. Default: none.</summary>
     public DiskFaults? Faults { get; init; }
 
-    /// <summary>The clock of times and pauses.</summary>
+    /// <summary>The clock for timestamps, timeouts and backoff.</summary>
 #pragma warning disable RS0030 // A library's default has to be the machine's clock; tests and simulations set their own.
     public TimeProvider Time { get; init; } = TimeProvider.System;
 #pragma warning restore RS0030
 
-    /// <summary>Where it logs what keeps entries from leaving.</summary>
+    /// <summary>Receives forwarding errors and connection events.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 }

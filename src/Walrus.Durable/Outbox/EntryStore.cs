@@ -7,10 +7,10 @@ using Walrus.Storage;
 
 namespace Walrus.Durable.Outbox;
 
-/// <summary>The log of a producer: entries that wait in one topic, and in another how far they have come. Thread-safe.</summary>
+/// <summary>The local log: one topic for pending entries and one for checkpoints. Thread-safe.</summary>
 internal sealed class EntryStore : IAsyncDisposable
 {
-    private const int NotesKept = 10_000; // Then all that holds is written again, and the rest given up.
+    private const int NotesKept = 10_000; // Above this count, the checkpoint topic is compacted.
 
     private readonly LogEngine _engine;
     private readonly PartitionLog _entries;
@@ -28,7 +28,7 @@ internal sealed class EntryStore : IAsyncDisposable
         _time = time;
     }
 
-    /// <summary>No other log has it.</summary>
+    /// <summary>The log's unique id.</summary>
     public Guid Id => _engine.StoreId;
 
     /// <summary>The number of the first entry that is left.</summary>
@@ -37,8 +37,6 @@ internal sealed class EntryStore : IAsyncDisposable
     /// <summary>The number of the next entry.</summary>
     public long End => _entries.End.Value;
 
-    /// <summary>Opens or makes it.</summary>
-    /// <exception cref="StorageException">See <see cref="LogEngine.OpenAsync"/>.</exception>
     public static async Task<EntryStore> OpenAsync(DurableProducerOptions options, CancellationToken cancellationToken)
     {
         LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = options.Directory, Faults = options.Faults, Time = options.Time, Logging = options.Logging }, cancellationToken).ConfigureAwait(false);
@@ -46,7 +44,7 @@ internal sealed class EntryStore : IAsyncDisposable
         {
             Topic entries = await engine.CreateTopicAsync(new TopicName("entries"), cancellationToken: cancellationToken).ConfigureAwait(false);
             Topic notes = await engine.CreateTopicAsync(new TopicName("notes"), cancellationToken: cancellationToken).ConfigureAwait(false);
-            notes.Partitions[0].UsesDiskReserve = true; // What is written there lets entries go.
+            notes.Partitions[0].UsesDiskReserve = true; // Checkpoints must be writable on a full disk, because trimming depends on them.
             EntryStore store = new(engine, entries.Partitions[0], notes.Partitions[0], options.Time);
             store.Recall();
             return store;
@@ -65,7 +63,7 @@ internal sealed class EntryStore : IAsyncDisposable
         _ = await _entries.AppendAsync([StoredEntry.ToNew(topic, entry, partition, turn, _time.GetUtcNow())], cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>All entries from the first that is left on, and more as they come.</summary>
+    /// <summary>Reads all retained entries, then follows new ones.</summary>
     public async IAsyncEnumerable<StoredEntry> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await foreach (Entry entry in _entries.TailAsync(_entries.Start, Visibility.Durable, cancellationToken).ConfigureAwait(false))
@@ -74,22 +72,20 @@ internal sealed class EntryStore : IAsyncDisposable
         }
     }
 
-    /// <summary>Gives up the entries below a number: they have arrived.</summary>
+    /// <summary>Deletes the delivered entries below <paramref name="number"/>.</summary>
     public async Task TrimAsync(long number) => _ = await _entries.TrimAsync(new Offset(number)).ConfigureAwait(false);
 
-    /// <summary>
-    /// How many partitions a topic has had when its first entry was to leave: by that their partitions are chosen for ever. Null while it is not known.
-    /// </summary>
+    /// <summary>The partition count recorded at the topic's first send, or null. Routing always uses this count.</summary>
     public int? PartitionsOf(TopicName topic) =>
         _known.TryGetValue(KeyOf(topic), out byte[]? text) ? int.Parse(Encoding.ASCII.GetString(text), CultureInfo.InvariantCulture) : null;
 
-    /// <summary>Remembers it; completes when that is on the disk.</summary>
+    /// <summary>Durably records the partition count.</summary>
     public Task SetPartitionsAsync(TopicName topic, int partitions) => NoteAsync(KeyOf(topic), Encoding.ASCII.GetBytes(partitions.ToString(CultureInfo.InvariantCulture)));
 
-    /// <summary>How far the entries have come in a partition; null when none has left for it.</summary>
+    /// <summary>The partition's checkpoint, or null if nothing was sent to it.</summary>
     public LaneState? StateOf(LanePlace place) => _known.TryGetValue(KeyOf(place), out byte[]? text) ? LaneState.Of(text) : null;
 
-    /// <summary>Remembers it; completes when that is on the disk.</summary>
+    /// <summary>Durably records a checkpoint.</summary>
     public Task SetStateAsync(LanePlace place, LaneState state) => NoteAsync(KeyOf(place), state.ToBytes());
 
     /// <inheritdoc/>
@@ -128,7 +124,7 @@ internal sealed class EntryStore : IAsyncDisposable
             bool isLong = _notes.End - _notes.Start >= NotesKept + _known.Count;
             NewEntry[] notes = [.. (isLong ? _known.ToArray() : []).Append(KeyValuePair.Create(key, value)).Select(static note => new NewEntry(note.Value) { Key = Encoding.UTF8.GetBytes(note.Key) })];
             AppendResult stored = await _notes.AppendAsync(notes).ConfigureAwait(false);
-            _known[key] = value; // Only now: entries are given up by it.
+            _known[key] = value; // Publish only after the write is durable, because trimming relies on it.
             if (isLong)
             {
                 _ = await _notes.TrimAsync(stored.First).ConfigureAwait(false);

@@ -9,17 +9,17 @@ internal readonly record struct LanePlace(TopicName Topic, int Partition)
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"partition {Partition} of {Topic}");
 }
 
-/// <summary>How far the entries of a log have come in one partition. May lag behind what is so.</summary>
-/// <param name="Next">Entries of the log below this number have arrived there.</param>
-/// <param name="From">Those from there on lie at this offset of the partition or behind it.</param>
+/// <summary>The delivery checkpoint of one partition. It may lag behind the broker.</summary>
+/// <param name="Next">All entries below this number are delivered.</param>
+/// <param name="From">The lowest partition offset at which later entries can be stored.</param>
 internal readonly record struct LaneState(long Next, long From)
 {
     private const int Words = 6;
 
-    /// <summary>The producer as which the broker knows this log, and the number of the entry that comes next; for Walrus.</summary>
+    /// <summary>The producer id, epoch and next sequence number. Used only for Walrus.</summary>
     public ProducerStamp Producer { get; init; }
 
-    /// <summary>False while something may be on its way.</summary>
+    /// <summary>False if a request may be in flight.</summary>
     public bool IsSettled { get; init; }
 
     public byte[] ToBytes() => Encoding.ASCII.GetBytes(string.Create(

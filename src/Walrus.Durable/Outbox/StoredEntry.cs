@@ -6,14 +6,12 @@ using Walrus.Storage;
 
 namespace Walrus.Durable.Outbox;
 
-/// <summary>
-/// An entry in the log of a producer. What the log has no place for stands in a header behind those of the entry: where it goes, and whether its value is null.
-/// </summary>
-/// <param name="Number">Its offset in the log.</param>
-/// <param name="Topic">Where it goes.</param>
-/// <param name="Partition">The partition that its sender has named; null when it is to be chosen.</param>
-/// <param name="Turn">Counts the entries without a key, by which their partition is chosen.</param>
-/// <param name="Data">What it consists of.</param>
+/// <summary>An entry in the local log. An extra last header stores its destination and tombstone flag.</summary>
+/// <param name="Number">The offset in the local log.</param>
+/// <param name="Topic">The target topic.</param>
+/// <param name="Partition">The explicit partition, or null.</param>
+/// <param name="Turn">The round-robin counter for entries without a key.</param>
+/// <param name="Data">The content.</param>
 internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition, uint Turn, EntryData Data)
 {
     /// <summary>See <see cref="DurableProducer.EntryHeader"/>.</summary>
@@ -24,10 +22,10 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
     private const byte IsNull = 1;
     private const byte HasPartition = 2;
 
-    /// <summary>About how much memory it takes.</summary>
+    /// <summary>The approximate size in memory.</summary>
     public int Bytes => 256 + (Data.Value?.Length ?? 0) + (Data.Key?.Length ?? 0);
 
-    /// <summary>As the log takes it.</summary>
+    /// <summary>Encodes an entry for the local log.</summary>
     public static NewEntry ToNew(TopicName topic, EntryData entry, int? partition, uint turn, DateTimeOffset now)
     {
         byte[] place = new byte[TopicAt + Encoding.UTF8.GetByteCount(topic.Value)];
@@ -43,7 +41,7 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
         };
     }
 
-    /// <summary>As it was.</summary>
+    /// <summary>Decodes an entry from the local log.</summary>
     /// <exception cref="InvalidDataException">Something else wrote to the log.</exception>
     public static StoredEntry Of(Entry entry)
     {
@@ -63,7 +61,7 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
         return new StoredEntry(entry.Offset.Value, topic, partition, BinaryPrimitives.ReadUInt32LittleEndian(place.Span[(1 + sizeof(int))..]), data);
     }
 
-    /// <summary>As it leaves: with a header that says which entry of which log it is.</summary>
+    /// <summary>Adds the header that identifies the log and the entry number.</summary>
     public EntryData ToSend(Guid log) => new()
     {
         Value = Data.Value,
@@ -72,7 +70,7 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
         Headers = [.. Data.Headers, new(Header, Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{log:N}:{Number}")))],
     };
 
-    /// <summary>The number of an entry that has arrived; null when it comes from another log.</summary>
+    /// <summary>Parses the entry number from a header. Returns null if another log wrote it.</summary>
     public static long? NumberOf(string? header, Guid log) =>
         header?.Split(':') is [{ } id, { } number] && id == log.ToString("N") && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long found) ? found : null;
 }

@@ -2,28 +2,28 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
-/// <summary>The answer to ACCESS, an extension: which clients are served, and what each may do.</summary>
+/// <summary>The ACCESS response.</summary>
 /// <param name="Mode"><c>open</c>, or <c>required</c>: only clients that log in are served.</param>
-/// <param name="Users">By name.</param>
-/// <param name="Grants">By what they are about.</param>
+/// <param name="Users">Sorted by name.</param>
+/// <param name="Grants">Sorted by resource.</param>
 public sealed record AccessDocument(string Mode, IReadOnlyList<UserDocument> Users, IReadOnlyList<GrantDocument> Grants);
 
-/// <summary>A user in the answer to ACCESS.</summary>
+/// <summary>A user in the response to ACCESS.</summary>
 /// <param name="Name">The name.</param>
-/// <param name="IsAdministrator">It may do everything.</param>
-/// <param name="Mechanisms">The ways in which it can log in with its password; none for a user of certificates or tokens.</param>
-/// <param name="SentBytesMax">Bytes a second that its connections to a node may send; null for no bound.</param>
-/// <param name="ReceivedBytesMax">Bytes a second that they may be sent; null for no bound.</param>
+/// <param name="IsAdministrator">Whether the user may perform every operation.</param>
+/// <param name="Mechanisms">The user's SCRAM mechanisms; none for a user of certificates or tokens.</param>
+/// <param name="SentBytesMax">The send quota in bytes per second per node; null if unlimited.</param>
+/// <param name="ReceivedBytesMax">The receive quota in bytes per second per node; null if unlimited.</param>
 public sealed record UserDocument(string Name, bool IsAdministrator, IReadOnlyList<string> Mechanisms, long? SentBytesMax, long? ReceivedBytesMax);
 
-/// <summary>One rule: a user may do something, or may not. The words are Kafka's, in lower case.</summary>
+/// <summary>An ACL entry. Operations and resource types use Kafka's names in lower case.</summary>
 /// <param name="User">The name, or <c>*</c> for every user.</param>
 /// <param name="Operation"><c>read</c>, <c>write</c>, <c>alter-configs</c> and so on; <c>all</c> for everything.</param>
 /// <param name="Resource"><c>topic</c>, <c>group</c>, <c>cluster</c> or <c>transactional-id</c>.</param>
-/// <param name="Name">Its name, or the beginning of it; <c>*</c> for all.</param>
-/// <param name="IsPrefix">The name is only the beginning.</param>
+/// <param name="Name">The resource name or prefix; <c>*</c> for all.</param>
+/// <param name="IsPrefix">Whether the name is a prefix.</param>
 /// <param name="Host">The client's address, or <c>*</c>.</param>
-/// <param name="IsDenied">It may not: that wins over every grant that allows it.</param>
+/// <param name="IsDenied">Whether this is a deny rule, which overrides every allow.</param>
 public sealed record GrantDocument(string User, string Operation, string Resource, string Name, bool IsPrefix = false, string Host = "*", bool IsDenied = false);
 
 /// <summary>The argument of an ACCESS that changes something; applied atomically. Omitted fields stay unchanged.</summary>
@@ -32,7 +32,7 @@ public sealed record AccessPatch
     /// <summary><c>open</c> or <c>required</c>.</summary>
     public string? Mode { get; init; }
 
-    /// <summary>Users that are made or changed.</summary>
+    /// <summary>Users to create or update.</summary>
     public IReadOnlyList<UserPatch>? Users { get; init; }
 
     /// <summary>Users to delete, with their allow grants. An unknown name is an error.</summary>
@@ -42,34 +42,34 @@ public sealed record AccessPatch
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? RevokedUsers { get; init; }
 
-    /// <summary>Grants that hold from now on.</summary>
+    /// <summary>Grants to add.</summary>
     public IReadOnlyList<GrantDocument>? Grants { get; init; }
 
-    /// <summary>Grants that hold no longer.</summary>
+    /// <summary>Grants to remove.</summary>
     public IReadOnlyList<GrantDocument>? DropGrants { get; init; }
 }
 
-/// <summary>A user that is made or changed.</summary>
+/// <summary>A user to create or update.</summary>
 /// <param name="Name">The name.</param>
 public sealed record UserPatch(string Name)
 {
     /// <summary>True creates it and fails when the name exists; false changes it and fails when it does not; null does either.</summary>
     public bool? IsNew { get; init; }
 
-    /// <summary>Whether it may do everything; null leaves that.</summary>
+    /// <summary>Whether the user is an administrator. Null keeps the current role.</summary>
     public bool? IsAdministrator { get; init; }
 
-    /// <summary>What is stored of its password, for each mechanism; null leaves that. No password is ever sent.</summary>
+    /// <summary>The SCRAM credentials for each mechanism. Null keeps the current credentials.</summary>
     public IReadOnlyList<CredentialDocument>? Credentials { get; init; }
 
-    /// <summary>Bytes a second that its connections to a node may send; 0 for no bound, null leaves it.</summary>
+    /// <summary>The user's send quota in bytes per second per node. 0 is unlimited, and null keeps the current quota.</summary>
     public long? SentBytesMax { get; init; }
 
-    /// <summary>Bytes a second that they may be sent; 0 for no bound, null leaves it.</summary>
+    /// <summary>The user's receive quota in bytes per second per node. 0 is unlimited, and null keeps the current quota.</summary>
     public long? ReceivedBytesMax { get; init; }
 }
 
-/// <summary>What is stored of a password: RFC 5802's names, the bytes in base64.</summary>
+/// <summary>A SCRAM credential (RFC 5802). Byte fields are base64 in JSON.</summary>
 /// <param name="Mechanism"><c>SCRAM-SHA-256</c> or <c>SCRAM-SHA-512</c>.</param>
 /// <param name="Iterations">Rounds of PBKDF2.</param>
 /// <param name="Salt">Random bytes.</param>

@@ -1,6 +1,4 @@
 namespace Walrus.Protocol;
 
-/// <summary>One message of a client that logs in.</summary>
-/// <param name="Mechanism">How it wants to, as SASL calls it; null for all messages but the first.</param>
-/// <param name="Message">The bytes of the mechanism.</param>
+/// <summary>One SASL message from a client. Only the first message of a login has a mechanism.</summary>
 public sealed record LoginRequest(string? Mechanism, ReadOnlyMemory<byte> Message);

@@ -1,8 +1,8 @@
 namespace Walrus.Protocol;
 
-/// <summary>Words of AUTH and its answers.</summary>
+/// <summary>Keywords of the AUTH exchange.</summary>
 public static class LoginWords
 {
-    /// <summary>Stands for the mechanism in all messages of a login but the first; begins an answer after which the client is to say more.</summary>
+    /// <summary>Replaces the mechanism in follow-up AUTH requests, and starts a response that carries a challenge.</summary>
     public const string Continue = "CONTINUE";
 }

@@ -1,13 +1,13 @@
 namespace Walrus.Protocol;
 
-/// <summary>An entry with everything that a record batch keeps of it.</summary>
+/// <summary>One record of a record batch.</summary>
 /// <param name="Value">Null for a tombstone, which text commands show as empty.</param>
 public readonly record struct BatchRecord(ReadOnlyMemory<byte>? Value)
 {
     /// <summary>The entry's offset; ignored when a batch is written, because the broker assigns it.</summary>
     public Offset Offset { get; init; }
 
-    /// <summary>When it was made, by its producer's clock.</summary>
+    /// <summary>The record's timestamp.</summary>
     public EntryTimestamp Timestamp { get; init; }
 
     /// <summary>Null for none; an empty key is a key.</summary>

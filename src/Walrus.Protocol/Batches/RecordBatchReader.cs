@@ -3,14 +3,14 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>Reads record batches, the bytes that READ answers with. Total: any bytes get an answer. Mirror: <see cref="RecordBatchWriter"/>.</summary>
+/// <summary>Parses the record batches of a READ response. Never throws on malformed input.</summary>
 public static class RecordBatchReader
 {
     private const short CompressionBits = 0b111;
 
     /// <summary>
-    /// The entries of one or more batches, concatenated, whose keys, values and headers are slices of <paramref name="batches"/>. Null when they are not whole,
-    /// plain and intact.
+    /// Returns the records of concatenated batches as slices of <paramref name="batches"/>. Returns null if a batch is truncated,
+    /// compressed or corrupt.
     /// </summary>
     public static IReadOnlyList<BatchRecord>? TryRead(ReadOnlyMemory<byte> batches)
     {

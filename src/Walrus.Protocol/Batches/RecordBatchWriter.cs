@@ -3,10 +3,7 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>
-/// Writes entries as one record batch, the bytes of APPEND: what Kafka's Produce carries, too (docs/formats/record-batch.md). Mirror:
-/// <see cref="RecordBatchReader"/>.
-/// </summary>
+/// <summary>Writes a Kafka record batch for APPEND (docs/formats/record-batch.md).</summary>
 public static class RecordBatchWriter
 {
     /// <summary>Bytes before the entries.</summary>
@@ -15,10 +12,10 @@ public static class RecordBatchWriter
     /// <summary>Bytes that the batch's length does not count: the offset, and the length itself.</summary>
     internal const int UncountedBytes = sizeof(long) + sizeof(int);
 
-    /// <summary>Where the checksum stands, and from where on it counts.</summary>
+    /// <summary>The position of the checksum.</summary>
     internal const int ChecksumAt = 17;
 
-    /// <inheritdoc cref="ChecksumAt"/>
+    /// <summary>The position of the first byte that the checksum covers.</summary>
     internal const int ChecksumFrom = 21;
 
     internal const int BaseTimeAt = 27;
@@ -27,19 +24,21 @@ public static class RecordBatchWriter
     private const int NoProducer = -1;
     private const int Null = -1;
 
-    // Strict: a lone surrogate in a header's name is refused instead of being stored as another character.
+    // Strict: a lone surrogate in a header's name is rejected instead of being stored as another character.
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>At most so many bytes does an entry take in a batch.</summary>
-    /// <exception cref="ArgumentException">A header's name has a lone surrogate, which UTF-8 cannot say.</exception>
+    /// <summary>The maximum encoded size of the record.</summary>
+    /// <exception cref="ArgumentException">A header's name has a lone surrogate, which UTF-8 cannot encode.</exception>
     public static long RecordBytesMax(in BatchRecord record) => VarInt.BytesMax + BodyBytes(record, long.MaxValue, int.MaxValue);
 
-    /// <summary>Bytes of a batch beside its entries.</summary>
+    /// <summary>The size of the batch header.</summary>
     public static int OverheadBytes => HeaderBytes;
 
-    /// <summary>The batch, its entries in the order of the list.</summary>
+    /// <summary>Encodes the records as one batch, in order.</summary>
     /// <param name="records">1 to <see cref="Limits.BatchEntriesMax"/>.</param>
-    /// <param name="producer">The producer and the first entry's sequence number; null for a batch whose retries are not recognised.</param>
+    /// <param name="producer">
+    /// The producer and the first entry's sequence number; null for a batch whose retries are not recognised.
+    /// </param>
     /// <exception cref="ArgumentException">There are none or too many, or a header's name has a lone surrogate.</exception>
     public static byte[] Write(IReadOnlyList<BatchRecord> records, ProducerStamp? producer = null)
     {

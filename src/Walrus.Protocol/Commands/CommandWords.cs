@@ -1,6 +1,6 @@
 namespace Walrus.Protocol;
 
-/// <summary>The command words as they stand on the wire: upper case, compared byte for byte.</summary>
+/// <summary>The command keywords. They are upper case and case-sensitive.</summary>
 internal static class CommandWords
 {
     public static ReadOnlySpan<byte> Register => "REGISTER"u8;
@@ -59,7 +59,7 @@ internal static class CommandWords
     /// <summary>The second word of a REMOVE that does not wait.</summary>
     public static ReadOnlySpan<byte> Force => "force"u8;
 
-    /// <summary><see cref="RequestKind.Invalid"/> when no command has this word.</summary>
+    /// <summary>Returns the command for a keyword, or <see cref="RequestKind.Invalid"/>.</summary>
     public static RequestKind Find(ReadOnlySpan<byte> word) =>
         word.SequenceEqual(Put) ? RequestKind.Put
         : word.SequenceEqual(Get) ? RequestKind.Get
@@ -73,7 +73,7 @@ internal static class CommandWords
         : word.SequenceEqual(Topics) ? RequestKind.Topics
         : FindOperators(word);
 
-    /// <summary>Those that are seldom asked.</summary>
+    /// <summary>Looks up the less frequent commands.</summary>
     private static RequestKind FindOperators(ReadOnlySpan<byte> word) =>
         word.SequenceEqual(Cluster) ? RequestKind.Cluster
         : word.SequenceEqual(Describe) ? RequestKind.Describe

@@ -1,9 +1,9 @@
 namespace Walrus.Protocol;
 
-/// <summary>The commands about consumer groups: all of them extensions.</summary>
+/// <summary>The keywords of the consumer group commands.</summary>
 internal static class GroupKinds
 {
-    /// <summary><see cref="RequestKind.Invalid"/> when none has this word.</summary>
+    /// <summary>Returns the command for a keyword, or <see cref="RequestKind.Invalid"/>.</summary>
     public static RequestKind Find(ReadOnlySpan<byte> word) =>
         word.SequenceEqual("TAKE"u8) ? RequestKind.Take
         : word.SequenceEqual("RECEIVE"u8) ? RequestKind.Receive
@@ -16,10 +16,8 @@ internal static class GroupKinds
         : word.SequenceEqual("FORGET"u8) ? RequestKind.Forget
         : RequestKind.Invalid;
 
-    /// <summary>True for those commands.</summary>
     public static bool Contains(RequestKind kind) => kind is >= RequestKind.Take and <= RequestKind.Forget;
 
-    /// <summary>The word of one of them.</summary>
     public static string? WordOf(RequestKind kind) => kind switch
     {
         RequestKind.Take => "TAKE",

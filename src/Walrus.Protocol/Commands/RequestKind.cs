@@ -3,7 +3,7 @@ namespace Walrus.Protocol;
 /// <summary>The commands of the protocol.</summary>
 public enum RequestKind
 {
-    /// <summary>The frame is no command; <see cref="Request.Error"/> says why.</summary>
+    /// <summary>The frame is not a valid command. <see cref="Request.Error"/> has the reason.</summary>
     Invalid,
 
     /// <summary><c>REGISTER topic [partitions]</c></summary>
@@ -42,10 +42,10 @@ public enum RequestKind
     /// <summary><c>CONFIGURE topic json</c>, an extension.</summary>
     Configure,
 
-    /// <summary><c>DEFAULTS</c>, an extension: what topics follow that have no settings of their own.</summary>
+    /// <summary><c>DEFAULTS</c>, an extension: returns the default topic settings.</summary>
     Defaults,
 
-    /// <summary><c>DEFAULTS json</c>, an extension: changes them.</summary>
+    /// <summary><c>DEFAULTS json</c>, an extension: changes the default topic settings.</summary>
     SetDefaults,
 
     /// <summary><c>REMOVE node [force]</c>, an extension.</summary>
@@ -96,7 +96,7 @@ public enum RequestKind
     /// <summary><c>APPEND topic partition batch</c>, an extension: entries with keys, headers and times, as a record batch.</summary>
     Append,
 
-    /// <summary><c>READ topic partition segment index bytes [id]</c>, an extension: the same in the other direction.</summary>
+    /// <summary><c>READ topic partition segment index bytes [id]</c>, an extension: returns record batches.</summary>
     Read,
 
     /// <summary><c>AUTH mechanism [message]</c>, an extension: authenticates the client.</summary>
@@ -105,12 +105,12 @@ public enum RequestKind
     /// <summary><c>ACCESS</c>, an extension: users and grants.</summary>
     Access,
 
-    /// <summary><c>ACCESS json</c>, an extension: changes them.</summary>
+    /// <summary><c>ACCESS json</c>, an extension: changes users and grants.</summary>
     SetAccess,
 
-    /// <summary><c>SAVE [share]</c>, an extension: what a backup holds beside entries.</summary>
+    /// <summary><c>SAVE [share]</c>, an extension: returns metadata or consumer offsets for a backup.</summary>
     Save,
 
-    /// <summary><c>RESTORE json</c>, an extension: the same in the other direction.</summary>
+    /// <summary><c>RESTORE json</c>, an extension: restores a topic definition or consumer offsets.</summary>
     Restore,
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Protocol;
 
-/// <summary>What is known of each kind of request.</summary>
+/// <summary>Maps request kinds to their keywords.</summary>
 public static class RequestKinds
 {
     /// <summary>The word that the request begins with.</summary>

@@ -2,13 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
-/// <summary>The answer to CLUSTER, an extension: the cluster as the answering node knows it.</summary>
+/// <summary>The CLUSTER response: one node's view of the cluster.</summary>
 public sealed record ClusterDocument
 {
-    /// <summary>Which cluster.</summary>
+    /// <summary>The cluster id.</summary>
     public required string ClusterId { get; init; }
 
-    /// <summary>The node that answered.</summary>
+    /// <summary>The id of the responding node.</summary>
     public required long AnsweredBy { get; init; }
 
     /// <summary>The Raft group that agrees on metadata.</summary>
@@ -17,21 +17,19 @@ public sealed record ClusterDocument
     /// <summary>Every node that was ever a member, ascending by id.</summary>
     public required IReadOnlyList<ClusterNodeDocument> Nodes { get; init; }
 
-    /// <summary>How many topics, internal ones left out.</summary>
+    /// <summary>The number of non-internal topics.</summary>
     public required long Topics { get; init; }
 
-    /// <summary>How many segments they have.</summary>
+    /// <summary>The number of segments in non-internal topics.</summary>
     public required long Segments { get; init; }
 
-    /// <summary>How many of these have fewer whole replicas on nodes that answer than they should.</summary>
+    /// <summary>The number of segments with too few complete replicas on live nodes.</summary>
     public required long UnderReplicatedSegments { get; init; }
 
-    /// <summary>How far the replacement of lost replicas is, by what the nodes that answer say; null when nothing has to be replaced.</summary>
+    /// <summary>Re-replication progress as reported by live nodes. Null if no replica needs replacing.</summary>
     public ClusterRepairDocument? Repair { get; init; }
 
-    /// <summary>
-    /// The level of the formats in force: builds that know less cannot be members. Null from a broker that has no levels.
-    /// </summary>
+    /// <summary>The active format level, which every member must support. Null from a broker without format levels.</summary>
     public int? Level { get; init; }
 
     /// <summary>Risks that do not affect availability, each with its fix. Null, and absent from the JSON, if there are none.</summary>
@@ -46,9 +44,9 @@ public sealed record ClusterDocument
 /// <param name="Learners">Ascending.</param>
 public sealed record ClusterRaftDocument(long? Leader, long Term, IReadOnlyList<long> Voters, IReadOnlyList<long> Learners);
 
-/// <summary>How far the replacement of lost replicas is.</summary>
-/// <param name="Waiting">Replicas that are to be made and are not begun.</param>
-/// <param name="UnderWay">Replicas that are being copied.</param>
-/// <param name="Done">Replicas made since there was last nothing to do, by all nodes together.</param>
-/// <param name="BytesCopied">Bytes of these, and of those under way so far.</param>
+/// <summary>Re-replication progress.</summary>
+/// <param name="Waiting">Replicas that are queued.</param>
+/// <param name="UnderWay">Replicas being copied.</param>
+/// <param name="Done">Replicas completed since repair was last idle.</param>
+/// <param name="BytesCopied">Bytes copied for completed and running repairs.</param>
 public sealed record ClusterRepairDocument(long Waiting, long UnderWay, long Done, long BytesCopied);

@@ -1,44 +1,44 @@
 namespace Walrus.Protocol;
 
-/// <summary>One node in the answer to CLUSTER.</summary>
+/// <summary>One node in the response to CLUSTER.</summary>
 public sealed record ClusterNodeDocument
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The node id.</summary>
     public required long Id { get; init; }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The node name.</summary>
     public required string Name { get; init; }
 
     /// <summary><c>joining</c>, <c>alive</c>, <c>draining</c> or <c>removed</c>: what the cluster has agreed on.</summary>
     public required string Status { get; init; }
 
-    /// <summary>Its present life.</summary>
+    /// <summary>The node's current incarnation number.</summary>
     public required long Incarnation { get; init; }
 
-    /// <summary>Where clients reach it.</summary>
+    /// <summary>The address for client connections.</summary>
     public required string ClientAddress { get; init; }
 
-    /// <summary>Where other nodes reach it.</summary>
+    /// <summary>The address for connections from other nodes.</summary>
     public required string PeerAddress { get; init; }
 
-    /// <summary>Whether it answers, as far as the answering node knows.</summary>
+    /// <summary>Whether the responding node considers this node reachable.</summary>
     public required bool IsLive { get; init; }
 
-    /// <summary>Open segments that it leads.</summary>
+    /// <summary>The number of open segments that the node leads.</summary>
     public required long SegmentsLed { get; init; }
 
-    /// <summary>Segments of which it holds a replica.</summary>
+    /// <summary>The number of replicas on the node.</summary>
     public required long Replicas { get; init; }
 
-    /// <summary>Segments that it should hold and does not hold whole yet, or whose copy is damaged; null when it has not said so.</summary>
+    /// <summary>The number of incomplete or corrupt replicas on the node. Null if not reported.</summary>
     public long? Lacking { get; init; }
 
-    /// <summary>Damaged copies among these; null when it has not said so.</summary>
+    /// <summary>The number of corrupt replicas on the node. Null if not reported.</summary>
     public long? Damaged { get; init; }
 
     /// <summary>In Raft: <c>voter</c>, <c>learner</c> or <c>none</c>.</summary>
     public required string RaftRole { get; init; }
 
-    /// <summary>The newest level that its build knows; null while it does not answer.</summary>
+    /// <summary>The highest format level that the node supports. Null while it is unreachable.</summary>
     public int? Level { get; init; }
 }

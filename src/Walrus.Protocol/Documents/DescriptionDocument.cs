@@ -1,18 +1,18 @@
 namespace Walrus.Protocol;
 
-/// <summary>The answer to DESCRIBE, an extension: a topic as the cluster has agreed on it.</summary>
+/// <summary>The DESCRIBE response: a topic's committed metadata.</summary>
 public sealed record DescriptionDocument
 {
     /// <summary>The topic's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Its id, which no other topic ever has.</summary>
+    /// <summary>The topic id, which is never reused.</summary>
     public required long Id { get; init; }
 
-    /// <summary>What holds for it.</summary>
+    /// <summary>The effective settings.</summary>
     public required SettingsDocument Settings { get; init; }
 
-    /// <summary>What of this is its own and no default.</summary>
+    /// <summary>The settings that override the cluster defaults.</summary>
     public required OwnSettingsDocument OwnSettings { get; init; }
 
     /// <summary>Its partitions, in order, from 0.</summary>
@@ -20,14 +20,14 @@ public sealed record DescriptionDocument
 }
 
 /// <summary>One partition.</summary>
-/// <param name="Partition">From 0.</param>
+/// <param name="Partition">The zero-based number.</param>
 /// <param name="Segments">Its segments, ascending; the last one takes entries.</param>
 public sealed record DescribedPartitionDocument(int Partition, IReadOnlyList<DescribedSegmentDocument> Segments);
 
 /// <summary>One segment.</summary>
 public sealed record DescribedSegmentDocument
 {
-    /// <summary>Its number, from 1.</summary>
+    /// <summary>The segment number, starting at 1.</summary>
     public required int Segment { get; init; }
 
     /// <summary><c>open</c>, <c>sealing</c> or <c>sealed</c>.</summary>
@@ -36,15 +36,15 @@ public sealed record DescribedSegmentDocument
     /// <summary>The offset of its first entry.</summary>
     public required long Base { get; init; }
 
-    /// <summary>Its entries; null while it is not sealed and the answering node does not know.</summary>
+    /// <summary>The number of entries. May be null until the segment is sealed.</summary>
     public required long? Count { get; init; }
 
     /// <summary>The node that leads or led it.</summary>
     public required long Leader { get; init; }
 
-    /// <summary>The nodes that hold it, ascending.</summary>
+    /// <summary>The ids of the replica nodes, ascending.</summary>
     public required IReadOnlyList<long> Replicas { get; init; }
 
-    /// <summary>How often the right to write it has changed hands, from 1.</summary>
+    /// <summary>The leader epoch, starting at 1.</summary>
     public required long Epoch { get; init; }
 }

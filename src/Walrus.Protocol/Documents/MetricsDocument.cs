@@ -2,16 +2,16 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
-/// <summary>The answer to METRICS: the fields that clients read. Keys of maps are node ids.</summary>
+/// <summary>The response to METRICS: the fields that clients read. Keys of maps are node ids.</summary>
 public sealed record MetricsDocument
 {
-    /// <summary>The answering node.</summary>
+    /// <summary>The id of the responding node.</summary>
     public required long Id { get; init; }
 
     /// <summary><c>Leader</c>, <c>Follower</c>, <c>Candidate</c> or <c>Learner</c>.</summary>
     public required string State { get; init; }
 
-    /// <summary>The leader that this node knows; null (and written so) while it knows none.</summary>
+    /// <summary>The Raft leader's id, or null if none is known.</summary>
     public required long? CurrentLeader { get; init; }
 
     /// <summary>The Raft term.</summary>
@@ -20,7 +20,7 @@ public sealed record MetricsDocument
     /// <summary>Index of the last entry in this node's Raft log.</summary>
     public required long LastLogIndex { get; init; }
 
-    /// <summary>How far this node applied its log.</summary>
+    /// <summary>The last Raft log index that the node has applied.</summary>
     public required LogPositionDocument LastApplied { get; init; }
 
     /// <summary>The members of the cluster.</summary>
@@ -31,8 +31,7 @@ public sealed record MetricsDocument
     public IReadOnlyDictionary<long, LogPositionDocument>? Replication { get; init; }
 }
 
-/// <summary>A place in the Raft log.</summary>
-/// <param name="Index">The entry's index.</param>
+/// <summary>A position in the Raft log.</summary>
 public sealed record LogPositionDocument(long Index);
 
 /// <summary>The wrapper that METRICS puts around the membership.</summary>

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Protocol;
 
-/// <summary>Serialisers made at build time, so that the client can be compiled ahead of time. Unknown fields are skipped.</summary>
+/// <summary>Source-generated JSON serializers for native AOT. Unknown fields are ignored.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.Never,

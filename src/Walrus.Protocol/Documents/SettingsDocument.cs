@@ -1,21 +1,21 @@
 namespace Walrus.Protocol;
 
 /// <summary>The settings in effect for a topic, or the cluster's defaults. Names and units: <see cref="SettingNames"/>.</summary>
-/// <param name="ReplicationFactor">Copies of each new segment.</param>
+/// <param name="ReplicationFactor">Replicas of each new segment.</param>
 /// <param name="Acks"><c>none</c>, <c>leader</c> or <c>quorum</c>.</param>
-/// <param name="SegmentEntries">Entries from which a segment is rolled over.</param>
-/// <param name="SegmentBytes">Bytes from which a segment is rolled over.</param>
-/// <param name="RetentionAge">Milliseconds for which entries are kept; 0 for ever.</param>
+/// <param name="SegmentEntries">The entry count at which a segment is rolled over.</param>
+/// <param name="SegmentBytes">The size at which a segment is rolled over.</param>
+/// <param name="RetentionAge">Milliseconds for which entries are kept; 0 is unlimited.</param>
 /// <param name="RetentionBytes">Bytes of a partition that are kept; 0 for all.</param>
 public sealed record SettingsDocument(
     int ReplicationFactor, string Acks, long SegmentEntries, long SegmentBytes, long RetentionAge, long RetentionBytes);
 
 /// <summary>A topic's own settings; null where it follows the cluster's default.</summary>
-/// <param name="ReplicationFactor">Copies of each new segment.</param>
+/// <param name="ReplicationFactor">Replicas of each new segment.</param>
 /// <param name="Acks"><c>none</c>, <c>leader</c> or <c>quorum</c>.</param>
-/// <param name="SegmentEntries">Entries from which a segment is rolled over.</param>
-/// <param name="SegmentBytes">Bytes from which a segment is rolled over.</param>
-/// <param name="RetentionAge">Milliseconds for which entries are kept; 0 for ever.</param>
+/// <param name="SegmentEntries">The entry count at which a segment is rolled over.</param>
+/// <param name="SegmentBytes">The size at which a segment is rolled over.</param>
+/// <param name="RetentionAge">Milliseconds for which entries are kept; 0 is unlimited.</param>
 /// <param name="RetentionBytes">Bytes of a partition that are kept; 0 for all.</param>
 public sealed record OwnSettingsDocument(
     int? ReplicationFactor, string? Acks, long? SegmentEntries, long? SegmentBytes, long? RetentionAge, long? RetentionBytes);

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// The answer to STATE. The first five fields describe partition 0 and keep their names and shapes for ever; readers skip fields that
+/// The response to STATE. The first five fields describe partition 0 and keep their names and shapes for ever; readers skip fields that
 /// they do not know. Maps are keyed by segment number and written in the order of their enumeration: give them sorted.
 /// </summary>
 public sealed record StateDocument
@@ -27,15 +27,12 @@ public sealed record StateDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PartitionDocument>? Partitions { get; init; }
 
-    /// <summary>
-    /// Our extension: the topic's id, which no other topic ever has, also none that is made anew under its name. Absent (null) from brokers that do not have
-    /// it.
-    /// </summary>
+    /// <summary>The topic id, which changes when a topic is recreated. Null from brokers without this extension.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Id { get; init; }
 }
 
-/// <summary>One partition of a topic in the answer to STATE; an extension.</summary>
+/// <summary>One partition of a topic in the response to STATE; an extension.</summary>
 public sealed record PartitionDocument
 {
     /// <summary>The partition's number, from 0.</summary>
@@ -54,8 +51,8 @@ public sealed record PartitionDocument
     public required long StartOffset { get; init; }
 
     /// <summary>
-    /// Past the last entry that readers see: the open segment has <c>end_offset - last_sealed_entry_offset</c> entries. Absent (null) while the end is unknown
-    /// because the segment's leader is gone.
+    /// The end offset visible to readers (exclusive): the open segment has <c>end_offset - last_sealed_entry_offset</c> entries. Absent
+    /// (null) while the end is unknown because the segment's leader is gone.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EndOffset { get; init; }

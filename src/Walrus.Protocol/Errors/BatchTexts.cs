@@ -1,6 +1,6 @@
 namespace Walrus.Protocol;
 
-/// <summary>The errors of APPEND and READ, without the <c>ERR </c>; as <see cref="ErrorTexts"/>, they never change.</summary>
+/// <summary>The stable error messages of APPEND and READ, without the <c>ERR </c> prefix.</summary>
 public static class BatchTexts
 {
     /// <summary>APPEND that ends before its batch.</summary>
@@ -12,11 +12,11 @@ public static class BatchTexts
     /// <summary>READ that ends too early.</summary>
     public const string ReadRequiresAll = "READ requires a partition, a segment, an index and a number of bytes";
 
-    /// <summary>READ with something else where a number has to be, or one out of its range.</summary>
+    /// <summary>A READ argument is not a number in its valid range.</summary>
     public const string ReadRequiresNumbers = "READ requires numbers: partition, segment, index, bytes, and the topic's id";
 
     private const string InvalidStart = "invalid batch: ";
 
-    /// <summary>The batch of an APPEND was not taken.</summary>
+    /// <summary>The APPEND batch failed validation.</summary>
     public static string Invalid(string why) => InvalidStart + why;
 }

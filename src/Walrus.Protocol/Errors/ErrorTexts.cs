@@ -3,12 +3,12 @@ using System.Text;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Every error that a client can be answered because of what it sent, without the <c>ERR </c> that <see cref="ResponseWriter"/> puts
-/// before it. Clients compare these texts, so they never change; docs/protocol.md lists them.
+/// Error messages of the native protocol, without the <c>ERR </c> prefix. Released clients match these texts, so they are stable. See
+/// <see cref="ServerErrors.Classify"/> and docs/protocol.md.
 /// </summary>
 public static class ErrorTexts
 {
-    /// <summary>The first word is no command (words are upper case).</summary>
+    /// <summary>The first token is not a known command. Commands are upper case.</summary>
     public const string UnknownCommand = "unknown command";
 
     /// <summary>The frame's body is not UTF-8.</summary>
@@ -17,7 +17,7 @@ public static class ErrorTexts
     /// <summary>A frame of length 0; and the beginning of <see cref="FrameTooLong"/>.</summary>
     public const string InvalidFrameLength = "invalid frame length";
 
-    /// <summary>REGISTER with a partition count that is no number from 1 to <see cref="Limits.TopicPartitionsMax"/>.</summary>
+    /// <summary>REGISTER with a partition count that is not a number from 1 to <see cref="Limits.TopicPartitionsMax"/>.</summary>
     public const string InvalidPartitionCount = "invalid partition count";
 
     /// <summary>PUT without a second space. With it, an empty payload is an entry like any other.</summary>
@@ -67,12 +67,10 @@ public static class ErrorTexts
 
     private const string OutcomeUnknownStart = "outcome unknown";
 
-    /// <summary>A frame above the limit. Begins with <see cref="InvalidFrameLength"/>.</summary>
-    /// <param name="length">Bytes of its body, as it announced them.</param>
-    /// <param name="max">Bytes that the broker takes.</param>
+    /// <summary>The frame's declared <paramref name="length"/> exceeds the broker's limit of <paramref name="max"/> bytes.</summary>
     public static string FrameTooLong(uint length, int max) => $"{InvalidFrameLength}: {length} bytes, and the broker takes {max} (--max-frame-bytes)";
 
-    /// <summary><c>GET requires a topic</c> and its like.</summary>
+    /// <summary>The topic argument is missing.</summary>
     public static string RequiresTopic(RequestKind kind) => kind switch
     {
         RequestKind.Register or RequestKind.Put or RequestKind.Get or RequestKind.Fetch or RequestKind.State
@@ -81,20 +79,19 @@ public static class ErrorTexts
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "This command takes no topic."),
     };
 
-    /// <summary><c>DRAIN requires a node</c> and its like.</summary>
+    /// <summary>The node argument is missing.</summary>
     public static string RequiresNode(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a node";
 
-    /// <summary><c>DRAIN requires a numeric node</c> and its like: it is no number from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>The node argument is not a number from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
     public static string RequiresNumericNode(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a numeric node";
 
-    /// <summary>Settings that are no JSON object of known settings in their ranges.</summary>
-    /// <param name="reason">What is wrong, as <see cref="SettingsPatchJson"/> says it.</param>
+    /// <summary>The settings are malformed, unknown or out of range.</summary>
     public static string InvalidSettings(string reason) => "invalid settings: " + reason;
 
     /// <summary>No node of this id is or was a member.</summary>
     public static string UnknownNode(NodeId node) => $"unknown node {node}";
 
-    /// <summary><c>GET takes no further arguments</c> and its like: text follows the command's last argument.</summary>
+    /// <summary>Text follows the command's last argument.</summary>
     public static string TooManyArguments(RequestKind kind) => kind switch
     {
         RequestKind.Put or RequestKind.Configure or RequestKind.SetDefaults or RequestKind.Produce or RequestKind.Append =>
@@ -102,11 +99,7 @@ public static class ErrorTexts
         _ => $"{RequestKinds.WordOf(kind)} takes no further arguments",
     };
 
-    /// <summary>
-    /// A name that breaks the rule, or one of the platform's own. Names longer than any valid one are cut, with <c>...</c> at the end, so that
-    /// the answer stays short whatever was sent.
-    /// </summary>
-    /// <param name="name">The name's bytes, UTF-8; possibly only the beginning of a long name.</param>
+    /// <summary>The topic name is invalid or reserved. An overlong name is truncated in the message.</summary>
     public static string InvalidTopicName(ReadOnlySpan<byte> name)
     {
         if (name.Length <= Limits.NameCharsMax)
@@ -132,13 +125,13 @@ public static class ErrorTexts
     /// <summary>FETCH or TRIM of a segment that the partition does not have: 0, or beyond the current one.</summary>
     public static string UnknownSegment(TopicName topic, SegmentNumber segment) => $"unknown segment {segment} of topic {topic.Value}";
 
-    /// <summary>Nothing was done, and a later retry may succeed: the responsible node does not answer, or there is no leader at the moment.</summary>
+    /// <summary>The request had no effect, because the leader is unreachable or not elected. A retry may succeed.</summary>
     public static string Unavailable(string? why) => why is null ? "unavailable" : $"unavailable: {why}";
 
-    /// <summary>The request may or may not take effect, now or later: the answer was lost. A retry may apply it twice.</summary>
+    /// <summary>The request may or may not take effect, now or later: the response was lost. A retry may apply it twice.</summary>
     public static string OutcomeUnknown(string? why) => why is null ? OutcomeUnknownStart : $"{OutcomeUnknownStart}: {why}";
 
-    /// <summary>Whether an error says that it may have been done all the same (<see cref="OutcomeUnknown"/>).</summary>
+    /// <summary>Whether the error has the prefix of <see cref="OutcomeUnknown"/>.</summary>
     public static bool IsOutcomeUnknown(string error)
     {
         ArgumentNullException.ThrowIfNull(error);

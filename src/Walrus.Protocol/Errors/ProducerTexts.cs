@@ -2,31 +2,27 @@ using System.Globalization;
 
 namespace Walrus.Protocol;
 
-/// <summary>
-/// The errors of PRODUCE and PRODUCER, without the <c>ERR </c>; as <see cref="ErrorTexts"/>, they never change. Clients read the numbers in them.
-/// </summary>
+/// <summary>The stable error messages of PRODUCE and PRODUCER. Clients parse the numbers in them.</summary>
 public static class ProducerTexts
 {
     /// <summary>PRODUCE that ends before its payload.</summary>
     public const string ProduceRequiresAll = "PRODUCE requires a partition, a producer, an epoch, a sequence, lengths and a payload";
 
-    /// <summary>PRODUCE with something else where a number has to be, or one out of its range.</summary>
+    /// <summary>A PRODUCE argument is not a number in its valid range.</summary>
     public const string ProduceRequiresNumbers = "PRODUCE requires a numeric partition, producer, epoch and sequence";
 
-    /// <summary>
-    /// PRODUCE whose lengths are no numbers with commas between them, too many, do not come to the payload's length, or cut a character in two.
-    /// </summary>
+    /// <summary>The length list is malformed, too long, does not sum to the payload size, or splits a UTF-8 character.</summary>
     public const string ProduceInvalidLengths = "PRODUCE requires lengths that make up the payload";
 
     /// <summary>
-    /// The partition remembers as many producers as it can that wrote lately. Nothing was stored. Brokers of 0.1 say so; later ones forget the producer that
-    /// has been silent longest.
+    /// The partition is at its producer limit and stored nothing. Only version 0.1 returns this; later versions evict the producer that has
+    /// been idle longest.
     /// </summary>
     public const string TooManyProducers = "too many producers";
 
     /// <summary>
-    /// Why an outcome is unknown: the batch is not the producer's first, and the partition does not know the producer, or not any more. This request has stored
-    /// nothing; an earlier one may have.
+    /// The partition has no state for this producer, and the batch is not its first. This request stored nothing, but an earlier attempt
+    /// may have.
     /// </summary>
     public const string UnknownProducer = "the partition does not know this producer";
 
@@ -34,17 +30,18 @@ public static class ProducerTexts
     private const string FencedStart = "fenced by epoch ";
     private const string UnavailableStart = "unavailable";
 
-    /// <summary>The batch's number does not come next, and it is none of the last ones. Nothing was stored.</summary>
-    /// <param name="expected">What comes next.</param>
+    /// <summary>
+    /// The batch has neither the <paramref name="expected"/> sequence number nor that of a recent batch. Nothing was stored.
+    /// </summary>
     public static string OutOfOrder(int expected) => OutOfOrderStart + expected.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>The producer's id is used in a newer epoch. Nothing was stored.</summary>
     public static string Fenced(int epoch) => FencedStart + epoch.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Reads what <see cref="OutOfOrder"/> gives.</summary>
+    /// <summary>Parses the expected sequence number from an <see cref="OutOfOrder"/> error.</summary>
     public static bool TryReadOutOfOrder(string error, out int expected) => TryRead(error, OutOfOrderStart, out expected);
 
-    /// <summary>Reads what <see cref="Fenced"/> gives.</summary>
+    /// <summary>Parses the epoch from a <see cref="Fenced"/> error.</summary>
     public static bool TryReadFenced(string error, out int epoch) => TryRead(error, FencedStart, out epoch);
 
     /// <summary>Whether an error is that of a producer that is not known (<see cref="UnknownProducer"/>).</summary>
@@ -54,7 +51,7 @@ public static class ProducerTexts
         return ErrorTexts.IsOutcomeUnknown(error) && error.EndsWith(UnknownProducer, StringComparison.Ordinal);
     }
 
-    /// <summary>Whether an error says that nothing was done, and that trying again may help (<see cref="ErrorTexts.Unavailable"/>).</summary>
+    /// <summary>Whether the error has the prefix of <see cref="ErrorTexts.Unavailable"/>.</summary>
     public static bool IsUnavailable(string error)
     {
         ArgumentNullException.ThrowIfNull(error);

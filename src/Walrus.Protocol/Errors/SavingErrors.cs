@@ -1,17 +1,17 @@
 namespace Walrus.Protocol;
 
-/// <summary>What clients are answered about backups, without the <c>ERR </c> before it.</summary>
+/// <summary>The error messages of SAVE and RESTORE, without the <c>ERR </c> prefix.</summary>
 public static class SavingErrors
 {
-    /// <summary>SAVE with something else than one number.</summary>
+    /// <summary>The SAVE argument is not a number.</summary>
     public const string SaveRequiresNumber = "SAVE requires a numeric share, or nothing";
 
-    /// <summary>SAVE of a part that positions do not have.</summary>
+    /// <summary>The requested consumer offset shard does not exist.</summary>
     public const string UnknownShare = "unknown share of the positions";
 
     private const string InvalidStart = "invalid restore: ";
 
-    /// <summary>A RESTORE that makes no sense.</summary>
+    /// <summary>The RESTORE argument is invalid.</summary>
     public static string Invalid(string reason) => InvalidStart + reason;
 
     /// <summary>RESTORE of a topic whose name is taken.</summary>

@@ -3,9 +3,8 @@ using System.Buffers;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Growing contiguous memory for many frames that leave in one large write, with frames whose length is known only at their end
-/// (<see cref="BeginFrame"/>, <see cref="EndFrame"/>). Rents from the shared array pool; its owner returns everything with
-/// <see cref="Dispose"/>. Not for concurrent use.
+/// A pooled, growable buffer that collects frames for one write. <see cref="BeginFrame"/> and <see cref="EndFrame"/> write a frame of
+/// unknown length. Not thread-safe.
 /// </summary>
 public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
 {
@@ -15,8 +14,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     private byte[] _bytes;
     private int _frameStart = NoFrame;
 
-    /// <summary>An empty buffer.</summary>
-    /// <param name="initialBytes">What it starts with and what <see cref="Clear"/> shrinks back to after an unusually large write.</param>
+    /// <summary>Creates a buffer with an initial capacity, to which <see cref="Clear"/> shrinks it after a large write.</summary>
     public FrameBuffer(int initialBytes)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(initialBytes, FrameWriter.HeaderBytes);
@@ -30,7 +28,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     /// <summary>The bytes written; valid until the next write, <see cref="Clear"/> or <see cref="Dispose"/>.</summary>
     public ReadOnlyMemory<byte> WrittenMemory => _bytes.AsMemory(0, WrittenBytes);
 
-    /// <summary>Leaves room for a header; what is written from here to <see cref="EndFrame"/> is the body.</summary>
+    /// <summary>Reserves a frame header. Everything written until <see cref="EndFrame"/> is the body.</summary>
     /// <exception cref="InvalidOperationException">A frame is already open: frames do not nest.</exception>
     public void BeginFrame()
     {
@@ -59,7 +57,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
         _frameStart = NoFrame;
     }
 
-    /// <summary>Forgets what was written, an unfinished frame too, and gives back memory that only a large write needed.</summary>
+    /// <summary>Discards the content, including an open frame, and shrinks an oversized buffer.</summary>
     public void Clear()
     {
         WrittenBytes = 0;

@@ -3,33 +3,29 @@ using System.Buffers.Binary;
 
 namespace Walrus.Protocol;
 
-/// <summary>What a <see cref="FrameReader"/> found.</summary>
+/// <summary>The result of a <see cref="FrameReader"/> read.</summary>
 public enum FrameReadStatus
 {
-    /// <summary>Everything given is used up, save the beginning of a frame that stays in the buffer: come back with more bytes.</summary>
+    /// <summary>No complete frame is buffered. Call again with more bytes.</summary>
     NeedMore,
 
     /// <summary>One whole frame; its body is never empty.</summary>
     Frame,
 
-    /// <summary>
-    /// A header with length 0 or above the limit; reported once, at the header. Answer <c>ERR invalid frame length</c> and go on
-    /// reading: the reader drops the body by itself.
-    /// </summary>
+    /// <summary>The declared length is 0 or above the limit. Respond with an error and keep reading: the reader skips the body.</summary>
     InvalidLength,
 
-    /// <summary>A header beyond <see cref="Limits.DroppedFrameBytesMax"/>: answer <c>ERR invalid frame length</c> and close. Final.</summary>
+    /// <summary>
+    /// The declared length exceeds <see cref="Limits.DroppedFrameBytesMax"/>. Respond with an error and close the connection.
+    /// </summary>
     Fatal,
 }
 
 /// <summary>
-/// Cuts a byte stream into frames: <c>[u32 little-endian: length][length bytes]</c>. A step machine without I/O; it copies nothing
-/// and allocates nothing. One per direction of a connection; not for concurrent use. Mirror: <see cref="FrameWriter"/>.
+/// Splits a byte stream into frames: <c>[u32 little-endian: length][length bytes]</c>. Performs no I/O, copying or allocation. Not
+/// thread-safe.
 /// </summary>
-/// <remarks>
-/// The reader trusts no length: it holds no memory for a frame that was announced but has not come, so what a peer can make its
-/// owner hold is <c>frameBytesMax</c> plus one header.
-/// </remarks>
+/// <remarks>The caller never needs to buffer more than <c>frameBytesMax</c> plus one header.</remarks>
 public sealed class FrameReader
 {
     private readonly int _frameBytesMax;
@@ -45,28 +41,20 @@ public sealed class FrameReader
         _frameBytesMax = frameBytesMax;
     }
 
-    /// <summary>
-    /// True when the last call ended inside a frame (in its header, its body, or a body being dropped): the peer owes bytes, so the
-    /// idle limit applies.
-    /// </summary>
+    /// <summary>True if the last read ended inside a frame. The idle timeout then applies.</summary>
     public bool IsMidFrame { get; private set; }
 
     /// <summary>After <see cref="FrameReadStatus.InvalidLength"/> and <see cref="FrameReadStatus.Fatal"/>: the length that the frame announced.</summary>
     public uint RefusedLength { get; private set; }
 
     /// <summary>
-    /// After <see cref="FrameReadStatus.NeedMore"/>: how many more bytes, at least one, the present step wants (the rest of a header,
-    /// of a body, or of what is dropped). A hint for sizing buffers.
+    /// After <see cref="FrameReadStatus.NeedMore"/>, the bytes missing from the current header or body. A hint for buffer sizes.
     /// </summary>
     public long BytesMissing { get; private set; } = FrameWriter.HeaderBytes;
 
-    /// <summary>
-    /// Takes the next frame off the front of <paramref name="buffer"/>, which is moved past everything that is used up.
-    /// </summary>
-    /// <param name="buffer">
-    /// All bytes received and not yet used, in pieces of any size; what stays in it must be given again, with more behind it.
-    /// </param>
-    /// <param name="body">The frame's body, a slice of the buffer: valid as long as the buffer's memory is.</param>
+    /// <summary>Reads the next frame and advances the buffer.</summary>
+    /// <param name="buffer">The unconsumed bytes. Pass the remainder again when more bytes arrive.</param>
+    /// <param name="body">The frame body, as a slice of the buffer.</param>
     public FrameReadStatus TryRead(ref ReadOnlySequence<byte> buffer, out ReadOnlySequence<byte> body) =>
         TryRead(ref buffer, _frameBytesMax, out body);
 

@@ -5,14 +5,14 @@ namespace Walrus.Protocol;
 
 /// <summary>
 /// Writes frames whose length is known beforehand: <c>[u32 little-endian: length][length bytes]</c>. Where it is not, use
-/// <see cref="FrameBuffer"/>. Mirror: <see cref="FrameReader"/>.
+/// <see cref="FrameBuffer"/>. See also <see cref="FrameReader"/>.
 /// </summary>
 public static class FrameWriter
 {
     /// <summary>Bytes of a frame before its body.</summary>
     public const int HeaderBytes = sizeof(uint);
 
-    /// <summary>Writes one frame with <paramref name="body"/>. An empty body is no valid frame and is refused.</summary>
+    /// <summary>Writes one frame with <paramref name="body"/>. An empty body is not a valid frame and is rejected.</summary>
     /// <exception cref="ArgumentException">The body is empty.</exception>
     public static void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> body)
     {
@@ -24,7 +24,7 @@ public static class FrameWriter
     }
 
     /// <summary>Writes the header only; exactly <paramref name="bodyBytes"/> bytes must follow.</summary>
-    /// <exception cref="ArgumentException">There are no such bodies: the length is below 1.</exception>
+    /// <exception cref="ArgumentException">The length is below 1.</exception>
     public static void WriteHeader(IBufferWriter<byte> output, int bodyBytes)
     {
         ArgumentNullException.ThrowIfNull(output);
@@ -33,7 +33,7 @@ public static class FrameWriter
     }
 
     /// <summary>Writes the header to the front of <paramref name="destination"/>, which has room for it.</summary>
-    /// <exception cref="ArgumentException">There are no such bodies: the length is below 1.</exception>
+    /// <exception cref="ArgumentException">The length is below 1.</exception>
     public static void WriteHeader(Span<byte> destination, int bodyBytes)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(bodyBytes, 1);

@@ -6,8 +6,8 @@ using System.Text;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// What follows the <c>OK </c> of TAKE and RECEIVE: a line with the number of entries, then for each a line with partition, offset, count, receipt and the
-/// bytes of its payload, one blank between them, and the payload followed by a line feed.
+/// Encodes TAKE and RECEIVE responses after <c>OK </c>. The first line is the entry count. Each entry has a line <c>partition offset count
+/// receipt length</c>, then its payload and a line feed.
 /// </summary>
 public static class DeliveredEntries
 {
@@ -37,7 +37,7 @@ public static class DeliveredEntries
         output.Advance(bytes);
     }
 
-    /// <summary>As <see cref="Write"/>, into at least as much room as <see cref="Measure"/> gave.</summary>
+    /// <summary>Writes into a span of at least <see cref="Measure"/> bytes.</summary>
     internal static void WriteInto(Span<byte> room, IReadOnlyList<DeliveredEntry> entries)
     {
         room = WriteNumber(room, entries.Count, LineEnd);
@@ -51,7 +51,7 @@ public static class DeliveredEntries
         }
     }
 
-    /// <summary>The entries, whose payloads are slices of <paramref name="bytes"/>; null when these are not the bytes of any.</summary>
+    /// <summary>Parses the entries, with payloads as slices of <paramref name="bytes"/>. Returns null if malformed.</summary>
     public static IReadOnlyList<DeliveredEntry>? TryParse(ReadOnlyMemory<byte> bytes)
     {
         ReadOnlyMemory<byte> rest = bytes;
@@ -87,7 +87,7 @@ public static class DeliveredEntries
     private static int HeadBytes(in DeliveredEntry entry) =>
         Digits(entry.Partition) + Digits(entry.Offset) + Digits(entry.Count) + entry.Receipt.Length + Digits(entry.Payload.Length) + Words;
 
-    /// <summary>Returns the room behind the head's line.</summary>
+    /// <summary>Writes an entry's header line and returns the remaining space.</summary>
     private static Span<byte> WriteHead(Span<byte> room, scoped in DeliveredEntry entry)
     {
         room = WriteNumber(WriteNumber(WriteNumber(room, entry.Partition, Space), entry.Offset, Space), entry.Count, Space);

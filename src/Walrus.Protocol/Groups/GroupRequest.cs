@@ -1,19 +1,19 @@
 namespace Walrus.Protocol;
 
-/// <summary>Where SEEK puts a group.</summary>
+/// <summary>The target of a SEEK.</summary>
 public enum SeekPlace
 {
     /// <summary>At <see cref="GroupRequest.Offset"/>.</summary>
     Offset = 0,
 
-    /// <summary>At the first entry that is left.</summary>
+    /// <summary>The log start offset.</summary>
     Start = 1,
 
-    /// <summary>Behind the last entry that readers see.</summary>
+    /// <summary>The end offset visible to readers.</summary>
     End = 2,
 }
 
-/// <summary>What a request about a consumer group says beside its topic. What a command does not use is at its default.</summary>
+/// <summary>The arguments of a consumer group request. Unused properties keep their defaults.</summary>
 public sealed record GroupRequest
 {
     /// <summary>The group's name; empty for GROUPS.</summary>
@@ -26,7 +26,7 @@ public sealed record GroupRequest
     public TimeSpan Wait { get; init; }
 
     /// <summary>
-    /// RECEIVE, EXTEND: how long entries are their consumer's, in whole milliseconds, <see cref="Limits.GroupVisibilityMin"/> to
+    /// RECEIVE, EXTEND: the visibility timeout in whole milliseconds, from <see cref="Limits.GroupVisibilityMin"/> to
     /// <see cref="Limits.GroupVisibilityMax"/>.
     /// </summary>
     public TimeSpan Visibility { get; init; }
@@ -34,10 +34,10 @@ public sealed record GroupRequest
     /// <summary>ACK, RELEASE, EXTEND: 1 to <see cref="Limits.GroupReceiptsMax"/> words as received, not validated.</summary>
     public IReadOnlyList<string> Receipts { get; init; } = [];
 
-    /// <summary>SEEK: where to.</summary>
+    /// <summary>SEEK: the kind of target.</summary>
     public SeekPlace Place { get; init; }
 
-    /// <summary>SEEK to an offset: which, up to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>SEEK: the target offset, up to <see cref="Limits.MetadataNumberMax"/>.</summary>
     public long Offset { get; init; }
 
     /// <summary>SEEK: the partition; null for all of them. Not checked against the topic.</summary>

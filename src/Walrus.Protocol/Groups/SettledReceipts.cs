@@ -3,17 +3,15 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>
-/// What follows the <c>OK </c> of ACK, RELEASE and EXTEND: for how many receipts it was done, then those that were late, one blank before each.
-/// </summary>
-/// <param name="Done">Receipts for which it was done, by now or before.</param>
-/// <param name="Late">Receipts for which nothing was done: the entry was handed out again meanwhile, or the group was put elsewhere.</param>
+/// <summary>The response to ACK, RELEASE and EXTEND.</summary>
+/// <param name="Done">The number of receipts that were applied, now or earlier.</param>
+/// <param name="Late">The receipts that had no effect, because the entry was redelivered or the group was reset.</param>
 public sealed record SettledReceipts(int Done, IReadOnlyList<string> Late)
 {
-    /// <summary>As it stands on the wire.</summary>
+    /// <summary>Encodes the response, without the <c>OK </c> prefix.</summary>
     public byte[] ToBytes() => Encoding.ASCII.GetBytes(string.Join(' ', [Done.ToString(CultureInfo.InvariantCulture), .. Late]));
 
-    /// <summary>Null for anything else.</summary>
+    /// <summary>Parses the response. Returns null if malformed.</summary>
     public static SettledReceipts? TryParse(ReadOnlySpan<byte> bytes)
     {
         string[] words = Encoding.ASCII.GetString(bytes).Split(' ');

@@ -2,10 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Protocol;
 
-/// <summary>
-/// One parsed command, or the error to answer. The payload is a slice of the frame it was parsed from and lives as long as that
-/// memory; everything else is owned.
-/// </summary>
+/// <summary>A parsed request or a parse error. The payload is a slice of the frame and is valid only as long as that memory.</summary>
 public readonly struct Request
 {
     /// <summary>The <see cref="Partition"/> of an APPEND whose broker chooses.</summary>
@@ -14,33 +11,30 @@ public readonly struct Request
     /// <summary>Which command; <see cref="RequestKind.Invalid"/> when only <see cref="Error"/> is to be read.</summary>
     public RequestKind Kind { get; init; }
 
-    /// <summary>The topic, internal for TRIM only; <c>default</c> for commands without one and for invalid requests.</summary>
+    /// <summary>The topic, or <c>default</c> if the request has none. Only TRIM accepts an internal topic.</summary>
     public TopicName Topic { get; init; }
 
-    /// <summary>REGISTER: 1 to <see cref="Limits.TopicPartitionsMax"/>; 1 when the client did not say.</summary>
+    /// <summary>REGISTER: 1 to <see cref="Limits.TopicPartitionsMax"/>; 1 when the client omitted it.</summary>
     public int Partitions { get; init; }
 
     /// <summary>
-    /// FETCH, READ: the segment asked for; TRIM: the first that stays. 0 or more (0 names none: segments count from 1). With 0 the index of READ is an offset
-    /// of the partition.
+    /// FETCH, READ: the segment to read. TRIM: the first segment to keep. For READ, segment 0 makes the index a partition offset.
     /// </summary>
     public SegmentNumber Segment { get; init; }
 
-    /// <summary>FETCH, READ: the entry's place in its segment, from 0.</summary>
+    /// <summary>FETCH, READ: the entry's index in its segment, from 0.</summary>
     public long Index { get; init; }
 
     /// <summary>
-    /// SAVE: which part of the positions, or <see cref="AnyPartition"/> for the cluster. FETCH, TRIM: the partition, from 0; 0 when the client did not say.
-    /// PRODUCE, READ: the partition. APPEND: the partition, or <see cref="AnyPartition"/>. Not checked against the topic.
+    /// The partition, not yet checked against the topic. APPEND also accepts <see cref="AnyPartition"/>. For SAVE, the offset shard, or
+    /// <see cref="AnyPartition"/> for cluster metadata.
     /// </summary>
     public int Partition { get; init; }
 
-    /// <summary>READ: how many bytes of batches are wanted, about; 1 or more.</summary>
+    /// <summary>READ: the approximate maximum response size in bytes.</summary>
     public int BytesMax { get; init; }
 
-    /// <summary>
-    /// FETCH, READ: the topic's id, as STATE tells it, for an entry of this one only; <see cref="TopicId.None"/> when the client did not say.
-    /// </summary>
+    /// <summary>FETCH, READ: the expected topic id, or <see cref="TopicId.None"/> if omitted.</summary>
     public TopicId TopicId { get; init; }
 
     /// <summary>
@@ -66,7 +60,7 @@ public readonly struct Request
     /// <summary>LEVEL: what the cluster is to be raised to. Not checked against the cluster.</summary>
     public FormatLevel Level { get; init; }
 
-    /// <summary>TAKE to FORGET: what they say of a consumer group. Null for all others.</summary>
+    /// <summary>The arguments of a consumer group command. Otherwise null.</summary>
     public GroupRequest? Group { get; init; }
 
     /// <summary>AUTH: the message. Null for all others.</summary>
@@ -75,13 +69,13 @@ public readonly struct Request
     /// <summary>ACCESS with an argument: the change. Null for all others.</summary>
     public AccessPatch? Access { get; init; }
 
-    /// <summary>RESTORE: what to make. Null for all others.</summary>
+    /// <summary>The argument of RESTORE. Otherwise null.</summary>
     public RestorePatch? Restore { get; init; }
 
-    /// <summary>REMOVE: true for <c>force</c>, which does not wait for what is on the node.</summary>
+    /// <summary>REMOVE: whether to remove the node without draining it.</summary>
     public bool IsForced { get; init; }
 
-    /// <summary>Invalid requests: what to answer, without the <c>ERR </c> before it. Null for all others.</summary>
+    /// <summary>The error message for an invalid request, without the <c>ERR </c> prefix. Otherwise null.</summary>
     public string? Error { get; init; }
 
     internal static Request Refused(string error) => new() { Kind = RequestKind.Invalid, Error = error };

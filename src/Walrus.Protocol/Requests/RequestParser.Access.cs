@@ -6,7 +6,6 @@ using System.Text.Json;
 
 namespace Walrus.Protocol;
 
-/// <content>Logins, users and grants. All of it extensions.</content>
 public static partial class RequestParser
 {
     /// <summary><c>AUTH mechanism [base64]</c>, then <c>AUTH CONTINUE base64</c>.</summary>

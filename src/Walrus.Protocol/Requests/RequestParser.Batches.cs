@@ -2,7 +2,6 @@ using System.Buffers;
 
 namespace Walrus.Protocol;
 
-/// <content>Record batches, extensions.</content>
 public static partial class RequestParser
 {
     private static Request ParseAppend(TopicName topic, in ReadOnlySequence<byte> body, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest)

@@ -4,13 +4,12 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <content>Consumer groups. All of it extensions.</content>
 public static partial class RequestParser
 {
-    // A name for topic and group, numbers, and as many receipts as there may be.
+    // Enough for the topic, the group, numeric arguments and the maximum number of receipts.
     private const int GroupBytesMax = 1_024 + (Limits.GroupReceiptsMax * (Limits.ReceiptCharsMax + 1));
 
-    /// <summary>Parses what stands behind the word; words with one space between them, and spaces at the end.</summary>
+    /// <summary>Parses the space-separated arguments of a group command.</summary>
     private static Request ParseGroup(RequestKind kind, in ReadOnlySequence<byte> arguments, TopicNameCache? names)
     {
         ReadOnlySequence<byte> kept = arguments.Length > GroupBytesMax ? arguments.Slice(0, GroupBytesMax) : arguments;

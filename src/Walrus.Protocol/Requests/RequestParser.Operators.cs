@@ -2,7 +2,6 @@ using System.Buffers;
 
 namespace Walrus.Protocol;
 
-/// <content>What operators ask: nodes and settings. All of it extensions.</content>
 public static partial class RequestParser
 {
     private static Request ParseDefaults(in ReadOnlySequence<byte> body, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest)

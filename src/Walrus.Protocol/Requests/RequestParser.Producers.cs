@@ -2,7 +2,6 @@ using System.Buffers;
 
 namespace Walrus.Protocol;
 
-/// <content>Batches of producers whose retries are recognised, an extension.</content>
 public static partial class RequestParser
 {
     private const byte Comma = (byte)',';
@@ -41,9 +40,7 @@ public static partial class RequestParser
             };
     }
 
-    /// <summary>
-    /// Null when they are not decimal numbers with commas between them, too many, not as long as the payload, or would cut a character in two.
-    /// </summary>
+    /// <summary>Parses the comma-separated entry lengths. Returns null if they do not split the payload into valid UTF-8 entries.</summary>
     private static int[]? ParseLengths(in ReadOnlySequence<byte> list, in ReadOnlySequence<byte> payload)
     {
         ReadOnlySpan<byte> rest = list.IsSingleSegment ? list.FirstSpan : list.ToArray();

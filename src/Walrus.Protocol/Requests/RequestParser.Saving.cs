@@ -3,7 +3,6 @@ using System.Text.Json;
 
 namespace Walrus.Protocol;
 
-/// <content>Backups. All of it extensions.</content>
 public static partial class RequestParser
 {
     /// <summary><c>SAVE</c>, and <c>SAVE share</c> for a part of the positions.</summary>

@@ -3,14 +3,13 @@ using System.Buffers;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Parses a frame's body into a <see cref="Request"/>: a word, one space, arguments separated by one space each; a payload is
-/// everything after the second space. White space at the end of a command without payload does not count. Grammar first (missing arguments), then meaning
-/// (names, numbers). Mirror: <see cref="RequestWriter"/>.
+/// Parses a frame's body into a <see cref="Request"/>: a word, one space, arguments separated by one space each; a payload is everything
+/// after the second space. White space at the end of a command without payload does not count. Grammar first (missing arguments), then
+/// meaning (names, numbers). See also <see cref="RequestWriter"/>.
 /// </summary>
 public static partial class RequestParser
 {
-    // The longest valid head: FETCH, a name, four numbers of 19 digits and five spaces come to 335 bytes. What does not end in here
-    // is no valid argument, so the rest of the body needs no look.
+    // The longest valid command before a payload is a 335-byte FETCH, so the parser needs only this prefix of the body.
     private const int HeadBytesMax = 512;
 
     private const byte Space = (byte)' ';
@@ -22,11 +21,9 @@ public static partial class RequestParser
         Parse(new ReadOnlySequence<byte>(body), names);
 
     /// <summary>
-    /// Parses one body. Never throws for what it contains. Copies no payload; with <paramref name="names"/> a warm command
-    /// allocates nothing.
+    /// Parses a frame body. Never throws on malformed input. The payload is a slice of <paramref name="body"/>, and
+    /// <paramref name="names"/> avoids allocating topic names.
     /// </summary>
-    /// <param name="body">A frame's body; the request's payload is a slice of it.</param>
-    /// <param name="names">The connection's names, or null to make each anew.</param>
     public static Request Parse(in ReadOnlySequence<byte> body, TopicNameCache? names = null)
     {
         bool isBinary = BeginsWith(body, "APPEND "u8);
@@ -56,7 +53,7 @@ public static partial class RequestParser
             return Request.Refused(ErrorTexts.UnknownCommand);
         }
 
-        // A body that goes on behind the head: only a payload may, and only what the head holds is looked at before that is known.
+        // Only a payload may extend beyond the parsed prefix.
         bool isCut = body.Length > head.Length;
         if (kind == RequestKind.Level)
         {
@@ -218,7 +215,7 @@ public static partial class RequestParser
     private static bool TryName(ReadOnlySpan<byte> bytes, TopicNameCache? names, out TopicName topic) =>
         names is null ? TopicNameCache.TryParse(bytes, out topic) : names.TryGet(bytes, out topic);
 
-    /// <summary>Cuts the bytes up to the next space, and that one space, off the front.</summary>
+    /// <summary>Consumes the next token and one following space.</summary>
     private static ReadOnlySpan<byte> NextWord(ref ReadOnlySpan<byte> rest)
     {
         int end = rest.IndexOf(Space);
@@ -227,7 +224,7 @@ public static partial class RequestParser
         return word;
     }
 
-    /// <summary>Tells commands whose end belongs to an entry, and may be anything.</summary>
+    /// <summary>Tests for a prefix that may span buffer segments.</summary>
     private static bool BeginsWith(in ReadOnlySequence<byte> body, ReadOnlySpan<byte> word)
     {
         if (body.FirstSpan.Length >= word.Length || body.Length < word.Length)
@@ -240,7 +237,7 @@ public static partial class RequestParser
         return head.SequenceEqual(word);
     }
 
-    /// <summary>Some clients send the end of the line along, as a person does with netcat.</summary>
+    /// <summary>Trims trailing white space, because some clients send a line ending.</summary>
     private static ReadOnlySequence<byte> WithoutBlankEnd(in ReadOnlySequence<byte> body)
     {
         if (body.IsSingleSegment)
@@ -260,7 +257,7 @@ public static partial class RequestParser
         return body.Slice(0, end);
     }
 
-    /// <summary>Blanks behind a command's last argument are harmless: a person at a prompt leaves them.</summary>
+    /// <summary>Whether only spaces remain.</summary>
     private static bool IsBlank(ReadOnlySpan<byte> rest) => !rest.ContainsAnyExcept(Space);
 
     /// <summary>Decimal digits only (no sign, no blank), at most <paramref name="max"/>; leading zeros are allowed.</summary>

@@ -4,17 +4,16 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <content>Record batches, extensions.</content>
 public static partial class RequestWriter
 {
-    /// <summary>What the frame of an APPEND has at most beside its batch.</summary>
+    /// <summary>The maximum size of an APPEND frame, excluding the batch.</summary>
     public static int AppendOverheadBytesMax(TopicName topic) => FrameWriter.HeaderBytes + CommandWords.Append.Length + (3 * Blank.Length) + NameBytes(topic) + NumberBytesMax;
 
     /// <summary><c>APPEND topic partition batch</c></summary>
     /// <param name="output">Where the frame goes.</param>
     /// <param name="topic">The topic.</param>
     /// <param name="partition">
-    /// From 0, or <see cref="Request.AnyPartition"/>: then the broker takes the one of the first entry's key, or the one whose turn it is when there is none.
+    /// From 0, or <see cref="Request.AnyPartition"/>: then the broker selects by the first entry's key, or round-robin without a key.
     /// </param>
     /// <param name="batch">As <see cref="RecordBatchWriter"/> writes it.</param>
     public static void WriteAppend(IBufferWriter<byte> output, TopicName topic, int partition, ReadOnlySpan<byte> batch)

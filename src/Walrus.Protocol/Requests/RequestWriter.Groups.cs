@@ -4,12 +4,9 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <content>Consumer groups. All of it extensions.</content>
 public static partial class RequestWriter
 {
-    /// <summary>
-    /// A command about a group: <see cref="RequestKind.Take"/> to <see cref="RequestKind.Forget"/>, with what of <paramref name="group"/> belongs to it.
-    /// </summary>
+    /// <summary>Writes a consumer group request.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Another kind.</exception>
     public static void WriteGroup(IBufferWriter<byte> output, RequestKind kind, TopicName topic, GroupRequest group)
     {

@@ -4,7 +4,6 @@ using System.Text.Json;
 
 namespace Walrus.Protocol;
 
-/// <content>What operators ask. All of it extensions.</content>
 public static partial class RequestWriter
 {
     /// <summary><c>CLUSTER</c></summary>

@@ -5,16 +5,15 @@ using System.Text.Unicode;
 
 namespace Walrus.Protocol;
 
-/// <content>Batches of producers whose retries are recognised, an extension.</content>
 public static partial class RequestWriter
 {
-    /// <summary>A number and the comma or blank behind it.</summary>
+    /// <summary>The maximum size of a number and its separator.</summary>
     private const int ItemBytesMax = NumberBytesMax + 1;
 
     /// <summary><c>PRODUCER</c></summary>
     public static void WriteProducer(IBufferWriter<byte> output) => FrameWriter.Write(output, CommandWords.Producer);
 
-    /// <summary>What the frame of a PRODUCE has at most beside its payload.</summary>
+    /// <summary>The maximum size of a PRODUCE frame, excluding the payload.</summary>
     public static long ProduceOverheadBytesMax(TopicName topic, int entries) =>
         (long)FrameWriter.HeaderBytes
         + CommandWords.Produce.Length

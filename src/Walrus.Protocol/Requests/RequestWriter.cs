@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>Writes commands as whole frames. Mirror: <see cref="RequestParser"/>.</summary>
+/// <summary>Writes commands as whole frames. See also <see cref="RequestParser"/>.</summary>
 public static partial class RequestWriter
 {
     private const int NumberBytesMax = 20;
@@ -19,7 +19,7 @@ public static partial class RequestWriter
         Write(output, CommandWords.Register, topic, partitions == 1 ? [] : Format(partitions, number));
     }
 
-    /// <summary>The bytes of a PUT's frame: what either WritePut will add to its output.</summary>
+    /// <summary>The size of a PUT frame, including its header.</summary>
     public static long PutFrameBytes(TopicName topic, int payloadBytes) =>
         (long)FrameWriter.HeaderBytes
         + CommandWords.Put.Length
@@ -40,7 +40,7 @@ public static partial class RequestWriter
     public static void WritePut(IBufferWriter<byte> output, TopicName topic, string payload, int payloadBytes) =>
         Encoding.UTF8.GetBytes(payload, BeginPut(output, topic, payloadBytes));
 
-    /// <summary>Writes all but the payload, and returns its place: advanced over already, to be filled before the next write.</summary>
+    /// <summary>Writes the frame except for the payload, and returns the payload's span. Fill it before the next write.</summary>
     private static Span<byte> BeginPut(IBufferWriter<byte> output, TopicName topic, int payloadBytes)
     {
         ArgumentNullException.ThrowIfNull(output);

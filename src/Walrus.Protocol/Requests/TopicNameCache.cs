@@ -4,8 +4,8 @@ using System.Text.Unicode;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Remembers the names that clients use, so that parsing a warm command makes no string. A fixed number of places, each overwritten by the next name that falls
-/// on it: bounded whatever a client sends. Thread-safe, because a place is one reference that is read once.
+/// A fixed-size, direct-mapped cache of topic names, which avoids a string allocation per request. Thread-safe, because each slot is one
+/// reference that is read once.
 /// </summary>
 public sealed class TopicNameCache
 {
@@ -19,14 +19,14 @@ public sealed class TopicNameCache
     {
     }
 
-    /// <summary>A cache with so many <paramref name="places"/>; names that share one make a short string for each miss.</summary>
+    /// <summary>Creates a cache with <paramref name="places"/> slots.</summary>
     public TopicNameCache(int places)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(places);
         _names = new TopicName[places];
     }
 
-    /// <summary>False when the bytes are no topic name (internal names are names).</summary>
+    /// <summary>Returns false if the bytes are not a valid topic name. Internal names are valid.</summary>
     public bool TryGet(ReadOnlySpan<byte> bytes, out TopicName name)
     {
         ref TopicName place = ref _names[PlaceOf(bytes)];

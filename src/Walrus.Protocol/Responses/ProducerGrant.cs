@@ -4,19 +4,19 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>The answer to PRODUCER, after <c>OK </c>: a unique id, and the epoch to begin with.</summary>
+/// <summary>The response to PRODUCER, after <c>OK </c>: a unique id, and the epoch to begin with.</summary>
 public readonly record struct ProducerGrant(ProducerId Id, ProducerEpoch Epoch)
 {
     // Two numbers of 19 and 5 digits and a blank.
     private const int BytesMax = 32;
 
-    /// <summary>As it stands on the wire, without the <c>OK </c>.</summary>
+    /// <summary>Formats the response, without the <c>OK </c> prefix.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Id} {Epoch}");
 
-    /// <summary>The same as bytes.</summary>
+    /// <summary>Encodes the response, without the <c>OK </c> prefix.</summary>
     public byte[] ToBytes() => Encoding.ASCII.GetBytes(ToString());
 
-    /// <summary>Reads what stands behind the <c>OK </c>; false for anything else.</summary>
+    /// <summary>Parses the payload after <c>OK </c>. Returns false if malformed.</summary>
     public static bool TryParse(in ReadOnlySequence<byte> payload, out ProducerGrant grant)
     {
         grant = default;

@@ -4,11 +4,9 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>What REMOVE answers after its <c>OK</c>: <c>removed</c>, or <c>draining N</c>.</summary>
-/// <param name="IsRemoved">True when the node is no member any more.</param>
-/// <param name="Left">
-/// What keeps it from being removed: the segments that it leads and the replicas that it holds. 0 when only its vote is left, and of a removed one.
-/// </param>
+/// <summary>The REMOVE response: <c>removed</c> or <c>draining N</c>.</summary>
+/// <param name="IsRemoved">Whether the node has left the cluster.</param>
+/// <param name="Left">The leaderships and replicas that remain on the node.</param>
 public readonly record struct RemovalProgress(bool IsRemoved, long Left)
 {
     private const string RemovedWord = "removed";
@@ -20,16 +18,16 @@ public readonly record struct RemovalProgress(bool IsRemoved, long Left)
     /// <summary>The node is gone.</summary>
     public static RemovalProgress Removed => new(IsRemoved: true, Left: 0);
 
-    /// <summary>The node is being emptied.</summary>
+    /// <summary>The node is draining.</summary>
     public static RemovalProgress Draining(long left) => new(IsRemoved: false, left);
 
-    /// <summary>As it stands on the wire, without the <c>OK </c>.</summary>
+    /// <summary>Formats the response, without the <c>OK </c> prefix.</summary>
     public override string ToString() => IsRemoved ? RemovedWord : DrainingWord + Left.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The same as bytes.</summary>
+    /// <summary>Encodes the response, without the <c>OK </c> prefix.</summary>
     public byte[] ToBytes() => Encoding.ASCII.GetBytes(ToString());
 
-    /// <summary>Reads what stands behind the <c>OK </c>; false for anything else.</summary>
+    /// <summary>Parses the payload after <c>OK </c>. Returns false if malformed.</summary>
     public static bool TryParse(in ReadOnlySequence<byte> payload, out RemovalProgress progress)
     {
         progress = Removed;

@@ -3,29 +3,29 @@ using System.Text;
 
 namespace Walrus.Protocol;
 
-/// <summary>What an answer says.</summary>
+/// <summary>The kind of response.</summary>
 public enum ResponseKind
 {
-    /// <summary>No answer to what was asked: the peer does not speak this protocol, or lost the order. Close the connection.</summary>
+    /// <summary>The response is invalid for the request. Close the connection.</summary>
     Malformed,
 
-    /// <summary>Done; <see cref="Response.Payload"/> has what was asked for, if anything.</summary>
+    /// <summary>Success. <see cref="Response.Payload"/> holds the result, if any.</summary>
     Ok,
 
-    /// <summary>GET and FETCH: nothing there (yet).</summary>
+    /// <summary>No entry is available.</summary>
     Empty,
 
-    /// <summary>Refused; <see cref="Response.ErrorMessage"/> says why.</summary>
+    /// <summary>An error, described by <see cref="Response.ErrorMessage"/>.</summary>
     Error,
 }
 
-/// <summary>One parsed answer. The payload is a slice of the frame it was parsed from and lives as long as that memory.</summary>
+/// <summary>One parsed response. The payload is a slice of the frame it was parsed from and lives as long as that memory.</summary>
 public readonly struct Response
 {
-    /// <summary>What the answer says.</summary>
+    /// <summary>The kind of response.</summary>
     public ResponseKind Kind { get; init; }
 
-    /// <summary>The entry, or the JSON text, or the error's text: whatever <see cref="Kind"/> and the question make of it.</summary>
+    /// <summary>The entry, JSON document or error text, depending on the request and <see cref="Kind"/>.</summary>
     public ReadOnlySequence<byte> Payload { get; init; }
 
     /// <summary>FETCH: the index to fetch next in the same segment.</summary>

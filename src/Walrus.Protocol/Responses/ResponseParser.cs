@@ -3,16 +3,16 @@ using System.Buffers;
 namespace Walrus.Protocol;
 
 /// <summary>
-/// Parses an answer by knowing the question: the bytes alone do not tell an entry <c>5 a</c> from a fetched <c>a</c>. Never throws for
-/// what a frame contains, and copies nothing. Mirror: <see cref="ResponseWriter"/>.
+/// Parses responses without copying, and never throws on malformed input. It needs the request kind, because <c>OK 5 a</c> means different
+/// things for GET and FETCH.
 /// </summary>
 public static class ResponseParser
 {
     // OK, a blank, 19 digits and a blank come to 23 bytes; EMPTY and ERR are shorter.
     private const int HeadBytesMax = 32;
 
-    /// <summary>Parses the body of the answer to a request of kind <paramref name="asked"/>.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">No request of that kind can be asked.</exception>
+    /// <summary>Parses the body of the response to a request of kind <paramref name="asked"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The request kind is invalid.</exception>
     public static Response Parse(RequestKind asked, in ReadOnlySequence<byte> body)
     {
         int headBytes = (int)Math.Min(body.Length, HeadBytesMax);

@@ -1,6 +1,6 @@
 namespace Walrus.Protocol;
 
-/// <summary>How answers begin on the wire.</summary>
+/// <summary>The response keywords.</summary>
 internal static class ResponseWords
 {
     public static ReadOnlySpan<byte> Ok => "OK"u8;

@@ -6,19 +6,19 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Walrus.Protocol;
 
-/// <summary>Writes answers as whole frames. Mirror: <see cref="ResponseParser"/>.</summary>
+/// <summary>Writes responses as whole frames. See also <see cref="ResponseParser"/>.</summary>
 public static class ResponseWriter
 {
     private const int NumberBytesMax = 20;
 
-    /// <summary><c>OK</c>: the answer to REGISTER, PUT, and what operators change.</summary>
+    /// <summary>Writes <c>OK</c>, the response to a request without a result.</summary>
     public static void WriteOk(IBufferWriter<byte> output) => FrameWriter.Write(output, ResponseWords.Ok);
 
-    /// <summary><c>OK payload</c>: the answer to GET. An empty entry is <c>OK </c>, with the blank.</summary>
+    /// <summary><c>OK payload</c>: the response to GET. An empty entry is <c>OK </c>, with the blank.</summary>
     public static void WriteEntry(IBufferWriter<byte> output, ReadOnlySpan<byte> payload) =>
         Write(output, ResponseWords.OkAndBlank, [], payload);
 
-    /// <summary><c>OK next payload</c>: the answer to FETCH.</summary>
+    /// <summary><c>OK next payload</c>: the response to FETCH.</summary>
     /// <param name="output">Where the frame goes.</param>
     /// <param name="next">The index to fetch next in the same segment.</param>
     /// <param name="payload">The entry's bytes.</param>
@@ -31,10 +31,10 @@ public static class ResponseWriter
         Write(output, ResponseWords.OkAndBlank, number[..digits], payload);
     }
 
-    /// <summary><c>OK</c> and the entries: the answer to TAKE and RECEIVE, an extension.</summary>
+    /// <summary><c>OK</c> and the entries: the response to TAKE and RECEIVE, an extension.</summary>
     public static void WriteDelivered(IBufferWriter<byte> output, IReadOnlyList<DeliveredEntry> entries)
     {
-        // In one piece, head included: a pipe sends each piece by itself, and each send wakes the receiver.
+        // Write the frame contiguously: a pipe sends each buffer segment separately, and each send wakes the receiver.
         int bodyBytes = ResponseWords.OkAndBlank.Length + DeliveredEntries.Measure(entries);
         Span<byte> frame = output.GetSpan(FrameWriter.HeaderBytes + bodyBytes);
         FrameWriter.WriteHeader(frame, bodyBytes);
@@ -63,31 +63,31 @@ public static class ResponseWriter
     /// <summary>A JSON object as it is, without <c>OK </c> before it.</summary>
     public static void WriteJson(IBufferWriter<byte> output, ReadOnlySpan<byte> json) => FrameWriter.Write(output, json);
 
-    /// <summary>The answer to STATE.</summary>
+    /// <summary>The response to STATE.</summary>
     public static void WriteState(IBufferWriter<byte> output, StateDocument state) =>
         WriteDocument(output, state, ProtocolJson.Default.StateDocument);
 
-    /// <summary>The answer to METRICS.</summary>
+    /// <summary>The response to METRICS.</summary>
     public static void WriteMetrics(IBufferWriter<byte> output, MetricsDocument metrics) =>
         WriteDocument(output, metrics, ProtocolJson.Default.MetricsDocument);
 
-    /// <summary>The answer to TOPICS, an extension.</summary>
+    /// <summary>The response to TOPICS, an extension.</summary>
     public static void WriteTopics(IBufferWriter<byte> output, TopicsDocument topics) =>
         WriteDocument(output, topics, ProtocolJson.Default.TopicsDocument);
 
-    /// <summary>The answer to CLUSTER, an extension.</summary>
+    /// <summary>The response to CLUSTER, an extension.</summary>
     public static void WriteCluster(IBufferWriter<byte> output, ClusterDocument cluster) =>
         WriteDocument(output, cluster, ProtocolJson.Default.ClusterDocument);
 
-    /// <summary>The answer to DESCRIBE, an extension.</summary>
+    /// <summary>The response to DESCRIBE, an extension.</summary>
     public static void WriteDescription(IBufferWriter<byte> output, DescriptionDocument topic) =>
         WriteDocument(output, topic, ProtocolJson.Default.DescriptionDocument);
 
-    /// <summary>The answer to DEFAULTS, an extension.</summary>
+    /// <summary>The response to DEFAULTS, an extension.</summary>
     public static void WriteDefaults(IBufferWriter<byte> output, SettingsDocument defaults) =>
         WriteDocument(output, defaults, ProtocolJson.Default.SettingsDocument);
 
-    /// <summary><c>OK removed</c> or <c>OK draining N</c>: the answer to REMOVE, an extension.</summary>
+    /// <summary><c>OK removed</c> or <c>OK draining N</c>: the response to REMOVE, an extension.</summary>
     public static void WriteRemoval(IBufferWriter<byte> output, RemovalProgress progress) => WriteEntry(output, progress.ToBytes());
 
     private static void WriteDocument<T>(IBufferWriter<byte> output, T document, JsonTypeInfo<T> type) =>

@@ -3,12 +3,12 @@ namespace Walrus.Protocol;
 /// <summary>When an append is acknowledged. The numbers are those of the cluster's metadata.</summary>
 public enum AckMode
 {
-    /// <summary>When the leader has taken it; it may be lost with the leader.</summary>
+    /// <summary>Acknowledge once the leader accepts the entry. A leader failure can lose it.</summary>
     None = 0,
 
-    /// <summary>When the leader has it as durably as its schedule says.</summary>
+    /// <summary>Acknowledge once the leader has stored the entry according to its fsync policy.</summary>
     Leader = 1,
 
-    /// <summary>When a majority of the replicas has it.</summary>
+    /// <summary>Acknowledge once a majority of replicas has stored the entry.</summary>
     Quorum = 2,
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Protocol;
 
-/// <summary>What a change says of one setting: nothing (<see langword="default"/>), a value, or that it follows the default again.</summary>
+/// <summary>A change to one setting: keep it (<see langword="default"/>), set a value, or reset it to the default.</summary>
 public readonly record struct SettingChange<T>
     where T : struct
 {

@@ -1,30 +1,30 @@
 namespace Walrus.Protocol;
 
-/// <summary>What settings are called in JSON and on command lines.</summary>
+/// <summary>The names of topic settings in JSON and on the command line.</summary>
 public static class SettingNames
 {
-    /// <summary>Copies of each new segment.</summary>
+    /// <summary>The number of replicas of each new segment.</summary>
     public const string ReplicationFactor = "replication_factor";
 
     /// <summary>When appends are acknowledged: <c>none</c>, <c>leader</c>, <c>quorum</c>.</summary>
     public const string Acks = "acks";
 
-    /// <summary>Entries from which a segment is rolled over.</summary>
+    /// <summary>The entry count at which a segment is rolled over.</summary>
     public const string SegmentEntries = "segment_entries";
 
-    /// <summary>Bytes from which a segment is rolled over.</summary>
+    /// <summary>The size at which a segment is rolled over.</summary>
     public const string SegmentBytes = "segment_bytes";
 
-    /// <summary>Milliseconds for which entries are kept; 0 for ever.</summary>
+    /// <summary>Milliseconds for which entries are kept; 0 is unlimited.</summary>
     public const string RetentionAge = "retention_age";
 
     /// <summary>Bytes of a partition that are kept; 0 for all.</summary>
     public const string RetentionBytes = "retention_bytes";
 
-    /// <summary>All of them, in the order in which documents show them.</summary>
+    /// <summary>All setting names, in display order.</summary>
     public static IReadOnlyList<string> All { get; } = [ReplicationFactor, Acks, SegmentEntries, SegmentBytes, RetentionAge, RetentionBytes];
 
-    /// <summary>The word of a mode.</summary>
+    /// <summary>Returns the mode's name on the wire.</summary>
     public static string WordOf(AckMode mode) => mode switch
     {
         AckMode.None => "none",

@@ -42,10 +42,10 @@ public static class SettingsPatchJson
         return bytes.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads a change. Never throws for what it holds.</summary>
-    /// <param name="json">At most <see cref="Limits.SettingsJsonBytesMax"/> bytes; longer input is rejected unparsed.</param>
-    /// <param name="patch">The change; its values are in their ranges.</param>
-    /// <param name="error">What is wrong, for a person.</param>
+    /// <summary>
+    /// Parses and validates a patch. Input above <see cref="Limits.SettingsJsonBytesMax"/> is rejected. On failure,
+    /// <paramref name="error"/> is a user-facing message.
+    /// </summary>
     public static bool TryRead(in ReadOnlySequence<byte> json, [NotNullWhen(true)] out SettingsPatch? patch, [NotNullWhen(false)] out string? error)
     {
         patch = null;
@@ -62,13 +62,13 @@ public static class SettingsPatchJson
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException)
         {
-            error = NoObject; // The second: an escaped half of a character.
+            error = NoObject; // InvalidOperationException indicates an escaped lone surrogate.
         }
 
         return error is null;
     }
 
-    /// <summary>What is wrong, or null.</summary>
+    /// <summary>Returns an error message, or null on success.</summary>
     private static string? Read(in ReadOnlySequence<byte> json, out SettingsPatch patch)
     {
         patch = new SettingsPatch();
@@ -98,11 +98,11 @@ public static class SettingsPatchJson
             patch = changed;
         }
 
-        reader.Read(); // Throws when something stands behind the object.
+        reader.Read(); // Throws on trailing content.
         return patch.IsEmpty ? "no setting is named" : patch.Problem;
     }
 
-    /// <summary>Null when there is no such setting, or the value is none of its kind.</summary>
+    /// <summary>Returns null for an unknown setting or a value of the wrong type.</summary>
     private static SettingsPatch? With(SettingsPatch patch, string name, ref Utf8JsonReader reader)
     {
         if (name == DryRun && reader.TokenType is JsonTokenType.True or JsonTokenType.False)
@@ -137,7 +137,7 @@ public static class SettingsPatchJson
         };
     }
 
-    /// <summary>What does not fit becomes something that is out of range, too.</summary>
+    /// <summary>Saturates on overflow, so that range validation rejects the value.</summary>
     private static TimeSpan Milliseconds(long number) =>
         number > TimeSpan.MaxValue.TotalMilliseconds / 2 ? TimeSpan.MaxValue
         : number < 0 ? TimeSpan.FromMilliseconds(-1)

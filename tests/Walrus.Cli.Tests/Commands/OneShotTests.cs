@@ -275,7 +275,7 @@ public sealed class OneShotTests
         var (code, _, error) = await Run(broker, "put", "logs", "a");
 
         code.ShouldBe((int)ExitCode.NoConnection);
-        error.ShouldContain("ERR outcome unknown: the leader died; it may or may not have been done");
+        error.ShouldContain("ERR outcome unknown: the leader died; it may or may not have taken effect");
     }
 
     /// <summary>A broker that has just started, or whose topic's leader is gone, does not know how much was acknowledged.</summary>

@@ -41,9 +41,9 @@ public sealed class OperatorCommandTests
             cluster 0f3a6f0e-1111-2222-3333-444455556666, as node 2 knows it
             raft: leader 1, term 4, voters 1, 2, learners 3
             5 topics, 1,060 segments, under-replicated: 2
-            repair: 17 of 20 copies made, 2 under way, 1 waiting (1.0 MiB copied)
-            node 1: 3 of 1,040 segments are not whole there, 1 damaged
-            NODE  NAME    STATUS    LIVE  RAFT            LEADS  REPLICAS  CLIENTS        PEERS          LIFE
+            repair: 17 of 20 replicas created, 2 in progress, 1 waiting (1.0 MiB copied)
+            node 1: 3 of 1,040 segments are incomplete, 1 corrupt
+            NODE  NAME    STATUS    LIVE  RAFT            LEADS  REPLICAS  CLIENTS        PEERS          INCARNATION
             1     node-1  alive     yes   voter (leader)  12     1,040     10.0.0.1:9091  10.0.0.1:6001  3
             2     [b]     draining  yes   voter           0      7         10.0.0.2:9091  10.0.0.2:6001  1
             3     node-3  joining   no    learner         0      0         10.0.0.3:9091  10.0.0.3:6001  1
@@ -267,7 +267,7 @@ public sealed class OperatorCommandTests
     }
 
     [Theory]
-    [InlineData(5, "node 3 goes on draining, and stays a member: remove it again to go on, or `node undrain 3` to keep it\n")]
+    [InlineData(5, "node 3 is still draining: run `node remove 3` again to finish, or `node undrain 3` to keep it\n")]
     [InlineData(0, "nothing is left on node 3, and it may be removed already: let it run, and remove it again to see when it is gone\n")]
     public async Task NodeRemove_Interrupted_SaysWhatBecomesOfTheNode(int left, string expected)
     {

@@ -20,8 +20,8 @@ public sealed class PutRetryTests
     }
 
     [Theory]
-    [InlineData("ERR the disk is full", 3, "ERR the disk is full, and retries failed; it may be done all the same")]
-    [InlineData("ERR outcome unknown: too few replicas answered", 3, "ERR outcome unknown: too few replicas answered; it may or may not have been done")]
+    [InlineData("ERR the disk is full", 3, "ERR the disk is full, and retries failed; it may still take effect")]
+    [InlineData("ERR outcome unknown: too few replicas answered", 3, "ERR outcome unknown: too few replicas answered; it may or may not have taken effect")]
     [InlineData("ERR unavailable: nobody leads", 1, "ERR unavailable: nobody leads, and retries failed\n")]
     public async Task Put_InVain_SaysWhatTheBrokerSaidAndWhetherItMayBeDone(string answer, int exitCode, string expected)
     {

@@ -3,9 +3,8 @@ using System.Numerics;
 namespace Walrus.Cli.Bench.Latency;
 
 /// <summary>
-/// How often each latency came, in buckets of fixed relative width: a power of two is cut into 2^bits equal parts (the idea of HdrHistogram). Of fixed size;
-/// recording is one atomic addition and allocates nothing. What it says is never below what was recorded, and above it by less than 2^-bits of it. Thread-safe;
-/// a reader sees what was recorded before it looked.
+/// A fixed-size, HdrHistogram-style latency histogram with 2^bits buckets per power of two. It overestimates by less than a fraction of
+/// 2^-bits. Recording is thread-safe and does not allocate.
 /// </summary>
 internal sealed class LatencyHistogram
 {
@@ -19,20 +18,18 @@ internal sealed class LatencyHistogram
     private readonly long[] _counts;
     private long _max;
 
-    /// <summary>An empty one.</summary>
     public LatencyHistogram(int bits)
     {
         _bits = bits;
         _counts = new long[IndexOf(Limits.BenchLatencyMax.Ticks) + 1];
     }
 
-    /// <summary>How many were recorded.</summary>
     public long Count => _counts.Sum();
 
-    /// <summary>The longest one, exactly; zero when there is none.</summary>
+    /// <summary>The exact maximum, or zero if empty.</summary>
     public TimeSpan Max => TimeSpan.FromTicks(Volatile.Read(ref _max));
 
-    /// <summary>Records one; below zero counts as zero, beyond <see cref="Limits.BenchLatencyMax"/> as that, except in <see cref="Max"/>.</summary>
+    /// <summary>Records a latency. The bucket is clamped to the range from zero to <see cref="Limits.BenchLatencyMax"/>.</summary>
     public void Record(TimeSpan latency)
     {
         var ticks = Math.Max(0, latency.Ticks);
@@ -50,8 +47,7 @@ internal sealed class LatencyHistogram
         }
     }
 
-    /// <summary>The least latency that at least this share of all did not exceed; zero when there is none.</summary>
-    /// <param name="share">From 0 to 1.</param>
+    /// <summary>Returns the quantile for <paramref name="share"/> (0 to 1), or zero if empty.</summary>
     public TimeSpan AtShare(double share)
     {
         var left = Math.Max(1, (long)Math.Ceiling(Count * share));
@@ -67,7 +63,7 @@ internal sealed class LatencyHistogram
         return Max;
     }
 
-    // The highest bit and the next ones say the bucket: values below 2^(bits+1) have one each.
+    // The most significant bits select the bucket. Values below 2^(bits+1) are exact.
     private int IndexOf(long ticks)
     {
         var shift = Math.Max(0, BitOperations.Log2((ulong)ticks) - _bits);

@@ -1,11 +1,11 @@
 namespace Walrus.Cli.Bench.Latency;
 
-/// <summary>Latencies by when their operations were to begin, in <see cref="Limits.BenchIntervals"/> intervals of the measured time. Thread-safe.</summary>
+/// <summary>A latency time series, grouped by each operation's scheduled start. Thread-safe.</summary>
 internal sealed class LatencySeries(TimeSpan measured)
 {
     private readonly LatencyHistogram[] _intervals = [.. Enumerable.Range(0, Limits.BenchIntervals).Select(_ => new LatencyHistogram(LatencyHistogram.CoarseBits))];
 
-    /// <summary>Records one that began so long after the measurement did; what began outside of it is left out.</summary>
+    /// <summary>Records a latency. Ignores operations that started outside the measurement.</summary>
     public void Record(TimeSpan began, TimeSpan latency)
     {
         if (began >= TimeSpan.Zero && began < measured)
@@ -14,7 +14,7 @@ internal sealed class LatencySeries(TimeSpan measured)
         }
     }
 
-    /// <summary>The intervals in which anything began, in their order.</summary>
+    /// <summary>Returns the non-empty intervals in order.</summary>
     public IReadOnlyList<LatencyInterval> Intervals() =>
     [
         .. _intervals.Select((interval, number) => new LatencyInterval(measured * (number / (double)Limits.BenchIntervals), interval.Count, interval.AtShare(0.5), interval.AtShare(0.99), interval.Max))
@@ -22,10 +22,5 @@ internal sealed class LatencySeries(TimeSpan measured)
     ];
 }
 
-/// <summary>The latencies of one interval.</summary>
-/// <param name="Began">Since the measurement began.</param>
-/// <param name="Count">Operations.</param>
-/// <param name="Median">Half took no longer.</param>
-/// <param name="P99">Of a hundred 99 took no longer.</param>
-/// <param name="Max">The longest.</param>
+/// <summary>The latency percentiles of one interval. <paramref name="Began"/> is relative to the measurement start.</summary>
 internal readonly record struct LatencyInterval(TimeSpan Began, long Count, TimeSpan Median, TimeSpan P99, TimeSpan Max);

@@ -2,7 +2,7 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Nodes;
 
-/// <summary>Looks at one node's metrics again and again. Not thread-safe.</summary>
+/// <summary>Samples one node's Prometheus metrics. Not thread-safe.</summary>
 internal sealed class NodeWatch(ServerAddress address, HttpClient http)
 {
     /// <summary>Processor time, of all modes.</summary>
@@ -21,7 +21,7 @@ internal sealed class NodeWatch(ServerAddress address, HttpClient http)
     private double? _resident;
     private string? _problem;
 
-    /// <summary>What it used between the first and the last look.</summary>
+    /// <summary>The usage between the first and last samples.</summary>
     public NodeUsage Usage => new(
         address.ToString(),
         _lastProcessor - _firstProcessor is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
@@ -29,7 +29,7 @@ internal sealed class NodeWatch(ServerAddress address, HttpClient http)
         _resident,
         _problem);
 
-    /// <summary>One look. Never fails: what is wrong is part of the usage.</summary>
+    /// <summary>Takes one sample. A failure is recorded in <see cref="Usage"/> instead of thrown.</summary>
     public async Task LookAsync(CancellationToken cancellationToken)
     {
         try

@@ -3,27 +3,25 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Nodes;
 
-/// <summary>Looks at all nodes from the beginning of the measured time to its end. Owns its connections.</summary>
+/// <summary>Samples the metrics of all nodes during the measurement.</summary>
 internal sealed class NodesWatch : IDisposable
 {
     private readonly HttpClient _http = new() { Timeout = Limits.CliConnectTimeout };
     private readonly NodeWatch[] _nodes;
     private readonly TimeProvider _time;
 
-    /// <summary>Nothing is looked at yet.</summary>
     public NodesWatch(IEnumerable<ServerAddress> addresses, TimeProvider time)
     {
         _nodes = [.. addresses.Select(address => new NodeWatch(address, _http))];
         _time = time;
     }
 
-    /// <summary>What each used.</summary>
     public IReadOnlyList<NodeUsage> Usages => [.. _nodes.Select(node => node.Usage)];
 
-    /// <summary>This program's processor time in the measured time.</summary>
+    /// <summary>This process's CPU time during the measurement.</summary>
     public TimeSpan Own { get; private set; }
 
-    /// <summary>Runs until the window is over, whenever that is.</summary>
+    /// <summary>Samples until the measurement ends.</summary>
     public async Task RunAsync(BenchWindow window)
     {
         await UntilAsync(() => window.Begins, () => window.Ends);
@@ -44,7 +42,7 @@ internal sealed class NodesWatch : IDisposable
 
     private Task LookAsync() => Task.WhenAll(_nodes.Select(node => node.LookAsync(CancellationToken.None)));
 
-    /// <summary>Waits for a time or the end, in small steps because the end may come nearer.</summary>
+    /// <summary>Waits in short steps, because the measurement can end early.</summary>
     private async Task UntilAsync(Func<long> when, Func<long> end)
     {
         while (Math.Min(when(), end()) is var until && _time.GetTimestamp() is var now && now < until)

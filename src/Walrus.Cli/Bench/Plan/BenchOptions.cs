@@ -44,7 +44,6 @@ internal sealed class BenchOptions
     private readonly Option<string?> _name = new("--name") { Description = "Name prefix of the benchmark topics (default: bench-DATE-TIME)", HelpName = "NAME" };
     private readonly Option<bool> _keep = new("--keep") { Description = "Keep the benchmark topics instead of deleting them" };
 
-    /// <summary>Adds them.</summary>
     public void AddTo(Command command)
     {
         Option[] all = [_nodes, _http, _connections, _depth, _size, _topics, _partitions, _acks, _batch, _rate, _entries, _duration, _warmUp, _name, _keep];
@@ -54,7 +53,6 @@ internal sealed class BenchOptions
         }
     }
 
-    /// <summary>What was said.</summary>
     public BenchPlan Read(ParseResult result, BenchWorkload workload, CommandSession session)
     {
         var plan = new BenchPlan

@@ -3,34 +3,31 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Bench.Plan;
 
-/// <summary>All that a benchmark was told. Checked by <see cref="Problem"/>.</summary>
+/// <summary>The benchmark parameters, validated by <see cref="Problem"/>.</summary>
 internal sealed record BenchPlan
 {
-    /// <summary>What is done.</summary>
     public required BenchWorkload Workload { get; init; }
 
-    /// <summary>Where connections go, in turn; at least one.</summary>
+    /// <summary>The nodes to which connections are assigned round-robin.</summary>
     public required IReadOnlyList<ServerAddress> Nodes { get; init; }
 
-    /// <summary>Where nodes say what they use.</summary>
+    /// <summary>The nodes' metrics endpoints.</summary>
     public IReadOnlyList<ServerAddress> Http { get; init; } = [];
 
-    /// <summary>Connections.</summary>
     public int Connections { get; init; } = 8;
 
-    /// <summary>Requests in flight on each.</summary>
+    /// <summary>Requests in flight per connection.</summary>
     public int Depth { get; init; } = 1;
 
     /// <summary>Bytes of an entry.</summary>
     public int EntryBytes { get; init; } = 100;
 
-    /// <summary>Topics.</summary>
     public int Topics { get; init; } = 1;
 
-    /// <summary>Partitions of each.</summary>
+    /// <summary>Partitions per topic.</summary>
     public int Partitions { get; init; } = 1;
 
-    /// <summary>When an append is acknowledged; null for what the cluster does by itself.</summary>
+    /// <summary>The acknowledgement mode, or null for the cluster default.</summary>
     public AckMode? Acks { get; init; }
 
     /// <summary>Entries of one operation.</summary>
@@ -42,25 +39,21 @@ internal sealed record BenchPlan
     /// <summary>Entries that are put before consuming is measured.</summary>
     public int Entries { get; init; } = 200_000;
 
-    /// <summary>How long it measures.</summary>
     public TimeSpan Duration { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long it loads before.</summary>
     public TimeSpan WarmUp { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>What topics' names begin with; a number follows.</summary>
+    /// <summary>The topic name prefix.</summary>
     public required string Name { get; init; }
 
-    /// <summary>True to leave the topics where they are.</summary>
+    /// <summary>Whether to keep the topics after the run.</summary>
     public bool Keep { get; init; }
 
-    /// <summary>How long one request may take.</summary>
     public required TimeSpan Timeout { get; init; }
 
-    /// <summary>How connections log in.</summary>
     public ClientSecurity Security { get; init; } = ClientSecurity.None;
 
-    /// <summary>Connections that put.</summary>
+    /// <summary>The number of producer connections.</summary>
     public int Producers => Workload switch
     {
         BenchWorkload.Consume => 0,
@@ -68,7 +61,7 @@ internal sealed record BenchPlan
         _ => Connections,
     };
 
-    /// <summary>Connections that take.</summary>
+    /// <summary>The number of consumer connections.</summary>
     public int Consumers => Workload switch
     {
         BenchWorkload.Produce => 0,
@@ -80,7 +73,7 @@ internal sealed record BenchPlan
     /// <summary>The name of topic <paramref name="number"/>, from 0 on.</summary>
     public string TopicName(int number) => $"{Name}-{number + 1}";
 
-    /// <summary>What is wrong with how the options go together; null when nothing is. Each by itself is in its range.</summary>
+    /// <summary>Returns an error message if the options conflict, or null.</summary>
     public string? Problem()
     {
         if (!Walrus.TopicName.TryParse(TopicName(Topics - 1), out _))

@@ -1,17 +1,16 @@
 namespace Walrus.Cli.Bench.Plan;
 
-/// <summary>What a benchmark does.</summary>
+/// <summary>The benchmark workloads.</summary>
 internal enum BenchWorkload
 {
-    /// <summary>Entries are put.</summary>
     Produce,
 
-    /// <summary>Entries that were put before are taken.</summary>
+    /// <summary>Consumes entries that were written beforehand.</summary>
     Consume,
 
-    /// <summary>Entries are put, and taken by a consumer that waits for them; how long each was on its way counts.</summary>
+    /// <summary>Measures the latency from producer to a waiting consumer.</summary>
     EndToEnd,
 
-    /// <summary>Half of the connections put, the other half take.</summary>
+    /// <summary>Half of the connections produce and half consume.</summary>
     Mixed,
 }

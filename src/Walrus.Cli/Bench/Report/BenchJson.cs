@@ -9,7 +9,6 @@ namespace Walrus.Cli.Bench.Report;
 /// <summary>A report as the fields of a JSON object; docs/cli.md lists them. Latencies are in milliseconds.</summary>
 internal static class BenchJson
 {
-    /// <summary>Writes the fields.</summary>
     public static void Write(Utf8JsonWriter json, BenchReport report)
     {
         Write(json, report.Plan);

@@ -5,15 +5,10 @@ using Walrus.Cli.Bench.Run;
 
 namespace Walrus.Cli.Bench.Report;
 
-/// <summary>What a benchmark found.</summary>
-/// <param name="Plan">What was asked for.</param>
-/// <param name="Measured">How long was measured; shorter than planned when it was ended.</param>
-/// <param name="Loads">Each kind of operation.</param>
-/// <param name="Nodes">What the nodes used.</param>
-/// <param name="OwnProcessor">What this program used.</param>
-/// <param name="Lateness">Open loop: how much later than asked this program's timer was.</param>
-/// <param name="Unsent">Open loop: operations that were never begun.</param>
-/// <param name="EndedEarly">Why it was ended before its time; null when it was not.</param>
+/// <summary>
+/// The results of a benchmark. In an open loop, <paramref name="Lateness"/> is the local timer's delay and <paramref name="Unsent"/> counts
+/// operations that never started.
+/// </summary>
 internal sealed record BenchReport(
     BenchPlan Plan,
     TimeSpan Measured,

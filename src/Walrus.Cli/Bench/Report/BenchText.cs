@@ -7,10 +7,10 @@ using Walrus.Cli.Rendering;
 
 namespace Walrus.Cli.Bench.Report;
 
-/// <summary>A report for people. Pure.</summary>
+/// <summary>Formats a benchmark report as text.</summary>
 internal static class BenchText
 {
-    /// <summary>The whole report, each line ended.</summary>
+    /// <summary>Formats the whole report, with a trailing newline.</summary>
     public static string Of(BenchReport report)
     {
         var text = new StringBuilder();
@@ -40,7 +40,7 @@ internal static class BenchText
         return text.ToString();
     }
 
-    /// <summary>A latency with three digits that count.</summary>
+    /// <summary>Formats a latency with about three significant digits.</summary>
     public static string Time(TimeSpan time) => time.TotalMilliseconds switch
     {
         0 => "0",
@@ -50,7 +50,7 @@ internal static class BenchText
         _ => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.00} s"),
     };
 
-    /// <summary>What is done, in words that a report needs to be understood.</summary>
+    /// <summary>Describes the benchmark parameters in one line.</summary>
     public static string Head(BenchPlan plan)
     {
         var pace = plan.Rate is { } rate ? string.Create(CultureInfo.InvariantCulture, $"open loop at {Quantity.Count(rate)} operations/s") : "closed loop";

@@ -3,10 +3,7 @@ using System.Text;
 
 namespace Walrus.Cli.Bench.Report;
 
-/// <summary>
-/// A report's latencies as an SVG picture: over the percentile on a scale of nines, and over time; latencies on a logarithmic scale. Pure; needs nothing but a
-/// browser.
-/// </summary>
+/// <summary>Renders SVG charts of latency by percentile and over time, on logarithmic axes.</summary>
 internal static class LatencyPlot
 {
     private const int Width = 900;
@@ -22,7 +19,6 @@ internal static class LatencyPlot
     private static readonly string[] Colours = ["#1f6feb", "#d1570b", "#1a7f37"];
     private static readonly (string Name, string Dash)[] Lines = [("p50", "none"), ("p99", "6 3"), ("max", "2 3")];
 
-    /// <summary>The picture.</summary>
     public static string Of(BenchReport report)
     {
         var svg = new StringBuilder();
@@ -42,7 +38,7 @@ internal static class LatencyPlot
 
     private static void Curves(StringBuilder svg, BenchReport report)
     {
-        // Nines: 90 % is one, 99 % two. As far as there are operations to tell them apart.
+        // The axis counts nines (90 % is 1, 99 % is 2), as far as the sample size supports.
         var most = Math.Clamp(Math.Log10(Math.Max(10, report.Loads.Max(load => load.Latency.Count))), 1, 6);
         var nines = PlotScale.Linear(0, most, Left, Right);
         var latency = Latencies(report, CurveTop, CurveBottom);

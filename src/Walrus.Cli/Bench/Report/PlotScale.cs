@@ -1,6 +1,6 @@
 namespace Walrus.Cli.Bench.Report;
 
-/// <summary>Where values stand on an axis of a plot, in points. Pure.</summary>
+/// <summary>Maps values to coordinates on a chart axis.</summary>
 internal readonly struct PlotScale
 {
     private readonly double _low;
@@ -18,13 +18,9 @@ internal readonly struct PlotScale
         _isLogarithmic = isLogarithmic;
     }
 
-    /// <summary>An axis on which equal differences are equally far apart.</summary>
     public static PlotScale Linear(double low, double high, double from, double to) => new(low, high, from, to, isLogarithmic: false);
 
-    /// <summary>
-    /// An axis on which equal ratios are equally far apart, from the power of ten at or below <paramref name="least"/> to the one at or above
-    /// <paramref name="most"/>; both above zero.
-    /// </summary>
+    /// <summary>Creates a logarithmic axis, widened to powers of ten. Both values must be positive.</summary>
     public static PlotScale Logarithmic(double least, double most, double from, double to)
     {
         var low = Math.Floor(Math.Log10(least));
@@ -40,7 +36,7 @@ internal readonly struct PlotScale
         }
     }
 
-    /// <summary>Where a value stands; one beyond an end stands there.</summary>
+    /// <summary>Returns a value's coordinate, clamped to the axis.</summary>
     public double At(double value)
     {
         var place = _isLogarithmic ? Math.Log10(Math.Max(value, double.Epsilon)) : value;

@@ -14,7 +14,7 @@ internal sealed class BenchDisplay(CliConsole console, BenchWindow window, Bench
 
     private (long At, long Entries, long Bytes) _last = (window.Starts, 0, 0);
 
-    /// <summary>Shows until it is stopped, and takes the line away.</summary>
+    /// <summary>Shows progress until cancelled, then erases the line.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         var isTerminal = console.Facts.ErrorIsTerminal;

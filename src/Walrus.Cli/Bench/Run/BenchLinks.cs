@@ -3,12 +3,11 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>The connections of a benchmark: producers and consumers, spread over the nodes in turn. Owns them.</summary>
+/// <summary>Owns the benchmark's connections, which are spread round-robin over the nodes.</summary>
 internal sealed class BenchLinks : IAsyncDisposable
 {
     private readonly List<IAsyncDisposable> _all = [];
 
-    /// <summary>Makes them, unconnected.</summary>
     public BenchLinks(BenchPlan plan, TimeProvider time)
     {
         var putting = plan.Batch > 1 ? 0 : plan.Producers;
@@ -17,17 +16,16 @@ internal sealed class BenchLinks : IAsyncDisposable
         Takers = [.. Enumerable.Range(0, plan.Consumers).Select(number => Keep(NewClient(plan, plan.Nodes[(plan.Producers + number) % plan.Nodes.Count], time)))];
     }
 
-    /// <summary>Those that put one entry in each operation.</summary>
+    /// <summary>The clients that write one entry per operation.</summary>
     public IReadOnlyList<WalrusClient> Putters { get; }
 
-    /// <summary>Those that put several.</summary>
+    /// <summary>The producers that write batches.</summary>
     public IReadOnlyList<WalrusProducer> Batchers { get; }
 
-    /// <summary>Those that take.</summary>
+    /// <summary>The consumer clients.</summary>
     public IReadOnlyList<WalrusClient> Takers { get; }
 
-    /// <summary>Connects those that can be connected ahead, a few at a time.</summary>
-    /// <exception cref="WalrusException">A node does not answer.</exception>
+    /// <summary>Connects the clients before the measurement, with limited concurrency.</summary>
     public async Task ConnectAsync(CancellationToken cancellationToken)
     {
         foreach (var some in Putters.Concat(Takers).Chunk(64))
@@ -45,7 +43,6 @@ internal sealed class BenchLinks : IAsyncDisposable
         }
     }
 
-    /// <summary>A client of one node.</summary>
     public static WalrusClient NewClient(BenchPlan plan, ServerAddress node, TimeProvider time) => new(new WalrusClientOptions
     {
         Host = node.Host,

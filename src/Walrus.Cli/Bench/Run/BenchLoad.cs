@@ -3,10 +3,10 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>The loops of a benchmark: each has one operation on its way at a time, and together they are connections times depth.</summary>
+/// <summary>Generates load with connections × depth workers. Each worker has one operation in flight.</summary>
 internal sealed class BenchLoad
 {
-    /// <summary>The consumer group of topics that are taken from in batches.</summary>
+    /// <summary>The consumer group for batch reads.</summary>
     public const string Group = "bench";
 
     private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(200);
@@ -19,7 +19,6 @@ internal sealed class BenchLoad
     private readonly string[] _names;
     private volatile bool _isPut;
 
-    /// <summary>A load that has not begun.</summary>
     public BenchLoad(BenchPlan plan, TimeProvider time, BenchWindow window)
     {
         _plan = plan;
@@ -32,16 +31,13 @@ internal sealed class BenchLoad
         Taken = new LoadRecorder(plan.Workload == BenchWorkload.EndToEnd ? "end-to-end" : "consume", time, window, plan.Duration);
     }
 
-    /// <summary>What was put.</summary>
     public LoadRecorder Put { get; }
 
-    /// <summary>What was taken.</summary>
     public LoadRecorder Taken { get; }
 
-    /// <summary>The pace of those that it is set for.</summary>
     public Pace Pace => _pace;
 
-    /// <summary>Loads until the window is over and what was under way has ended, or <paramref name="stop"/>.</summary>
+    /// <summary>Runs until the measurement ends and in-flight operations complete, or until cancelled.</summary>
     public async Task RunAsync(BenchLinks links, CancellationToken stop)
     {
         var putting = Task.WhenAll(
@@ -97,7 +93,7 @@ internal sealed class BenchLoad
                     batch[i] = producer.PutAsync(topic, payload, target, CancellationToken.None);
                 }
 
-                // The entries of a partition end in their order. Waiting for each would cost a work item of the thread pool for each.
+                // A partition's puts complete in order. Awaiting only the last avoids a thread pool work item per entry.
                 await ((Task)batch[^1]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await Task.WhenAll((Task[])batch);
                 Put.Done(intended, batch.Length, (long)batch.Length * _plan.EntryBytes);
@@ -113,12 +109,10 @@ internal sealed class BenchLoad
         }
     }
 
-    /// <summary>
-    /// One operation after another that takes; what finds nothing does not count. Ends when nothing is left, unless something may still come.
-    /// </summary>
+    /// <summary>Runs one consumer worker. Empty responses are not counted.</summary>
     private async Task TakeAsync(WalrusClient client, int lane, CancellationToken stop)
     {
-        // Mixed: the rate is that of the entries put.
+        // In the mixed workload, the rate applies only to producers.
         var isPaced = _plan.Workload == BenchWorkload.Consume;
         for (var turn = lane; await NextAsync(isPaced, stop) is { } intended; turn++)
         {
@@ -161,7 +155,7 @@ internal sealed class BenchLoad
         return (batch.Count, batch.Sum(delivery => (long)delivery.Payload.Length));
     }
 
-    /// <summary>Waits for a topic's entries and takes them as they come, until all that were put are there or waited for long enough.</summary>
+    /// <summary>Long-polls a topic until all produced entries arrive or the drain timeout expires.</summary>
     private async Task FollowAsync(WalrusClient client, int topic, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested && !_window.IsDrained(_time.GetTimestamp()))
@@ -208,7 +202,7 @@ internal sealed class BenchLoad
         return new ValueTask<long?>(now < _window.Ends && !stop.IsCancellationRequested ? now : null);
     }
 
-    /// <summary>A topic has nothing left; true when no topic has.</summary>
+    /// <summary>Marks a topic as drained. Returns true if all topics are drained.</summary>
     private bool Drained(int topic)
     {
         Volatile.Write(ref _isDrained[topic], true);

@@ -8,15 +8,13 @@ using Walrus.Client;
 namespace Walrus.Cli.Bench.Run;
 
 /// <summary>
-/// One benchmark from its topics to its report. Ctrl-C once ends the measurement, which is then reported all the same, and topics are deleted; twice, nothing
-/// is waited for any more.
+/// Runs a benchmark. The first Ctrl-C ends the measurement, reports it and deletes the topics. A second Ctrl-C stops waiting.
 /// </summary>
 internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool isQuiet) : IDisposable
 {
     private readonly CancellationTokenSource _leave = new();
 
-    /// <summary>Runs it. Null when it was ended before anything was measured.</summary>
-    /// <exception cref="WalrusException">The topics could not be made or filled, or a node does not answer at the start.</exception>
+    /// <summary>Returns the report, or null if interrupted before the measurement.</summary>
     public async Task<BenchReport?> RunAsync(CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -73,7 +71,7 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
         return Report(window, load, nodes, stop.IsCancellationRequested);
     }
 
-    /// <summary>Waits for the load; when answers are still out a while after the end, their connections are closed.</summary>
+    /// <summary>Waits for the workers, and closes their connections after the drain timeout.</summary>
     private async Task EndAsync(Task load, BenchLinks links, BenchWindow window)
     {
         var time = session.Time;

@@ -4,13 +4,11 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>Makes the topics of a benchmark, fills them when it consumes, and takes them away.</summary>
+/// <summary>Creates, fills and deletes the benchmark topics.</summary>
 internal sealed class BenchTopics(BenchPlan plan, WalrusClient client)
 {
     private const int AtOnce = 64;
 
-    /// <summary>Makes them.</summary>
-    /// <exception cref="WalrusException">A node refused or did not answer.</exception>
     public async Task MakeAsync(CancellationToken cancellationToken)
     {
         foreach (var some in Enumerable.Range(0, plan.Topics).Chunk(AtOnce))
@@ -19,8 +17,7 @@ internal sealed class BenchTopics(BenchPlan plan, WalrusClient client)
         }
     }
 
-    /// <summary>Puts what is to be consumed, as evenly as it can be.</summary>
-    /// <exception cref="WalrusException">A node refused or did not answer.</exception>
+    /// <summary>Spreads the consume workload's entries evenly over the topics.</summary>
     public async Task FillAsync(CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> entry = new StampedEntry(plan.EntryBytes).With(0);
@@ -37,7 +34,7 @@ internal sealed class BenchTopics(BenchPlan plan, WalrusClient client)
         }
     }
 
-    /// <summary>Deletes them. Those that cannot be are named.</summary>
+    /// <summary>Deletes the topics. Returns the first error message, or null.</summary>
     public async Task<string?> DeleteAsync(CancellationToken cancellationToken)
     {
         string? problem = null;

@@ -1,12 +1,11 @@
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>The time that is measured, on the clock's timestamps: from the end of the warm-up on, until it is over or is ended early. Thread-safe.</summary>
+/// <summary>The measurement interval after the warm-up, in clock timestamps. Thread-safe.</summary>
 internal sealed class BenchWindow
 {
     private readonly TimeProvider _time;
     private long _ends;
 
-    /// <summary>A window that begins after <paramref name="warmUp"/>.</summary>
     public BenchWindow(TimeProvider time, TimeSpan warmUp, TimeSpan measured)
     {
         _time = time;
@@ -15,25 +14,24 @@ internal sealed class BenchWindow
         _ends = Begins + TicksOf(measured);
     }
 
-    /// <summary>When the load starts, unmeasured.</summary>
+    /// <summary>The start of the warm-up.</summary>
     public long Starts { get; }
 
-    /// <summary>Inclusive.</summary>
+    /// <summary>The start of the measurement (inclusive).</summary>
     public long Begins { get; }
 
-    /// <summary>Exclusive; moved forward when the run is ended early.</summary>
+    /// <summary>The end of the measurement (exclusive). <see cref="Close"/> can make it earlier.</summary>
     public long Ends => Volatile.Read(ref _ends);
 
-    /// <summary>How long it is.</summary>
     public TimeSpan Length => Ends <= Begins ? TimeSpan.Zero : _time.GetElapsedTime(Begins, Ends);
 
-    /// <summary>Whether something that happened then counts.</summary>
+    /// <summary>Whether a timestamp is within the measurement.</summary>
     public bool Contains(long timestamp) => timestamp >= Begins && timestamp < Ends;
 
-    /// <summary>True once operations of the window are waited for no longer.</summary>
+    /// <summary>Whether the timeout for in-flight operations has expired.</summary>
     public bool IsDrained(long now) => now > Ends + TicksOf(Limits.BenchDrainMax);
 
-    /// <summary>Ends it now, if it has not ended.</summary>
+    /// <summary>Ends the measurement early.</summary>
     public void Close() => Interlocked.Exchange(ref _ends, Math.Min(Ends, _time.GetTimestamp()));
 
     private long TicksOf(TimeSpan time) => (long)(time.TotalSeconds * _time.TimestampFrequency);

@@ -3,7 +3,7 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>What operations of one kind came to. Recording allocates nothing. Thread-safe.</summary>
+/// <summary>Records throughput and latency for one kind of operation. Thread-safe and allocation-free.</summary>
 internal sealed class LoadRecorder
 {
     private readonly TimeProvider _time;
@@ -17,7 +17,6 @@ internal sealed class LoadRecorder
     private long _failures;
     private string? _firstFailure;
 
-    /// <summary>Nothing so far.</summary>
     public LoadRecorder(string name, TimeProvider time, BenchWindow window, TimeSpan measured)
     {
         Name = name;
@@ -26,10 +25,9 @@ internal sealed class LoadRecorder
         _series = new LatencySeries(measured);
     }
 
-    /// <summary>What the operations are, for people.</summary>
+    /// <summary>The display name.</summary>
     public string Name { get; }
 
-    /// <summary>The latencies so far.</summary>
     public LatencyHistogram Latencies => _latencies;
 
     /// <summary>Entries and bytes so far, those of the warm-up and after the end included.</summary>
@@ -39,12 +37,9 @@ internal sealed class LoadRecorder
     public long Failures => Volatile.Read(ref _failures);
 
     /// <summary>
-    /// An operation has been answered, now. Its latency counts when it was to begin within the measured time, however late the answer is; its entries count
-    /// when the answer came within it.
+    /// Records a completed operation. Its latency counts if its scheduled start was within the measurement. Its entries count if it
+    /// completed within the measurement.
     /// </summary>
-    /// <param name="intended">When it was to begin; when it did, in a closed loop.</param>
-    /// <param name="entries">How many it moved.</param>
-    /// <param name="bytes">Of these entries.</param>
     public void Done(long intended, int entries, long bytes)
     {
         var now = _time.GetTimestamp();
@@ -56,7 +51,7 @@ internal sealed class LoadRecorder
         Moved(now, entries, bytes);
     }
 
-    /// <summary>Entries have come, now; their latencies are recorded one by one with <see cref="Delivered"/>.</summary>
+    /// <summary>Counts entries and bytes without recording latency.</summary>
     public void Moved(long now, int entries, long bytes)
     {
         Interlocked.Add(ref _entriesEver, entries);
@@ -68,7 +63,7 @@ internal sealed class LoadRecorder
         }
     }
 
-    /// <summary>An entry that was to be sent at <paramref name="intended"/> came at <paramref name="now"/>.</summary>
+    /// <summary>Records an entry's end-to-end latency from its scheduled send time.</summary>
     public void Delivered(long intended, long now)
     {
         if (_window.Contains(intended))
@@ -77,14 +72,13 @@ internal sealed class LoadRecorder
         }
     }
 
-    /// <summary>An operation failed. What took how long to fail is not a latency; that it failed is in the report.</summary>
+    /// <summary>Counts a failure. Failed operations are excluded from the latencies.</summary>
     public void Failed(WalrusException failure)
     {
         Interlocked.Increment(ref _failures);
         Interlocked.CompareExchange(ref _firstFailure, failure.Message.ReplaceLineEndings(" "), null);
     }
 
-    /// <summary>All of it.</summary>
     public LoadResult Result() => new(
         Name,
         Volatile.Read(ref _entries),

@@ -3,9 +3,8 @@ using Walrus.Cli.Bench.Latency;
 namespace Walrus.Cli.Bench.Run;
 
 /// <summary>
-/// Says to each lane when its next operation is to begin: at once in a closed loop, by the schedule in an open one, in which lanes take the numbers as they
-/// become free. When none is free in time the operation begins late, and its latency counts from when it was to begin: what a user with that request would have
-/// waited. Thread-safe.
+/// Schedules operations: immediately in a closed loop, or at a fixed rate in an open loop. Latency counts from the scheduled start, which
+/// avoids coordinated omission. Thread-safe.
 /// </summary>
 internal sealed class Pace
 {
@@ -14,7 +13,7 @@ internal sealed class Pace
     private readonly OpenLoopSchedule? _schedule;
     private long _next;
 
-    /// <summary>A closed loop without a rate.</summary>
+    /// <summary>A null rate selects a closed loop.</summary>
     public Pace(TimeProvider time, BenchWindow window, int? perSecond)
     {
         _time = time;
@@ -22,14 +21,13 @@ internal sealed class Pace
         _schedule = perSecond is { } rate ? new OpenLoopSchedule(window.Starts, rate, time.TimestampFrequency) : null;
     }
 
-    /// <summary>How much later than asked the timer woke lanes that were free: this program's own part in what an open loop measures.</summary>
+    /// <summary>The local timer's wake-up delay, which is included in open-loop latencies.</summary>
     public LatencyHistogram Lateness { get; } = new(LatencyHistogram.PreciseBits);
 
-    /// <summary>Operations that were to begin before the end and never did, because no lane became free.</summary>
+    /// <summary>The number of scheduled operations that never started because all workers were busy.</summary>
     public long Unsent => _schedule is { } schedule ? Math.Max(0, schedule.CountBefore(_window.Ends) - Volatile.Read(ref _next)) : 0;
 
-    /// <summary>Waits for the next operation's turn. Null when there is none any more.</summary>
-    /// <returns>When it is to begin, or was.</returns>
+    /// <summary>Waits for the next operation and returns its scheduled timestamp, or null at the end.</summary>
     public ValueTask<long?> NextAsync(CancellationToken stop)
     {
         var now = _time.GetTimestamp();
@@ -51,7 +49,7 @@ internal sealed class Pace
     {
         try
         {
-            // Timers know milliseconds: rounded up, so that none begins early.
+            // Timers have millisecond resolution. Round up so that no operation starts early.
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(_time.GetElapsedTime(now, due).TotalMilliseconds)), _time, stop);
         }
         catch (OperationCanceledException)

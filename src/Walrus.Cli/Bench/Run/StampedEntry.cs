@@ -4,37 +4,34 @@ using System.Globalization;
 
 namespace Walrus.Cli.Bench.Run;
 
-/// <summary>
-/// An entry of a benchmark: 19 digits that say when it was to be sent, on this process's clock, and filling. One for each lane, written over for each
-/// operation.
-/// </summary>
+/// <summary>A reusable benchmark payload: a 19-digit send timestamp followed by filler.</summary>
 internal sealed class StampedEntry
 {
     private const int Digits = 19;
     private static readonly StandardFormat Form = new('D', Digits);
     private readonly byte[] _bytes;
 
-    /// <summary>An entry of so many bytes, at least <see cref="Limits.BenchEntryBytesMin"/>.</summary>
+    /// <summary>The size must be at least <see cref="Limits.BenchEntryBytesMin"/>.</summary>
     public StampedEntry(int bytes)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(bytes, Limits.BenchEntryBytesMin);
         _bytes = new byte[bytes];
 
-        // Not all the same, so that no layer that compresses makes it nothing; and text, as entries are.
+        // Use varied text, so that compression does not remove the payload entirely.
         for (var i = 0; i < bytes; i++)
         {
             _bytes[i] = (byte)('a' + (((i * 7) + (i / 26)) % 26));
         }
     }
 
-    /// <summary>The entry with this stamp; valid until the next one.</summary>
+    /// <summary>Writes the timestamp and returns the payload, which is valid until the next call.</summary>
     public ReadOnlyMemory<byte> With(long stamp)
     {
         Utf8Formatter.TryFormat(stamp, _bytes, out _, Form);
         return _bytes;
     }
 
-    /// <summary>The stamp of an entry; null for one that this run did not write.</summary>
+    /// <summary>Parses a payload's timestamp, or returns null.</summary>
     public static long? StampOf(ReadOnlySpan<byte> entry) =>
         entry.Length >= Limits.BenchEntryBytesMin && long.TryParse(entry[..Digits], NumberStyles.None, CultureInfo.InvariantCulture, out var stamp) ? stamp : null;
 }
