@@ -178,7 +178,7 @@ public sealed class OperatorCommandTests
         (await Run(broker, "cluster", "defaults", "--output", "json")).Out.ShouldBe(Defaults + "\n");
         (await Run(broker, "cluster", "defaults", "acks=leader", "retention-age=36h")).ShouldBe((0, "OK\n", string.Empty));
         (await Run(broker, "cluster", "defaults", "acks=default", "--output", "json")).Out.ShouldBe("{\"ok\":true}\n");
-        requests.Skip(2).ShouldBe(["""DEFAULTS {"acks":"leader","retention_age":129600000}""", """DEFAULTS {"acks":null}"""]);
+        requests.Skip(2).ShouldBe(["""DEFAULTS {"acks":"leader","retention_age":129600000,"dry_run":true}""", """DEFAULTS {"acks":"leader","retention_age":129600000}""", """DEFAULTS {"acks":null}"""]);
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class FakePeer(Socket socket) : IDisposable
         return frame;
     }
 
-    /// <summary>Answers by a function: so many requests, or all until the client closes.</summary>
+    /// <summary>Serves up to <paramref name="count"/> requests, or until the client closes.</summary>
     public async Task ServeAsync(Func<string, string> answer, int count = int.MaxValue)
     {
         for (int i = 0; i < count && await TryReadAsync() is { } request; i++)
@@ -104,11 +104,11 @@ public sealed class FakePeer(Socket socket) : IDisposable
         }
         catch (Exception closed) when (closed is IOException or ObjectDisposedException)
         {
-            // The client has gone; what it makes of that is what the test looks at.
+            // The connection is closed. Tests assert on the client side.
         }
     }
 
-    /// <summary>Closes in good order: the client reads the end of the stream.</summary>
+    /// <summary>Closes gracefully: the client reads the end of the stream.</summary>
     public void Dispose() => _stream.Dispose();
 
     /// <summary>Breaks the connection: the client's next read or write fails.</summary>

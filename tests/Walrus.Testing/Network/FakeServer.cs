@@ -4,14 +4,14 @@ using Walrus.Client;
 
 namespace Walrus.Testing.Network;
 
-/// <summary>A peer on an ephemeral loopback port, played by the test: it accepts, reads and answers when the test says so.</summary>
+/// <summary>A scripted native-protocol server on an ephemeral loopback port.</summary>
 public sealed class FakeServer : IAsyncDisposable
 {
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly List<FakePeer> _peers = [];
     private Task _serving = Task.CompletedTask;
 
-    /// <summary>Bound; listening too, unless the test wants connections to be refused first.</summary>
+    /// <summary>Binds the port. Connections are refused until the server listens.</summary>
     public FakeServer(bool isListening = true)
     {
         _listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -38,7 +38,7 @@ public sealed class FakeServer : IAsyncDisposable
         return peer;
     }
 
-    /// <summary>Answers every request of every connection by a function, until disposed.</summary>
+    /// <summary>Serves text requests on every connection until disposed.</summary>
     public FakeServer Serve(Func<string, string> answer) => Run(peer => peer.ServeAsync(answer));
 
     /// <summary>Serves every connection. A null response closes the connection, and an empty response sends nothing.</summary>
