@@ -64,7 +64,7 @@ internal sealed class BackupFolder : IDisposable
         }
     }
 
-    /// <summary>Returns the readable backups, oldest first, and reports the others to <paramref name="corrupt"/>.</summary>
+    /// <summary>Returns the readable backups, oldest first, and reports the others to <paramref name="damaged"/>.</summary>
     public IReadOnlyList<BackupManifest> Load(Action<string> damaged)
     {
         var manifests = new List<BackupManifest>();
