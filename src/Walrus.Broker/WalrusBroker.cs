@@ -4,8 +4,8 @@ using Walrus.Broker.Hosting;
 namespace Walrus.Broker;
 
 /// <summary>
-/// A broker in this process: for tests, and for programs that want a log without another service. Kafka clients and those of Walrus reach it at
-/// <see cref="Address"/>. It handles no signals and never ends the process.
+/// An embedded broker for tests and applications. Kafka and Walrus clients connect to <see cref="Address"/>. It does not handle signals and
+/// never exits the process.
 /// </summary>
 public sealed class WalrusBroker : IAsyncDisposable
 {
@@ -21,26 +21,24 @@ public sealed class WalrusBroker : IAsyncDisposable
         NodeAddress = host.Raft.ToString();
     }
 
-    /// <summary>
-    /// Where clients connect, such as <c>127.0.0.1:40123</c>: <c>BootstrapServers</c> of Kafka clients, <c>WalrusClientOptions.Address</c> of ours.
-    /// </summary>
+    /// <summary>The client address, such as <c>127.0.0.1:40123</c>.</summary>
     public string Address { get; }
 
-    /// <summary>The same, by the name that Kafka clients have for it.</summary>
+    /// <summary>The client address, for Kafka's <c>bootstrap.servers</c>.</summary>
     public string BootstrapServers => Address;
 
-    /// <summary>The same as a URL.</summary>
+    /// <summary>The client address as a <c>walrus://</c> URL.</summary>
     public string ConnectionString => "walrus://" + Address;
 
-    /// <summary>Where its data is.</summary>
+    /// <summary>The path of the broker's data directory.</summary>
     public string DataDirectory { get; }
 
-    /// <summary>Where other nodes connect: <see cref="WalrusBrokerOptions.Join"/> of the next one.</summary>
+    /// <summary>The peer address. Pass it as <see cref="WalrusBrokerOptions.Join"/> to add another broker to the cluster.</summary>
     public string NodeAddress { get; }
 
-    /// <summary>Starts a broker, which serves when this returns. Without options it has free ports and a folder of its own that goes with it.</summary>
-    /// <exception cref="IOException">The port is taken, or the folder cannot be opened.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled before it served.</exception>
+    /// <summary>Starts a broker and waits until it is ready. By default it uses free ports and a temporary directory.</summary>
+    /// <exception cref="IOException">The port is in use, or the directory cannot be opened.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled before the broker was ready.</exception>
     public static async Task<WalrusBroker> StartAsync(WalrusBrokerOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new WalrusBrokerOptions();
@@ -57,7 +55,7 @@ public sealed class WalrusBroker : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops it: what was acknowledged is in <see cref="DataDirectory"/>, unless that was its own and goes now.</summary>
+    /// <summary>Stops the broker. A configured data directory keeps all acknowledged records; a temporary one is deleted.</summary>
     public async ValueTask DisposeAsync()
     {
         await _host.DisposeAsync();

@@ -3,25 +3,27 @@ using Walrus.Peers;
 
 namespace Walrus.Broker;
 
-/// <summary>How a broker in this process runs.</summary>
+/// <summary>Configures an embedded <see cref="WalrusBroker"/>.</summary>
 public sealed record WalrusBrokerOptions
 {
     /// <summary>The smallest journal file that holds the largest batch: a record may fill half of a file.</summary>
     private const long SmallJournalFileBytes = 2L * (Limits.BatchBytesMax + 4096);
 
-    /// <summary>Where its data is, and stays. Null gives it a folder of its own that is deleted with it.</summary>
+    /// <summary>The persistent data directory. Null uses a temporary directory that is deleted on disposal.</summary>
     public string? DataDirectory { get; init; }
 
-    /// <summary>The port for clients at 127.0.0.1; 0 takes a free one.</summary>
+    /// <summary>The client port on 127.0.0.1. The default, 0, selects a free port.</summary>
     public int Port { get; init; }
 
-    /// <summary>Its number among the nodes of a cluster, from 1; kept with the data.</summary>
+    /// <summary>The node ID, 1 or greater and unique in the cluster. It is stored in the data directory and cannot change.</summary>
     public long NodeId { get; init; } = 1;
 
-    /// <summary>The <see cref="WalrusBroker.NodeAddress"/> of a node whose cluster it joins at its first start. Null begins a cluster.</summary>
+    /// <summary>
+    /// The <see cref="WalrusBroker.NodeAddress"/> of a cluster member to join at the first start. Null bootstraps a new cluster.
+    /// </summary>
     public string? Join { get; init; }
 
-    /// <summary>Its port for other nodes; 0 takes a free one.</summary>
+    /// <summary>The peer port. The default, 0, selects a free port.</summary>
     public int NodePort { get; init; }
 
     /// <summary>
@@ -31,12 +33,14 @@ public sealed record WalrusBrokerOptions
     public string? AdminPassword { get; init; }
 
     /// <summary>
-    /// A folder with <c>ca.crt</c>, <c>node.crt</c> and <c>node.key</c>, as <c>walrus-cli certs</c> makes it: all ports speak TLS then. Null for plain
-    /// connections.
+    /// Enables TLS on all ports with <c>ca.crt</c>, <c>node.crt</c> and <c>node.key</c> from this directory, as created by <c>walrus-cli
+    /// certs</c>. Null disables TLS.
     /// </summary>
     public string? CertificatesDirectory { get; init; }
 
-    /// <summary>How long a Kafka consumer group without members waits for more than the first one. Kafka waits 3 s; tests need not.</summary>
+    /// <summary>
+    /// How long an empty Kafka group waits for more members before its first rebalance. The default is zero, to keep tests fast.
+    /// </summary>
     public TimeSpan FirstRebalanceDelay { get; init; } = TimeSpan.Zero;
 
     internal NodeOptions ToNodeOptions(string? ownDirectory)
@@ -44,7 +48,7 @@ public sealed record WalrusBrokerOptions
         PeerAddress member = default;
         if (Join is not null && !PeerAddress.TryParse(Join, out member))
         {
-            throw new ArgumentException($"Join: '{Join}' is no address such as 127.0.0.1:6000.");
+            throw new ArgumentException($"Join: '{Join}' is not a valid address; use HOST:PORT, such as 127.0.0.1:6000.");
         }
 
         PeerTlsFiles? files = CertificatesDirectory is null ? null : PeerTlsFiles.In(CertificatesDirectory);

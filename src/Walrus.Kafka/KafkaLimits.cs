@@ -1,58 +1,60 @@
 namespace Walrus.Kafka;
 
-/// <summary>Bounds of the Kafka protocol: what clients may send, and what the broker gives back at once.</summary>
+/// <summary>Size limits and timeouts of the Kafka protocol implementation.</summary>
 public static class KafkaLimits
 {
-    /// <summary>Items of all arrays of one request: a Fetch of every partition of 10,000 topics has a quarter of it.</summary>
+    /// <summary>The maximum total number of array elements in one request.</summary>
     public const int RequestItemsMax = 200_000;
 
-    /// <summary>
-    /// Bytes of a request: four fifths of what Kafka's producers may be set to send, and all that the first bytes of a connection can tell from the text
-    /// protocol.
-    /// </summary>
+    /// <summary>The maximum request size in bytes. Protocol detection could not distinguish a larger length from a native frame.</summary>
     public const int RequestBytesMax = 32 * 1024 * 1024;
 
-    /// <summary>Bytes of the text beside a committed offset: Kafka's <c>offset.metadata.max.bytes</c>.</summary>
+    /// <summary>The maximum size of a committed offset's metadata string: Kafka's <c>offset.metadata.max.bytes</c>.</summary>
     public const int OffsetMetadataBytesMax = 4_096;
 
-    /// <summary>Bytes of records in one Fetch answer, but for a first batch that is larger: Kafka's <c>fetch.max.bytes</c> of clients.</summary>
+    /// <summary>The maximum bytes of records in a Fetch response, except for an oversized first batch.</summary>
     public const int FetchBytesMax = 50 * 1024 * 1024;
 
-    /// <summary>Members of a group.</summary>
+    /// <summary>The maximum number of members in a group.</summary>
     public const int GroupMembersMax = 1_000;
 
-    /// <summary>Bytes of one member's subscriptions, and of its assignment. 20,000 topics with the longest names take 5 MB.</summary>
+    /// <summary>
+    /// The maximum size of one member's subscription or assignment, in bytes. 20,000 topics with the longest names take 5 MB.
+    /// </summary>
     public const int MemberBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>Bytes of the subscriptions of all members of a group.</summary>
+    /// <summary>The maximum total size of a group's subscriptions, in bytes.</summary>
     internal const int GroupBytesMax = 256 * 1024 * 1024;
 
-    /// <summary>Bytes of members or offsets in one record of the group log. A record must fit in one batch.</summary>
+    /// <summary>The maximum bytes of members or offsets in one group log record, which must fit in one batch.</summary>
     internal const int GroupRecordBytesMax = 8 * 1024 * 1024;
 
-    /// <summary>Bytes of members in one snapshot. A snapshot that filled its segment would cause one rollover after another.</summary>
+    /// <summary>The maximum bytes of members in one snapshot. A snapshot that filled its segment would cause endless rollovers.</summary>
     internal const long SnapshotMemberBytesMax = Limits.CursorSegmentBytesMax / 2;
 
-    /// <summary>Groups of one coordinator, those without members included: a few tens of megabytes.</summary>
+    /// <summary>The maximum number of groups per coordinator, including empty groups.</summary>
     public const int GroupsPerCoordinatorMax = 100_000;
 
-    /// <summary>Positions in one record of the log: half a megabyte with long texts beside them.</summary>
+    /// <summary>The number of offsets per group log record when a commit or snapshot is split.</summary>
     public const int PositionsInRecordMax = 1_000;
 
     /// <summary>
-    /// How long a group without members is kept after its last word: Kafka's <c>offsets.retention.minutes</c>. Counted while one coordinator has it.
+    /// How long an empty, inactive group keeps its offsets: Kafka's <c>offsets.retention.minutes</c>. The period restarts when the
+    /// coordinator moves.
     /// </summary>
     public static readonly TimeSpan PositionsKept = TimeSpan.FromDays(7);
 
-    /// <summary>The shortest session time that a member may ask for: Kafka's <c>group.min.session.timeout.ms</c>.</summary>
+    /// <summary>The minimum session timeout: Kafka's <c>group.min.session.timeout.ms</c>.</summary>
     public static readonly TimeSpan SessionTimeoutMin = TimeSpan.FromSeconds(6);
 
-    /// <summary>The longest session time that a member may ask for: Kafka's <c>group.max.session.timeout.ms</c>.</summary>
+    /// <summary>The maximum session timeout: Kafka's <c>group.max.session.timeout.ms</c>.</summary>
     public static readonly TimeSpan SessionTimeoutMax = TimeSpan.FromMinutes(30);
 
-    /// <summary>The least time that members of a group have to join again, whatever they say.</summary>
+    /// <summary>The minimum rebalance timeout. Lower values from clients are raised to it.</summary>
     public static readonly TimeSpan RebalanceTimeoutMin = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a group without members waits for more than the first one: Kafka's <c>group.initial.rebalance.delay.ms</c>.</summary>
+    /// <summary>
+    /// How long an empty group waits for more members before its first rebalance: Kafka's <c>group.initial.rebalance.delay.ms</c>.
+    /// </summary>
     public static readonly TimeSpan FirstRebalanceDelay = TimeSpan.FromSeconds(3);
 }

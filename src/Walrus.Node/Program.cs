@@ -40,7 +40,7 @@ static async Task<int> RunAsync(NodeOptions options)
     }
     catch (OperationCanceledException)
     {
-        return Success; // Asked to stop before it was ready.
+        return Success; // Shutdown was requested during startup.
     }
     catch (Exception problem) when (StartFailure.Describe(problem) is { } line)
     {

@@ -3,15 +3,13 @@ using System.Text;
 
 namespace Walrus.Node;
 
-/// <summary>Tells systemd how far the node is (sd_notify): what waits for its unit then waits until the node serves.</summary>
+/// <summary>Reports readiness and shutdown to systemd (sd_notify), so that dependent units wait until the node is ready.</summary>
 internal static class SystemdNotice
 {
     public const string Ready = "READY=1";
     public const string Stopping = "STOPPING=1";
 
-    /// <summary>Says it to the one that started this program; nothing when that was no service manager.</summary>
-    /// <param name="state">One of the constants.</param>
-    /// <param name="socket">What NOTIFY_SOCKET says; null when it is not set. An @ begins the name of a socket that is no file.</param>
+    /// <summary>Sends a state to the NOTIFY_SOCKET address, if one is set. A leading @ denotes an abstract socket.</summary>
     public static void Tell(string state, string? socket)
     {
         if (string.IsNullOrEmpty(socket))
@@ -26,7 +24,7 @@ internal static class SystemdNotice
         }
         catch (SocketException problem)
         {
-            Console.Error.WriteLine($"walrus: the service manager at {socket} cannot be told {state}: {problem.Message}");
+            Console.Error.WriteLine($"walrus: cannot send {state} to the service manager at {socket}: {problem.Message}");
         }
     }
 }

@@ -12,7 +12,7 @@ public sealed class ConsoleTests(Scene scene)
         Skip.If(Browser.Missing is not null, Browser.Missing);
         await scene.Client.TakeBatchAsync("orders", "billing", 10);
         await using Visitor visitor = await scene.VisitAsync("/", isDark: isDark, width: width);
-        foreach ((string path, string sign) in new[] { ("/", "copies"), ("/topics", "тема"), ("/topics?name=orders", "most copies"), ("/groups", "billing"), ("/messages?topic=orders&from=start&offset=0", "Copy link") })
+        foreach ((string path, string sign) in new[] { ("/", "replica"), ("/topics", "тема"), ("/topics?name=orders", "a majority of replicas"), ("/groups", "billing"), ("/messages?topic=orders&from=start&offset=0", "Copy link") })
         {
             await visitor.GoAsync(path);
             await visitor.SeesAsync(sign);
@@ -28,17 +28,17 @@ public sealed class ConsoleTests(Scene scene)
     {
         Skip.If(Browser.Missing is not null, Browser.Missing);
         await using Visitor visitor = await scene.VisitAsync("/");
-        await visitor.SeesAsync("Everything has all its copies");
+        await visitor.SeesAsync("All segments are fully replicated");
 
         scene.Cluster.Kill(3);
-        await visitor.SeesAsync("does not answer");
-        await visitor.SeesNoMoreAsync("Everything has all its copies");
-        await visitor.SeesAsync("node-3 does not answer"); // Among what has happened.
+        await visitor.SeesAsync("unreachable");
+        await visitor.SeesNoMoreAsync("All segments are fully replicated");
+        await visitor.SeesAsync("node-3 is unreachable"); // Among what has happened.
         await scene.Client.PutAsync("payments", "while one is away");
         await visitor.SeesAsync("payments");
 
         await scene.Cluster.RestartAsync(3);
-        await visitor.SeesAsync("Everything has all its copies");
+        await visitor.SeesAsync("All segments are fully replicated");
         await scene.Cluster.WaitForCopiesAsync();
     }
 
@@ -50,9 +50,9 @@ public sealed class ConsoleTests(Scene scene)
         await visitor.SeesAsync("orders");
 
         scene.Cluster.Kill(2);
-        await visitor.SeesAsync("This node does not answer");
+        await visitor.SeesAsync("This node is unreachable");
         await scene.Cluster.RestartAsync(2);
-        await visitor.SeesNoMoreAsync("This node does not answer");
+        await visitor.SeesNoMoreAsync("This node is unreachable");
         await scene.Client.RegisterAsync("made-later");
         await visitor.SeesAsync("made-later");
         await scene.Cluster.WaitForCopiesAsync();
@@ -100,12 +100,12 @@ public sealed class ConsoleTests(Scene scene)
         await visitor.SeesAsync("slow");
         await visitor.TabToAsync("slow");
         await visitor.PressAsync("Enter");
-        await visitor.TabToAsync("Move the group");
+        await visitor.TabToAsync("Reset offsets");
         await visitor.PressAsync("Enter");
-        await visitor.SeesAsync("is handed out again");
-        await visitor.TabToAsync("Move");
+        await visitor.SeesAsync("may be redelivered");
+        await visitor.TabToAsync("Reset");
         await visitor.PressAsync("Enter");
-        await visitor.SeesAsync("slow has moved");
+        await visitor.SeesAsync("slow were reset");
         (await scene.Client.TakeBatchAsync("orders", "slow", 1)).ShouldBeEmpty();
     }
 }

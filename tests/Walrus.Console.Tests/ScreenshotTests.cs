@@ -26,7 +26,7 @@ public sealed class ScreenshotTests(Scene scene)
         await scene.Client.TakeBatchAsync("orders", "search", 1);
         foreach ((string name, string path, string sign) in new[]
         {
-            ("console-cluster", "/", "Everything has all its copies"),
+            ("console-cluster", "/", "All segments are fully replicated"),
             ("console-messages", "/messages?topic=orders&from=0&offset=3", "Copy link"),
             ("console-groups", "/groups", "search"),
         })

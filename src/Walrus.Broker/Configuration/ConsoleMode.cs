@@ -1,14 +1,13 @@
 namespace Walrus.Broker.Configuration;
 
-/// <summary>What the web console may do.</summary>
 internal enum ConsoleMode
 {
-    /// <summary>Whatever its user may do.</summary>
+    /// <summary>The console allows everything that the user's grants allow.</summary>
     On,
 
-    /// <summary>Show, and change nothing.</summary>
+    /// <summary>The console and the HTTP API reject all changes.</summary>
     ReadOnly,
 
-    /// <summary>There is none, and no API.</summary>
+    /// <summary>The console and the HTTP API are disabled.</summary>
     Off,
 }

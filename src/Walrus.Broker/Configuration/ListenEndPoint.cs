@@ -3,10 +3,10 @@ using System.Net.Sockets;
 
 namespace Walrus.Broker.Configuration;
 
-/// <summary>Turns a listen address into an end point; names go through the resolver of the machine.</summary>
+/// <summary>Resolves a listen address to an IP endpoint.</summary>
 internal static class ListenEndPoint
 {
-    /// <summary>The first address of the host; an IPv4 one when it has both kinds.</summary>
+    /// <summary>Returns the host's first address, preferring IPv4.</summary>
     /// <exception cref="NodeStartException">The name does not resolve.</exception>
     public static async Task<IPEndPoint> ResolveAsync(ListenAddress address, string flag, CancellationToken cancellationToken)
     {

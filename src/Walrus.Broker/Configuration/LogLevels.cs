@@ -2,11 +2,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Broker.Configuration;
 
-/// <summary>Which log lines are written.</summary>
-/// <param name="Minimum">For categories without a rule.</param>
-/// <param name="Rules">Category prefix to level; a later rule for the same prefix wins.</param>
+/// <summary>The log level configuration.</summary>
+/// <param name="Minimum">The level for categories without a rule.</param>
+/// <param name="Rules">Levels by category prefix. A later rule for the same prefix wins.</param>
 internal sealed record LogLevels(LogLevel Minimum, IReadOnlyList<(string Category, LogLevel Level)> Rules)
 {
-    /// <summary>Information from us, warnings from the web server.</summary>
+    /// <summary>Logs Walrus categories at Information and ASP.NET Core categories at Warning.</summary>
     public static LogLevels Default { get; } = new(LogLevel.Information, []);
 }

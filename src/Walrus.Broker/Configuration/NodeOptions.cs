@@ -6,95 +6,94 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Configuration;
 
-/// <summary>Everything that the command line and the environment decide about a node. Checked: a value in here is usable.</summary>
+/// <summary>The validated configuration of a node, from the command line and the environment.</summary>
 internal sealed record NodeOptions
 {
-    /// <summary>This node's number.</summary>
     public NodeId NodeId { get; init; } = new(1);
 
     /// <summary>The store's directory, before the instance key is applied.</summary>
     public string DataDirectory { get; init; } = "./data";
 
-    /// <summary>Scopes the store to a directory of its own below <see cref="DataDirectory"/>; null means no scope.</summary>
+    /// <summary>Selects a subdirectory of <see cref="DataDirectory"/> for the store. Null uses the data directory itself.</summary>
     public string? InstanceKey { get; init; }
 
-    /// <summary>Where clients connect.</summary>
     public ListenAddress Client { get; init; } = new("127.0.0.1", 8080);
 
-    /// <summary>Where health and metrics are served; null means not at all.</summary>
+    /// <summary>The listener for health checks, metrics and the console. Null disables HTTP.</summary>
     public ListenAddress? Http { get; init; } = new("127.0.0.1", 8081);
 
     /// <summary>Whether <see cref="Http"/> serves the web console.</summary>
     public ConsoleMode Console { get; init; } = ConsoleMode.On;
 
-    /// <summary>True when <see cref="Console"/> was set explicitly: then it is served to other machines also while access is open.</summary>
+    /// <summary>
+    /// True if <see cref="Console"/> was set explicitly. The console is then served to remote hosts even without authentication.
+    /// </summary>
     public bool IsConsoleSet { get; init; }
 
     /// <summary>
-    /// The host name or address that other nodes are told for clients; null means <see cref="Client"/>'s own, or that for nodes when that is no single address.
+    /// The host advertised to clients. Null uses the host of <see cref="Client"/>, or the peer host if that is a wildcard address.
     /// </summary>
     public string? ClientAdvertisedHost { get; init; }
 
-    /// <summary>
-    /// The address that clients are told, where it is another one than they listen at here: behind a forwarded port. Null means the host and port of
-    /// <see cref="Client"/>.
-    /// </summary>
+    /// <summary>The full address advertised to clients, for use with port forwarding. Null advertises <see cref="Client"/>.</summary>
     public PeerAddress? ClientAdvertised { get; init; }
 
-    /// <summary>One more port for clients, at the same address as <see cref="Client"/>; null means none.</summary>
+    /// <summary>An optional second client port on the host of <see cref="Client"/>.</summary>
     public int? KafkaPort { get; init; }
 
     /// <summary>Additional client listeners, with unique names and ports.</summary>
     public ImmutableArray<NamedListener> Listeners { get; init; } = [];
 
-    /// <summary>Clients may speak the Kafka protocol.</summary>
+    /// <summary>Whether the Kafka protocol is enabled.</summary>
     public bool SpeaksKafka { get; init; } = true;
 
-    /// <summary>A topic is made when a Kafka producer asks for one that is not there.</summary>
+    /// <summary>Whether Kafka Metadata requests create missing topics (<c>auto.create.topics.enable</c>).</summary>
     public bool CreatesTopics { get; init; } = true;
 
-    /// <summary>Partitions of a topic that a Kafka client makes without saying how many.</summary>
+    /// <summary>The default partition count for topics that Kafka clients create (<c>num.partitions</c>).</summary>
     public int KafkaPartitions { get; init; } = 1;
 
-    /// <summary>How long a Kafka consumer group without members waits for more than the first one.</summary>
+    /// <summary>How long an empty Kafka group waits for more members before its first rebalance.</summary>
     public TimeSpan FirstRebalanceDelay { get; init; } = Walrus.Kafka.KafkaLimits.FirstRebalanceDelay;
 
-    /// <summary>SIGTERM, SIGINT and SIGQUIT stop the node in order, and SIGHUP is answered.</summary>
+    /// <summary>Whether the node handles SIGTERM, SIGINT, SIGQUIT (graceful shutdown) and SIGHUP.</summary>
     public bool HandlesSignals { get; init; } = true;
 
-    /// <summary>SIGHUP stops the node, too: it was started in a terminal, which is gone then. Otherwise files are opened anew.</summary>
+    /// <summary>
+    /// If true, SIGHUP stops the node, as expected in a terminal. Otherwise SIGHUP reopens the log file and reloads certificates.
+    /// </summary>
     public bool StopsAtHangUp { get; init; }
 
-    /// <summary>Where other nodes connect.</summary>
+    /// <summary>The listener for peer connections.</summary>
     public ListenAddress Raft { get; init; } = new("127.0.0.1", 6000);
 
     /// <summary>
-    /// The host name or address that other nodes are told; null means <see cref="Raft"/>'s own, or this machine's name when that is no single address.
+    /// The host advertised to peers. Null uses the host of <see cref="Raft"/>, or the machine name if that is a wildcard address.
     /// </summary>
     public string? RaftAdvertisedHost { get; init; }
 
-    /// <summary>How people call this node; null means <c>node-</c> and its number.</summary>
+    /// <summary>The display name. Null means <c>node-ID</c>.</summary>
     public string? NodeName { get; init; }
 
-    /// <summary>A member that takes this node into its cluster; null means that there is none yet.</summary>
+    /// <summary>The peer address of an existing member through which this node joins the cluster.</summary>
     public PeerAddress? Join { get; init; }
 
-    /// <summary>The first members, the same list in the same order on each of them; the first one founds the cluster.</summary>
+    /// <summary>The initial members, in the same order on every node. The first one bootstraps the cluster.</summary>
     public ImmutableArray<PeerAddress> InitialPeers { get; init; } = [];
 
-    /// <summary>Certificate, key and authorities for mutual TLS between nodes, as PEM files; null means plain connections.</summary>
+    /// <summary>The PEM files for mutual TLS between nodes. Null disables peer TLS.</summary>
     public PeerTlsFiles? PeerTls { get; init; }
 
-    /// <summary>The same for the ports for clients and for HTTP; null means that these speak no TLS.</summary>
+    /// <summary>The PEM files for the client and HTTP listeners. Null disables TLS on them.</summary>
     public PeerTlsFiles? ClientTls { get; init; }
 
-    /// <summary>Clients may come without TLS, too.</summary>
+    /// <summary>Whether plaintext clients are accepted although TLS is configured.</summary>
     public bool ClientTlsTakesPlain { get; init; }
 
     /// <summary>Maps the subjects of client certificates to users; null uses the common name.</summary>
     public ClientCertificateOptions? ClientCertificates { get; init; }
 
-    /// <summary>Nodes may come without TLS, too, and are dialled without it when they do not understand it.</summary>
+    /// <summary>Whether plaintext peer connections are accepted, and used as a fallback, although TLS is configured.</summary>
     public bool PeerTlsTakesPlain { get; init; }
 
     /// <summary>The administrator to whom <see cref="AdminPassword"/> belongs.</summary>
@@ -109,85 +108,79 @@ internal sealed record NodeOptions
     /// <summary>The issuer of tokens that clients may log in with; null accepts none.</summary>
     public TokenOptions? Tokens { get; init; }
 
-    /// <summary>Clients of this machine may do everything, whatever is granted: the way back for an operator without a password.</summary>
+    /// <summary>Recovery mode for a lost password: loopback clients bypass authorization.</summary>
     public bool RecoversAccess { get; init; }
 
-    /// <summary>Copies of each segment, where the node founds a cluster.</summary>
+    /// <summary>The default replication factor. Used only when this node bootstraps a cluster.</summary>
     public int ReplicationFactor { get; init; } = Limits.ReplicationFactorDefault;
 
-    /// <summary>When appends are acknowledged, where the node founds a cluster.</summary>
+    /// <summary>The default acknowledgement policy. Used only when this node bootstraps a cluster.</summary>
     public AckPolicy Acks { get; init; } = AckPolicy.Quorum;
 
-    /// <summary>How sealed copies are read against their checksums.</summary>
+    /// <summary>Configures the background checksum verification of sealed replicas.</summary>
     public ScrubOptions Scrub { get; init; } = ScrubOptions.Default;
 
     /// <summary>When appends become durable.</summary>
     public FsyncSchedule Fsync { get; init; } = FsyncSchedule.SyncEach;
 
-    /// <summary>Bytes of the longest frame body that is accepted.</summary>
+    /// <summary>The maximum size of a request frame's body, in bytes.</summary>
     public int FrameBytesMax { get; init; } = Limits.FrameBytesDefault;
 
     /// <summary>The memory budget of all client connections. Null derives it from the heap limit.</summary>
     public long? ClientMemoryBytes { get; init; }
 
-    /// <summary>Connections served at once; one more is refused with an answer.</summary>
+    /// <summary>The maximum number of concurrent client connections.</summary>
     public int ConnectionsMax { get; init; } = Limits.ConnectionsDefault;
 
-    /// <summary>How long a connection may stand still in the middle of a frame.</summary>
+    /// <summary>The idle timeout for a connection that has sent only part of a frame.</summary>
     public TimeSpan FrameIdleMax { get; init; } = Limits.FrameIdleDefault;
 
-    /// <summary>Bytes of one journal file.</summary>
+    /// <summary>The size of one journal file, in bytes.</summary>
     public long JournalFileBytes { get; init; } = Limits.JournalFileBytesDefault;
 
-    /// <summary>Files in the journal ring.</summary>
+    /// <summary>The number of files in the journal ring.</summary>
     public int JournalFiles { get; init; } = Limits.JournalFilesDefault;
 
-    /// <summary>How the journal is written and read; null takes what is best for <see cref="Fsync"/> on this system.</summary>
+    /// <summary>The journal's I/O backend. Null selects the best backend for <see cref="Fsync"/> on this system.</summary>
     public JournalBackend? JournalBackend { get; init; }
 
-    /// <summary>False keeps the store from using io_uring, whatever <see cref="JournalBackend"/> says.</summary>
+    /// <summary>False disables io_uring, regardless of <see cref="JournalBackend"/>.</summary>
     public bool MayUseIoUring { get; init; } = true;
 
-    /// <summary>Whether packs are compressed.</summary>
     public PackCompression PackCompression { get; init; } = PackCompression.None;
 
     /// <summary>
-    /// A segment with at least this many entries is rolled over at the monitor's next look: the default of a cluster that this node founds, and, where
-    /// <see cref="IsSegmentEntriesSet"/>, what holds for the segments that it leads in place of the cluster's default.
+    /// The record count at which a segment rolls over. It becomes the cluster default if this node bootstraps the cluster. With
+    /// <see cref="IsSegmentEntriesSet"/>, it also overrides the cluster default for the segments that this node leads.
     /// </summary>
     public long SegmentEntriesMax { get; init; } = Limits.SegmentEntriesDefault;
 
     /// <summary>True when <see cref="SegmentEntriesMax"/> was set for this node.</summary>
     public bool IsSegmentEntriesSet { get; init; }
 
-    /// <summary>Time between two looks of the rollover monitor.</summary>
+    /// <summary>The interval between checks for segments that must roll over.</summary>
     public TimeSpan MonitorInterval { get; init; } = Limits.MonitorIntervalDefault;
 
-    /// <summary>A file that gets every log line as well; null means none.</summary>
+    /// <summary>An optional file that receives the log in addition to the console.</summary>
     public string? LogFile { get; init; }
 
-    /// <summary>The form of the log lines.</summary>
     public LogFormat LogFormat { get; init; } = LogFormat.Text;
 
-    /// <summary>Which log lines are written.</summary>
     public LogLevels LogLevels { get; init; } = LogLevels.Default;
 
-    /// <summary>Metrics and traces go out over OTLP as well; the SDK reads the other <c>OTEL_*</c> variables itself.</summary>
+    /// <summary>Whether metrics and traces are exported over OTLP. The SDK reads the <c>OTEL_*</c> variables itself.</summary>
     public bool ExportsOtlp { get; init; }
 
-    /// <summary>What a <see cref="WalrusCluster"/> does to the node; null for all others.</summary>
+    /// <summary>Fault injection hooks. Set only by <see cref="WalrusCluster"/>.</summary>
     public NodeFaults? Faults { get; init; }
 
-    /// <summary>What was wrong but not fatal, one sentence each, to be logged once logging stands.</summary>
+    /// <summary>Non-fatal configuration problems, to be logged once logging is initialized.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }
 
-/// <summary>The files of mutual TLS between nodes.</summary>
-/// <param name="Certificate">The node's own certificate, with what leads to an authority.</param>
-/// <param name="Key">Its private key.</param>
-/// <param name="Authorities">The authorities that it trusts to name nodes.</param>
+/// <summary>The paths of a node's PEM files: its certificate chain, its private key and the trusted CA certificates.</summary>
 internal sealed record PeerTlsFiles(string Certificate, string Key, string Authorities)
 {
-    /// <summary>Those of a folder as <c>walrus-cli certs</c> makes it.</summary>
+    /// <summary>Returns the paths within a directory that <c>walrus-cli certs</c> created.</summary>
     public static PeerTlsFiles In(string directory) => new(Path.Combine(directory, "node.crt"), Path.Combine(directory, "node.key"), Path.Combine(directory, "ca.crt"));
 }

@@ -1,4 +1,4 @@
 namespace Walrus.Broker.Configuration;
 
-/// <summary>The node cannot start for a reason that its operator can do something about. The message is one line, fit for stderr.</summary>
+/// <summary>A startup failure that the operator can fix. The message is a single line for stderr.</summary>
 internal sealed class NodeStartException(string message, Exception? inner = null) : Exception(message, inner);

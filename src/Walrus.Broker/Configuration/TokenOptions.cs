@@ -1,8 +1,8 @@
 namespace Walrus.Broker.Configuration;
 
-/// <summary>Whose tokens clients may log in with.</summary>
-/// <param name="Issuer">The address of the service that makes them; its document there names its keys, unless <paramref name="KeysFile"/> holds them.</param>
-/// <param name="Audience">The audience that a token must name.</param>
-/// <param name="UserClaim">The part of a token that names the user.</param>
-/// <param name="KeysFile">A JSON Web Key Set, for nodes that cannot reach the issuer.</param>
+/// <summary>Configures OAuth bearer token (JWT) authentication.</summary>
+/// <param name="Issuer">The OpenID Connect issuer. Its discovery document provides the signing keys.</param>
+/// <param name="Audience">The required audience.</param>
+/// <param name="UserClaim">The claim that contains the user name.</param>
+/// <param name="KeysFile">A JSON Web Key Set that replaces discovery, for nodes that cannot reach the issuer.</param>
 internal sealed record TokenOptions(Uri Issuer, string Audience, string UserClaim, string? KeysFile);

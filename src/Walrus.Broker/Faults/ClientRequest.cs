@@ -1,11 +1,11 @@
 namespace Walrus.Broker;
 
-/// <summary>What a client asks for, in either protocol.</summary>
+/// <summary>The type of client request into which a test injects an error, in any protocol.</summary>
 public enum ClientRequest
 {
-    /// <summary>Storing entries.</summary>
+    /// <summary>A request that writes records.</summary>
     Produce = 0,
 
-    /// <summary>Reading entries.</summary>
+    /// <summary>A request that reads records.</summary>
     Fetch = 1,
 }

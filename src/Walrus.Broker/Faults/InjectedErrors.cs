@@ -3,13 +3,13 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Faults;
 
-/// <summary>Errors that clients are answered in place of what they ask for, each once. Thread-safe.</summary>
+/// <summary>A queue of errors that a test injects into client requests. Each error fails one request. Thread-safe.</summary>
 internal sealed class InjectedErrors
 {
     private readonly Lock _gate = new();
     private readonly List<(ClientRequest Request, string Topic, KafkaError Error)> _coming = [];
 
-    /// <summary>The next such request is answered with the error.</summary>
+    /// <summary>Queues an error for the next request of this type and topic.</summary>
     public void Add(ClientRequest request, string topic, KafkaError error)
     {
         lock (_gate)
@@ -18,7 +18,7 @@ internal sealed class InjectedErrors
         }
     }
 
-    /// <summary>The error for a request that has come; null when it is to be carried out.</summary>
+    /// <summary>Dequeues the error for a request. Returns null if the request should run normally.</summary>
     public KafkaError? Take(ClientRequest request, string topic)
     {
         lock (_gate)

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Broker.Faults;
 
-/// <summary>The ways between the nodes of a cluster in one process: which of them are cut. Thread-safe.</summary>
+/// <summary>Simulates network partitions between the nodes of an in-process cluster. Thread-safe.</summary>
 internal sealed class LinkSwitch
 {
     private readonly Lock _gate = new();
@@ -13,7 +13,7 @@ internal sealed class LinkSwitch
     private readonly HashSet<int> _alone = [];
     private readonly List<(int From, int To, ConnectionContext Connection)> _open = [];
 
-    /// <summary>A node listens for others at this port.</summary>
+    /// <summary>Registers a node's peer port.</summary>
     public void Listens(int node, int port)
     {
         lock (_gate)
@@ -22,19 +22,16 @@ internal sealed class LinkSwitch
         }
     }
 
-    /// <summary>Nothing passes between two nodes from now on.</summary>
     public void Cut(int one, int other) => Change(() => _cut.Add(Pair(one, other)));
 
-    /// <summary>They reach each other again.</summary>
     public void Heal(int one, int other) => Change(() => _cut.Remove(Pair(one, other)));
 
-    /// <summary>Nothing passes between a node and the others from now on.</summary>
     public void Isolate(int node) => Change(() => _alone.Add(node));
 
-    /// <summary>The node has the ways that are not cut.</summary>
+    /// <summary>Reverses <see cref="Isolate"/>. Links that were cut individually stay cut.</summary>
     public void Rejoin(int node) => Change(() => _alone.Remove(node));
 
-    /// <summary>How <paramref name="node"/> connects to others.</summary>
+    /// <summary>Wraps a node's connection factory, so that connections over a cut link fail.</summary>
     public IConnectionFactory For(int node, IConnectionFactory connections) => new Factory(this, node, connections);
 
     private static (int, int) Pair(int one, int other) => one < other ? (one, other) : (other, one);

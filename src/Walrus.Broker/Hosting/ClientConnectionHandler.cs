@@ -18,8 +18,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Hosting;
 
 /// <summary>
-/// The socket side of both protocols for clients: Kestrel calls it for each connection, and the first bytes tell which one it is. Nothing that happens in one
-/// reaches another.
+/// Kestrel's handler for the client ports. It enforces connection limits, terminates TLS, detects the protocol and passes the connection to
+/// the native or the Kafka front end.
 /// </summary>
 internal sealed partial class ClientConnectionHandler(
     ClusterNodeHandle cluster,
@@ -36,7 +36,7 @@ internal sealed partial class ClientConnectionHandler(
     ILogger<ClientConnectionHandler> log)
     : ConnectionHandler
 {
-    /// <summary>Serves one connection; its task ends when the connection may be closed, and never fails.</summary>
+    /// <summary>Serves one connection. The task never faults.</summary>
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         bool hasSlot = slots.TryTake();
@@ -69,12 +69,12 @@ internal sealed partial class ClientConnectionHandler(
         SocketConnection? bare = cluster.Entered.IsCompleted ? connection as SocketConnection : null;
         if (bare is null)
         {
-            _ = connection.Transport; // Its pipes tell when the client gives up waiting.
+            _ = connection.Transport; // Starts the pipes, which detect a disconnect during the wait below.
         }
 
         using (CancellationTokenSource gone = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.ConnectionClosed))
         {
-            // Recovery may still run, or the cluster have no leader yet: the client waits for its first answer as it would on a slow network.
+            // During recovery or leader election, the client simply waits for its first response.
             await cluster.Entered.WaitAsync(gone.Token);
         }
 
@@ -82,24 +82,24 @@ internal sealed partial class ClientConnectionHandler(
         try
         {
             bool isBare = bare is not null && await ProtocolDetector.PeekAsync(bare.Socket, stopping) == ClientProtocol.Kafka;
-            ClientProtocol spoken = isBare ? ClientProtocol.Kafka : await ListenAsync(connection.Transport, stopping);
-            await using SecuredTransport secured = spoken == ClientProtocol.Tls && tls.IsOn ? await tls.AcceptAsync(connection.Transport, stopping) : default;
+            ClientProtocol protocol = isBare ? ClientProtocol.Kafka : await ListenAsync(connection.Transport, stopping);
+            await using SecuredTransport secured = protocol == ClientProtocol.Tls && tls.IsOn ? await tls.AcceptAsync(connection.Transport, stopping) : default;
             ClientSession session = ClientSession.Of(connection, secured.Stream is not null);
             if (secured.Stream is not null)
             {
-                spoken = await ListenAsync(secured.Pipes, stopping);
+                protocol = await ListenAsync(secured.Pipes, stopping);
                 if (secured.Certificate is { } certificate)
                 {
-                    access.Value.Desk.LogIn(session, certificate, options.ClientCertificates?.Rules);
+                    access.Value.Authenticator.LogIn(session, certificate, options.ClientCertificates?.Rules);
                 }
             }
-            else if (tls.IsRequired && spoken is ClientProtocol.Text or ClientProtocol.Kafka)
+            else if (tls.IsRequired && protocol is ClientProtocol.Text or ClientProtocol.Kafka)
             {
-                await RefusePlainAsync(connection, spoken);
+                await RefusePlainAsync(connection, protocol);
                 return;
             }
 
-            switch (spoken)
+            switch (protocol)
             {
                 case ClientProtocol.Text:
                     ClientConnection client = new(PipesOf(connection, secured), services.Value, session, connection.ConnectionClosed, TcpQuickAck.Of(connection));
@@ -127,24 +127,24 @@ internal sealed partial class ClientConnectionHandler(
 
     private static IDuplexPipe PipesOf(ConnectionContext connection, in SecuredTransport secured) => secured.Stream is null ? connection.Transport : secured.Pipes;
 
-    /// <summary>Serves a client that speaks Kafka, over its socket or, with TLS, over pipes.</summary>
+    /// <summary>Serves a Kafka client over the pipes, or directly over the socket if there are none.</summary>
     private async Task ServeKafkaAsync(ConnectionContext connection, IDuplexPipe? pipes, ClientSession session, CancellationToken stopping)
     {
         Stream? socket = pipes is null ? ((SocketConnection)connection).Stream : null;
-        KafkaConnection speaker = new(
+        KafkaConnection client = new(
             socket ?? pipes!.Input.AsStream(), socket ?? pipes!.Output.AsStream(), kafka.Value, ClientOrigin.Of(connection), session, connection.ConnectionClosed);
-        await WatchAsync(speaker, speaker.RunAsync, speaker.Stop, stopping);
+        await WatchAsync(client, client.RunAsync, client.Stop, stopping);
     }
 
     private async ValueTask<ClientProtocol> ListenAsync(IDuplexPipe pipes, CancellationToken stopping)
     {
         ProtocolDetector first = new(pipes.Input, time);
-        ClientProtocol spoken = ClientProtocol.Unknown;
-        await WatchAsync(first, async () => spoken = await first.TellAsync(), first.CloseIdle, stopping);
-        return spoken;
+        ClientProtocol protocol = ClientProtocol.Unknown;
+        await WatchAsync(first, async () => protocol = await first.DetectAsync(), first.CloseIdle, stopping);
+        return protocol;
     }
 
-    /// <summary>Runs something that ends early when it stands still, or when the node stops.</summary>
+    /// <summary>Runs a connection loop under the frame idle timeout, and stops it at shutdown.</summary>
     private async Task WatchAsync(IFrameIdleTarget target, Func<Task> run, Action stop, CancellationToken stopping)
     {
         idleWatch.Add(target);
@@ -159,10 +159,10 @@ internal sealed partial class ClientConnectionHandler(
         }
     }
 
-    private async Task RefusePlainAsync(ConnectionContext connection, ClientProtocol spoken)
+    private async Task RefusePlainAsync(ConnectionContext connection, ClientProtocol protocol)
     {
         Log.Plain(log);
-        if (spoken == ClientProtocol.Text)
+        if (protocol == ClientProtocol.Text)
         {
             ResponseWriter.WriteError(connection.Transport.Output, AccessErrors.TakesTlsOnly);
             await connection.Transport.Output.FlushAsync(connection.ConnectionClosed);
@@ -187,11 +187,11 @@ internal sealed partial class ClientConnectionHandler(
         }
 
         ProtocolDetector first = new(connection.Transport.Input, time);
-        await using (ITimer patience = time.CreateTimer(static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.RefusedWordsMax, Timeout.InfiniteTimeSpan))
+        await using (ITimer timeout = time.CreateTimer(static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.RefusedWordsMax, Timeout.InfiniteTimeSpan))
         {
-            if (await first.TellAsync() is ClientProtocol.Kafka or ClientProtocol.Tls)
+            if (await first.DetectAsync() is ClientProtocol.Kafka or ClientProtocol.Tls)
             {
-                return; // It would take words for something else.
+                return; // These clients cannot parse a native error response.
             }
         }
 
@@ -201,16 +201,16 @@ internal sealed partial class ClientConnectionHandler(
 
     private static partial class Log
     {
-        [LoggerMessage(1103, LogLevel.Warning, "A client speaks the Kafka protocol, which is turned off here (--kafka)")]
+        [LoggerMessage(1103, LogLevel.Warning, "Rejected a Kafka client: the Kafka protocol is disabled (--kafka)")]
         public static partial void KafkaIsOff(ILogger logger);
 
-        [LoggerMessage(1104, LogLevel.Warning, "A client speaks the Kafka protocol, which needs level 1 of the cluster: when all nodes run this version, say walrus-cli cluster level 1")]
+        [LoggerMessage(1104, LogLevel.Warning, "Rejected a Kafka client: the protocol needs format level 1. Upgrade all nodes, then run `walrus-cli cluster level 1`")]
         public static partial void LevelTooLow(ILogger logger);
 
-        [LoggerMessage(1105, LogLevel.Warning, "A client speaks TLS, and this node has no certificate for clients (--certs-dir)")]
+        [LoggerMessage(1105, LogLevel.Warning, "Rejected a TLS client: this node has no server certificate (--certs-dir)")]
         public static partial void SpeaksTls(ILogger logger);
 
-        [LoggerMessage(1107, LogLevel.Warning, "A client without TLS was refused (--client-tls accept takes both kinds)")]
+        [LoggerMessage(1107, LogLevel.Warning, "Rejected a plaintext client because TLS is required. Use --client-tls accept to allow both")]
         public static partial void Plain(ILogger logger);
 
         [LoggerMessage(1100, LogLevel.Debug, "Connection {Connection} ended: {Reason}")]
@@ -219,10 +219,10 @@ internal sealed partial class ClientConnectionHandler(
         [LoggerMessage(1101, LogLevel.Error, "Connection {Connection} was closed by an unexpected exception")]
         public static partial void Failed(ILogger logger, string connection, Exception exception);
 
-        [LoggerMessage(1106, LogLevel.Warning, "A connection was refused: this process may have {Max} files and connections open (ulimit -n), and keeps the last {Kept} for its store and other nodes; raise the limit")]
+        [LoggerMessage(1106, LogLevel.Warning, "Rejected a connection: the open file limit of {Max} is nearly reached, and {Kept} descriptors are reserved. Raise the limit (ulimit -n)")]
         public static partial void OutOfDescriptors(ILogger logger, int max, int kept);
 
-        [LoggerMessage(1102, LogLevel.Warning, "A connection was refused: {Max} are open (--max-connections)")]
+        [LoggerMessage(1102, LogLevel.Warning, "Rejected a connection: the limit of {Max} connections is reached (--max-connections)")]
         public static partial void Refused(ILogger logger, int max);
     }
 }

@@ -1,9 +1,8 @@
 namespace Walrus.Broker.Hosting;
 
 /// <summary>
-/// Another clock, with one timer behind all that repeat at a multiple of <see cref="Limits.NodeBeat"/>. What a node costs that has nothing to do is the waking
-/// of threads, and each timer of its own wakes two or three whenever it fires. The first firing comes up to a beat early. Callbacks run one after the other and
-/// must be as quick as those of any timer; one that is not delays the others of its beat, not the next beat.
+/// Drives all periodic timers whose period is a multiple of <see cref="Limits.NodeBeat"/> from one underlying timer, to reduce an idle
+/// node's thread wake-ups. A timer's first callback can be up to one tick early. Callbacks run sequentially and must be short.
 /// </summary>
 internal sealed class CoalescingTimeProvider : TimeProvider, IDisposable
 {
@@ -12,7 +11,7 @@ internal sealed class CoalescingTimeProvider : TimeProvider, IDisposable
     private readonly ITimer _timer;
     private BeatTimer[] _timers = [];
 
-    /// <summary>Beats until it is disposed; <paramref name="inner"/> says what time it is.</summary>
+    /// <summary>Starts the shared timer, which runs until disposal.</summary>
     public CoalescingTimeProvider(TimeProvider inner)
     {
         _inner = inner;
@@ -35,10 +34,10 @@ internal sealed class CoalescingTimeProvider : TimeProvider, IDisposable
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         IsShared(dueTime, period) ? new BeatTimer(this, callback, state, period) : _inner.CreateTimer(callback, state, dueTime, period);
 
-    /// <summary>Timers that share the beat now.</summary>
+    /// <summary>The number of coalesced timers.</summary>
     public int Shared => Volatile.Read(ref _timers).Length;
 
-    /// <summary>Shared timers fire no more.</summary>
+    /// <summary>Stops all coalesced timers.</summary>
     public void Dispose() => _timer.Dispose();
 
     private static bool IsShared(TimeSpan dueTime, TimeSpan period) =>
@@ -60,7 +59,7 @@ internal sealed class CoalescingTimeProvider : TimeProvider, IDisposable
         }
     }
 
-    /// <summary>A timer that began with the beat. Changed to times that the beat does not have, it goes on with one of its own.</summary>
+    /// <summary>A coalesced timer. It switches to a dedicated timer if it is changed to a period that cannot be coalesced.</summary>
     private sealed class BeatTimer : ITimer
     {
         private readonly Lock _gate = new();

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Walrus.Broker.Hosting;
 
-/// <summary>Leaves signals to the program that the broker runs in.</summary>
+/// <summary>A host lifetime that leaves signal handling to the embedding application.</summary>
 internal sealed class EmbeddedLifetime : IHostLifetime
 {
     /// <inheritdoc/>

@@ -10,13 +10,13 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Hosting;
 
-/// <summary>The end points of a node: as asked before Kestrel has bound them, as they are afterwards (port 0 becomes a real one).</summary>
+/// <summary>The node's client and HTTP endpoints. After Kestrel has bound them, the properties return the actual ports.</summary>
 internal sealed class Listeners
 {
-    private readonly IPEndPoint _clientAsked;
-    private readonly IPEndPoint? _httpAsked;
-    private readonly IPEndPoint? _kafkaAsked;
-    private readonly IPEndPoint[] _namedAsked;
+    private readonly IPEndPoint _clientConfigured;
+    private readonly IPEndPoint? _httpConfigured;
+    private readonly IPEndPoint? _kafkaConfigured;
+    private readonly IPEndPoint[] _namedConfigured;
     private readonly ConnectionSlots _httpSlots = new(Limits.HttpConnectionsMax);
     private readonly FileDescriptors _descriptors = FileDescriptors.OfThisProcess();
     private ListenOptions? _client;
@@ -26,25 +26,23 @@ internal sealed class Listeners
 
     private Listeners(IPEndPoint client, IPEndPoint? http, int? kafkaPort, IPEndPoint[] named)
     {
-        _namedAsked = named;
-        _kafkaAsked = kafkaPort is { } port ? new IPEndPoint(client.Address, port) : null;
-        _clientAsked = client;
-        _httpAsked = http;
+        _namedConfigured = named;
+        _kafkaConfigured = kafkaPort is { } port ? new IPEndPoint(client.Address, port) : null;
+        _clientConfigured = client;
+        _httpConfigured = http;
     }
 
-    /// <summary>For clients.</summary>
-    public IPEndPoint Client => _client?.IPEndPoint ?? _clientAsked;
+    public IPEndPoint Client => _client?.IPEndPoint ?? _clientConfigured;
 
-    /// <summary>For clients, too (<c>--kafka-port</c>); null when there is none.</summary>
-    public IPEndPoint? Kafka => _kafka?.IPEndPoint ?? _kafkaAsked;
+    /// <summary>The optional second client endpoint (<c>--kafka-port</c>).</summary>
+    public IPEndPoint? Kafka => _kafka?.IPEndPoint ?? _kafkaConfigured;
 
     /// <summary>The bound addresses of <see cref="NodeOptions.Listeners"/>, in the same order.</summary>
     public IReadOnlyList<IPEndPoint> Named => [.. _named.Select(static listener => listener.IPEndPoint!)];
 
-    /// <summary>For health and metrics; null when turned off.</summary>
-    public IPEndPoint? Http => _http?.IPEndPoint ?? _httpAsked;
+    public IPEndPoint? Http => _http?.IPEndPoint ?? _httpConfigured;
 
-    /// <summary>Looks host names up.</summary>
+    /// <summary>Resolves the configured host names.</summary>
     /// <exception cref="NodeStartException">A name does not resolve.</exception>
     public static async Task<Listeners> ResolveAsync(NodeOptions options, CancellationToken cancellationToken) => new(
         await ListenEndPoint.ResolveAsync(options.Client, "--client-host", cancellationToken),
@@ -52,15 +50,15 @@ internal sealed class Listeners
         options.KafkaPort,
         await Task.WhenAll(options.Listeners.Select(listener => ListenEndPoint.ResolveAsync(listener.Bind, "--listener", cancellationToken))));
 
-    /// <summary>Tells Kestrel what to bind and which handler serves it.</summary>
+    /// <summary>Registers the endpoints and their connection handlers with Kestrel.</summary>
     public void Configure(KestrelServerOptions kestrel)
     {
-        _client = ListenForClients(kestrel, _clientAsked);
-        _kafka = _kafkaAsked is null ? null : ListenForClients(kestrel, _kafkaAsked);
-        _named = [.. _namedAsked.Select(endPoint => ListenForClients(kestrel, endPoint))];
-        if (_httpAsked is not null)
+        _client = ListenForClients(kestrel, _clientConfigured);
+        _kafka = _kafkaConfigured is null ? null : ListenForClients(kestrel, _kafkaConfigured);
+        _named = [.. _namedConfigured.Select(endPoint => ListenForClients(kestrel, endPoint))];
+        if (_httpConfigured is not null)
         {
-            kestrel.Listen(_httpAsked, listen =>
+            kestrel.Listen(_httpConfigured, listen =>
             {
                 _http = listen;
                 listen.Protocols = HttpProtocols.Http1;
@@ -82,13 +80,13 @@ internal sealed class Listeners
     private static async Task ServeSecuredAsync(ConnectionDelegate serve, ConnectionContext connection, ClientTls tls, TimeProvider time)
     {
         ProtocolDetector first = new(connection.Transport.Input, time);
-        ClientProtocol spoken;
-        await using (ITimer patience = time.CreateTimer(static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.FrameIdleDefault, Timeout.InfiniteTimeSpan))
+        ClientProtocol protocol;
+        await using (ITimer timeout = time.CreateTimer(static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.FrameIdleDefault, Timeout.InfiniteTimeSpan))
         {
-            spoken = await first.TellAsync();
+            protocol = await first.DetectAsync();
         }
 
-        if (spoken != ClientProtocol.Tls)
+        if (protocol != ClientProtocol.Tls)
         {
             await serve(connection);
             return;
@@ -103,7 +101,7 @@ internal sealed class Listeners
         }
         catch (Exception broken) when (broken is AuthenticationException or IOException or OperationCanceledException)
         {
-            // The client sees it, too.
+            // The TLS handshake or the connection failed, which the client also observes.
         }
     }
 

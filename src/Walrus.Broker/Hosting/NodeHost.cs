@@ -25,8 +25,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Hosting;
 
 /// <summary>
-/// A node from start to stop: binds the listeners, opens the store, enters its cluster, serves; on stop finishes what is in flight, hands over what it leads,
-/// leaves, and closes the store. The web host is built empty, so no settings file and no <c>ASPNETCORE_*</c> variable of some other program changes it.
+/// Starts and stops a node: binds the listeners, opens the store and joins the cluster. The web host is built empty, so that
+/// <c>appsettings.json</c> and <c>ASPNETCORE_*</c> variables cannot affect it.
 /// </summary>
 internal sealed partial class NodeHost : IAsyncDisposable
 {
@@ -50,31 +50,28 @@ internal sealed partial class NodeHost : IAsyncDisposable
         _log = app.Services.GetRequiredService<ILogger<NodeHost>>();
     }
 
-    /// <summary>Where clients connect: the port that was really bound.</summary>
+    /// <summary>The bound client endpoint.</summary>
     public IPEndPoint Client => _listeners.Client;
 
-    /// <summary>One more port for clients; null when there is none.</summary>
     public IPEndPoint? Kafka => _listeners.Kafka;
 
     /// <summary>The bound addresses of <see cref="NodeOptions.Listeners"/>, in the same order.</summary>
     public IReadOnlyList<IPEndPoint> Named => _listeners.Named;
 
-    /// <summary>Where health and metrics are; null when turned off.</summary>
     public IPEndPoint? Http => _listeners.Http;
 
-    /// <summary>Where other nodes connect: the port that was really bound.</summary>
+    /// <summary>The bound peer endpoint.</summary>
     public IPEndPoint Raft => _links!.EndPoint;
 
-    /// <summary>The parts, for tests.</summary>
     public IServiceProvider Services => _app.Services;
 
     /// <summary>
-    /// Starts a node; it serves when this returns. Everything is released again when it throws.
-    /// <paramref name="openEngine"/> is for tests whose disk fails.
+    /// Starts a node and returns when it is ready. Releases all resources on failure. Tests use <paramref name="openEngine"/> to inject
+    /// disk faults.
     /// </summary>
     /// <exception cref="IOException">A listener or the store cannot be opened; see <see cref="StartFailure"/>.</exception>
-    /// <exception cref="NodeStartException">A host name, the log file or the port for nodes is unusable, or the cluster does not take this node.</exception>
-    /// <exception cref="OperationCanceledException">It was asked to stop before it served.</exception>
+    /// <exception cref="NodeStartException">The configuration is unusable, or the cluster rejects this node.</exception>
+    /// <exception cref="OperationCanceledException">The node was stopped before it became ready.</exception>
     public static async Task<NodeHost> StartAsync(
         NodeOptions options, TimeProvider time, CancellationToken cancellationToken, OpenEngine? openEngine = null)
     {
@@ -94,9 +91,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Goes on with a new log file and with new certificates, where others have moved or written them. What cannot be read stays as it was, with a warning.
-    /// </summary>
+    /// <summary>Reopens the log file and reloads the certificates. On failure, logs a warning and keeps the previous ones.</summary>
     public void Reread()
     {
         try
@@ -120,7 +115,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Completes when a signal (SIGTERM, SIGINT, SIGQUIT, and SIGHUP from a terminal) or the code asks the node to stop.</summary>
+    /// <summary>Completes when a signal or the application requests shutdown.</summary>
     public async Task WaitForStopRequestAsync()
     {
         TaskCompletionSource asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -130,10 +125,9 @@ internal sealed partial class NodeHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends Kafka's clients to other nodes, stops accepting, lets requests in flight end (<see cref="Limits.ShutdownDrainMax"/>), hands over what the node
-    /// leads (<see cref="Limits.HandOverMax"/>), leaves the cluster, then flushes and closes the store (<see cref="Limits.ShutdownCloseMax"/>). False when the
-    /// store could not be closed properly (the next start recovers it), or when the node had to stop by itself. With a store that has failed nothing is handed
-    /// over, and requests have <see cref="Limits.FailedDrainMax"/>: others take what the node led as soon as it is gone.
+    /// Shuts down gracefully: redirects Kafka clients, drains in-flight requests, transfers leadership, disconnects from peers and closes
+    /// the store. Each wait has a timeout. After a storage failure the drain is shorter and leadership is left to failover. Returns false
+    /// if the node had failed or the store did not close cleanly; the next start then runs recovery.
     /// </summary>
     public Task<bool> StopAsync() => StopAsync(isDead: false);
 
@@ -169,7 +163,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         await waits;
         await _watching;
 
-        // Last, because requests may take their time: as long as the node answers, the others give it its share of segments back.
+        // Transfer leadership last: while requests drain, the other nodes would assign segments back to this node.
         await (isDead ? Task.CompletedTask : _cluster.HandOverAsync());
         await _cluster.LeaveAsync();
         bool wasAsked = await _ended;
@@ -181,10 +175,10 @@ internal sealed partial class NodeHost : IAsyncDisposable
         return await _store.CloseAsync(Limits.ShutdownCloseMax) && wasAsked;
     }
 
-    /// <summary>Stops, if that has not happened, and releases everything.</summary>
+    /// <summary>Stops the node if necessary, and releases its resources.</summary>
     public ValueTask DisposeAsync() => DisposeAsync(isDead: false);
 
-    /// <summary>As the other one. A node that is dead has lost its disk and the way to all others: it finishes nothing, and hands nothing over.</summary>
+    /// <summary>With <paramref name="isDead"/>, simulates a crash: requests are not drained and leadership is not transferred.</summary>
     public async ValueTask DisposeAsync(bool isDead)
     {
         await StopAsync(isDead);
@@ -224,7 +218,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Connections inherit what is set here: one whose client is gone without a goodbye would keep its place among <c>--max-connections</c> for ever.
+    /// Enables TCP keep-alive, which accepted sockets inherit. Otherwise half-open connections would occupy connection slots forever.
     /// </summary>
     private static Socket Listen(EndPoint endPoint)
     {
@@ -269,13 +263,14 @@ internal sealed partial class NodeHost : IAsyncDisposable
         _app.Services.GetRequiredService<LifecycleState>().CertificateExpires = () => new[] { _links.CertificateExpires, clients.Expires }.Min();
         await _app.StartAsync(cancellationToken);
 
-        // Entering may take as long as the others are away, so a signal must end it.
+        // Joining waits indefinitely for a quorum, so a shutdown signal must cancel it.
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _app.Lifetime.ApplicationStopping);
         LogEngine engine = await _store.OpenAsync(stop.Token);
         Advertisement advertised = Advertisement.Of(
             options, _links.EndPoint.Port, Client.Port, Named.Select(static listener => listener.Port), Dns.GetHostName());
         await _cluster.EnterAsync(new NodeDependencies(engine, _store.Directory, _links, advertised, options, time, logging), stop.Token);
-        _ = _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>().Value; // Other nodes may send requests here before a client does.
+        // Other nodes may send requests here before a client does.
+        _ = _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>().Value;
         _ended = EndAsync(_cluster.Part!);
         if (Http is not null && options.Console != ConsoleMode.Off)
         {
@@ -296,18 +291,21 @@ internal sealed partial class NodeHost : IAsyncDisposable
         }
     }
 
-    /// <summary>A node that cannot take part any more stops: others take over, and a supervisor starts it again. True when it was merely stopped.</summary>
-    private async Task<bool> EndAsync(ClusterNode part)
+    /// <summary>
+    /// Stops the process after a fatal node failure, so that peers take over and a supervisor can restart it. Returns true for a normal
+    /// stop.
+    /// </summary>
+    private async Task<bool> EndAsync(ClusterNode runtime)
     {
-        if (await part.Ended is not { } cause)
+        if (await runtime.Ended is not { } cause)
         {
             return true;
         }
 
         Log.Ended(_log, cause.Message);
-        if (part.IsAlone)
+        if (runtime.IsAlone)
         {
-            await Task.Delay(Limits.FailureShownFor, CancellationToken.None); // No supervisor has asked it to stop, and /readyz says why it goes.
+            await Task.Delay(Limits.FailureShownFor, CancellationToken.None); // Gives monitoring time to read the cause from /readyz.
         }
 
         _app.Lifetime.StopApplication();
@@ -316,7 +314,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
 
     private static partial class Log
     {
-        [LoggerMessage(1005, LogLevel.Critical, "This node stops, because it cannot take part in the cluster any more: {Cause}")]
+        [LoggerMessage(1005, LogLevel.Critical, "This node is stopping because of a fatal error: {Cause}")]
         public static partial void Ended(ILogger logger, string cause);
 
         [LoggerMessage(1000, LogLevel.Information, "walrus {Version}, node {NodeId}, fsync {Fsync}")]
@@ -328,13 +326,13 @@ internal sealed partial class NodeHost : IAsyncDisposable
         [LoggerMessage(1334, LogLevel.Information, "Listener {Name} is bound to {Bound} and advertised as {Advertised}")]
         public static partial void Listening(ILogger logger, string name, IPEndPoint bound, NodeAddress advertised);
 
-        [LoggerMessage(1008, LogLevel.Warning, "Every client that reaches {Client} may read, write and delete. Make users, and close it with: walrus-cli access required")]
+        [LoggerMessage(1008, LogLevel.Warning, "Every client that reaches {Client} may read, write and delete. Create users, then require authentication with: walrus-cli access required")]
         public static partial void Open(ILogger logger, IPEndPoint client);
 
-        [LoggerMessage(1006, LogLevel.Information, "SIGHUP: the log file was opened anew, and the certificates were read again")]
+        [LoggerMessage(1006, LogLevel.Information, "SIGHUP: reopened the log file and reloaded the certificates")]
         public static partial void Reread(ILogger logger);
 
-        [LoggerMessage(1007, LogLevel.Warning, "SIGHUP: this node goes on with the files that it has: {Problem}")]
+        [LoggerMessage(1007, LogLevel.Warning, "SIGHUP: the reload failed, so the previous files stay in use: {Problem}")]
         public static partial void NotReread(ILogger logger, string problem);
 
         [LoggerMessage(1002, LogLevel.Warning, "{Problem}")]
@@ -343,7 +341,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         [LoggerMessage(1003, LogLevel.Information, "Stopping: no new requests; finishing those in flight")]
         public static partial void Stopping(ILogger logger);
 
-        [LoggerMessage(1004, LogLevel.Warning, "Connections did not end within {Max} and were cut")]
+        [LoggerMessage(1004, LogLevel.Warning, "Connections did not drain within {Max} and were aborted")]
         public static partial void DrainTookTooLong(ILogger logger, TimeSpan max);
     }
 }

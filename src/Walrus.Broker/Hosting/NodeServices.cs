@@ -20,10 +20,9 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Hosting;
 
-/// <summary>The services that a node consists of.</summary>
+/// <summary>The composition root: registers a node's components as singletons.</summary>
 internal static class NodeServices
 {
-    /// <summary>Registers the parts of a node. Everything is a singleton: a process is one node.</summary>
     public static void AddNode(this IServiceCollection services, NodeOptions options, OpenEngine openEngine, TimeProvider time)
     {
         services.AddMetrics();
@@ -69,9 +68,9 @@ internal static class NodeServices
         NodeOptions options = provider.GetRequiredService<NodeOptions>();
         BrokerServices services = provider.GetRequiredService<Lazy<BrokerServices>>().Value;
         ClusterNode node = provider.GetRequiredService<ClusterNodeHandle>().Part!;
-        SecurityContext door = provider.GetRequiredService<Lazy<SecurityContext>>().Value;
+        SecurityContext security = provider.GetRequiredService<Lazy<SecurityContext>>().Value;
         return new ConnectionServices(
-            new AuthorizingDispatcher(CommandSet.Create(node, services, door), door),
+            new AuthorizingDispatcher(CommandSet.Create(node, services, security), security),
             provider.GetRequiredService<WindowLimits>(),
             options.FrameBytesMax,
             provider.GetRequiredService<ConnectionProbe>(),
@@ -98,10 +97,10 @@ internal static class NodeServices
         };
         BrokerServices services = provider.GetRequiredService<Lazy<BrokerServices>>().Value;
         ClusterNode node = provider.GetRequiredService<ClusterNodeHandle>().Part!;
-        ControlledShutdown departure = new(node.View, node.HandOverAsync, time);
+        ControlledShutdown shutdown = new(node.View, node.HandOverAsync, time);
         return new KafkaConnectionServices(
-            KafkaRequests.Create(node, services, kafka, provider.GetRequiredService<Lazy<SecurityContext>>().Value, departure, time),
-            departure,
+            KafkaRequests.Create(node, services, kafka, provider.GetRequiredService<Lazy<SecurityContext>>().Value, shutdown, time),
+            shutdown,
             provider.GetRequiredService<ConnectionProbe>(),
             time,
             services.Log.Produce.WaitForCapacityAsync,

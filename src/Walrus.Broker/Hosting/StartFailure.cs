@@ -4,10 +4,10 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Hosting;
 
-/// <summary>Tells faults of the environment, which are answered with one line, from defects, whose stack is wanted.</summary>
+/// <summary>Separates environment errors at startup, which are printed as one line, from bugs, which need a stack trace.</summary>
 internal static class StartFailure
 {
-    /// <summary>The line to print, or null when <paramref name="exception"/> is no fault of the environment.</summary>
+    /// <summary>Returns the message to print, or null if the exception indicates a bug.</summary>
     public static string? Describe(Exception exception)
     {
         string? line = exception switch
@@ -16,8 +16,8 @@ internal static class StartFailure
             UnauthorizedAccessException => $"Not permitted: {exception.Message}",
             SocketException socket => $"Cannot listen: {socket.Message}.",
             ArgumentOutOfRangeException { ParamName: nameof(LogOptions.JournalFilesMax) } =>
-                "--journal-files: too many for files of this size, each of which keeps room for the records of all others. Use fewer files, or a larger --journal-file-bytes.",
-            IOException => exception.Message, // Kestrel's "Failed to bind to address …", file errors of the system
+                "--journal-files: too many for this file size, because each journal file reserves space for every other file. Use fewer files, or a larger --journal-file-bytes.",
+            IOException => exception.Message, // Kestrel's bind failures and file system errors.
             _ => null,
         };
         return line?.ReplaceLineEndings(" ").Trim();

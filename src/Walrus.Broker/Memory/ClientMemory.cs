@@ -1,8 +1,8 @@
 namespace Walrus.Broker.Memory;
 
 /// <summary>
-/// The memory budget for the requests and responses of all client connections. Its three parts are separate, so that a request never
-/// waits for memory that it holds itself, consumers cannot block producers, and strangers cannot block users.
+/// The memory budget for all client requests and responses. It has three separate pools, so that a request never waits for its own memory,
+/// consumers cannot block producers, and unauthenticated clients cannot block users.
 /// </summary>
 internal sealed class ClientMemory(long bytes)
 {

@@ -6,9 +6,7 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Network;
 
-/// <summary>
-/// TLS at the ports for clients and for HTTP: one port takes both kinds of connections, told apart by their first bytes, unless plain ones are refused.
-/// </summary>
+/// <summary>TLS for the client and HTTP listeners. One port can serve both TLS and plaintext connections.</summary>
 internal sealed partial class ClientTls : IDisposable
 {
     /// <summary>The subject of a CA created by <c>walrus-cli certs</c>, which signs for one cluster only.</summary>
@@ -17,8 +15,8 @@ internal sealed partial class ClientTls : IDisposable
     private readonly NodeCertificates? _certificates;
     private readonly TimeProvider _time;
 
-    /// <summary>Reads the certificates.</summary>
-    /// <exception cref="NodeStartException">They cannot be used.</exception>
+    /// <summary>Loads the certificates.</summary>
+    /// <exception cref="NodeStartException">The certificates are unusable.</exception>
     public ClientTls(NodeOptions options, TimeProvider time, ILogger<NodeCertificates> log)
     {
         _time = time;
@@ -31,19 +29,18 @@ internal sealed partial class ClientTls : IDisposable
         }
     }
 
-    /// <summary>True when plain connections of clients are refused.</summary>
+    /// <summary>Whether plaintext client connections are rejected.</summary>
     public bool IsRequired { get; }
 
-    /// <summary>Whether there is a certificate to show.</summary>
+    /// <summary>Whether a server certificate is configured.</summary>
     public bool IsOn => _certificates is not null;
 
-    /// <summary>When it expires; null without one.</summary>
     public DateTimeOffset? Expires => _certificates?.Tls.Expires;
 
-    /// <summary>Takes a client's hello; its bytes are read in the clear from the result.</summary>
-    /// <exception cref="System.Security.Authentication.AuthenticationException">One side does not trust the other.</exception>
-    /// <exception cref="IOException">The client went away.</exception>
-    /// <exception cref="OperationCanceledException">It took too long.</exception>
+    /// <summary>Performs the server side of the TLS handshake and returns the decrypted transport.</summary>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">The handshake failed.</exception>
+    /// <exception cref="IOException">The client disconnected.</exception>
+    /// <exception cref="OperationCanceledException">The handshake timed out.</exception>
     public async ValueTask<SecuredTransport> AcceptAsync(IDuplexPipe pipes, CancellationToken cancellationToken)
     {
         using CancellationTokenSource timeout = new(Limits.PeerHandshakeDefault, _time);
@@ -51,8 +48,8 @@ internal sealed partial class ClientTls : IDisposable
         return await _certificates!.Tls.AcceptClientAsync(pipes, either.Token);
     }
 
-    /// <summary>Handshakes from now on use what the files hold now; connections that stand go on.</summary>
-    /// <exception cref="NodeStartException">They cannot be used: those that were read before stay.</exception>
+    /// <summary>Reloads the certificates for new connections.</summary>
+    /// <exception cref="NodeStartException">The files are unusable. The previous certificates stay in use.</exception>
     public void Reread() => _certificates?.Reread();
 
     /// <inheritdoc/>

@@ -7,11 +7,11 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Network;
 
-/// <summary>An address at which clients connect. Kestrel leaves it to <see cref="ClientTransport"/>.</summary>
+/// <summary>Marks an endpoint that Kestrel must bind through <see cref="ClientTransport"/>.</summary>
 internal sealed class ClientEndPoint(IPEndPoint at) : IPEndPoint(at.Address, at.Port);
 
 /// <summary>
-/// Gives Kestrel the connections of clients as <see cref="SocketConnection"/>s, whose sockets are left alone until it is known what they speak.
+/// A Kestrel transport that does not read from an accepted socket until asked to, so that Kafka connections can bypass pipes.
 /// </summary>
 internal sealed class ClientTransport(IOptions<SocketTransportOptions> options) : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {

@@ -1,11 +1,10 @@
 namespace Walrus.Broker.Network;
 
-/// <summary>How many connections may be open at once.</summary>
+/// <summary>Limits the number of concurrent connections.</summary>
 internal sealed class ConnectionSlots(int max)
 {
     private int _taken;
 
-    /// <summary>The bound.</summary>
     public int Max => max;
 
     /// <summary>Takes a slot; false when all are taken.</summary>
@@ -20,6 +19,5 @@ internal sealed class ConnectionSlots(int max)
         return false;
     }
 
-    /// <summary>Gives one back.</summary>
     public void Return() => Interlocked.Decrement(ref _taken);
 }

@@ -6,31 +6,30 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Walrus.Broker.Network;
 
 /// <summary>
-/// Keeps connections from taking the last file descriptors of the process, without which the store and the runtime itself end. The system gives out the lowest
-/// free number, so a connection's own number says how many are taken. (The runtime has raised the soft limit to the hard one by the time that this is asked.)
+/// Reserves file descriptors for the store and the runtime, which crash without them. The OS assigns the lowest free descriptor, so a new
+/// socket's number shows how many are in use.
 /// </summary>
 /// <param name="max">The process's limit, <c>ulimit -n</c>.</param>
 internal sealed class FileDescriptors(int max)
 {
     private const string LimitLine = "Max open files";
 
-    /// <summary>The limit of this process; none where the system does not tell.</summary>
+    /// <summary>Reads this process's limit. It is unlimited on systems without <c>/proc</c>.</summary>
     public static FileDescriptors OfThisProcess()
     {
         const string Path = "/proc/self/limits";
         return new FileDescriptors(File.Exists(Path) ? Parse(File.ReadAllText(Path)) : int.MaxValue);
     }
 
-    /// <summary>The process's limit.</summary>
     public int Max => max;
 
-    /// <summary>How many stay free of clients, for the store's files, the other nodes and the runtime.</summary>
+    /// <summary>The number of descriptors that client connections must not use.</summary>
     public int Kept { get; } = Math.Min(Limits.DescriptorsKept, max / 8);
 
-    /// <summary>Whether a connection may stay. One without a socket, as in tests, may.</summary>
+    /// <summary>Whether the connection's descriptor is outside the reserve. Always true for a connection without a socket.</summary>
     public bool HasRoomFor(ConnectionContext connection) => !IsAbove(connection, max - Kept);
 
-    /// <summary>Whether there is no time left even for a refusal in words.</summary>
+    /// <summary>Whether descriptors are so scarce that the connection must be closed without an error response.</summary>
     public bool IsNearlyOut(ConnectionContext connection) => IsAbove(connection, max - (Kept / 2));
 
     /// <summary>The soft limit in the text of <c>/proc/self/limits</c>.</summary>

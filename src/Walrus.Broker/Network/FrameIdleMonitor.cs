@@ -2,23 +2,22 @@ using System.Collections.Concurrent;
 
 namespace Walrus.Broker.Network;
 
-/// <summary>Something that may stand still in the middle of a frame.</summary>
+/// <summary>A connection that can stall in the middle of a frame.</summary>
 internal interface IFrameIdleTarget
 {
-    /// <summary>What <see cref="MidFrameSince"/> is while it waits for nothing.</summary>
+    /// <summary>The value of <see cref="MidFrameSince"/> between frames.</summary>
     const long NotInFrame = long.MinValue;
 
-    /// <summary>The timestamp since when it waits for the rest of a frame, or <see cref="NotInFrame"/>.</summary>
+    /// <summary>The timestamp at which the connection began waiting for the rest of a frame, or <see cref="NotInFrame"/>.</summary>
     long MidFrameSince { get; }
 
-    /// <summary>It has waited too long. Called from the timer; must not block.</summary>
+    /// <summary>Closes the connection after the idle timeout. Called from a timer; must not block.</summary>
     void CloseIdle();
 }
 
 /// <summary>
-/// Closes connections that stand still in the middle of a frame. One timer for all of them: an idle connection has none of its own,
-/// and a busy one pays a single store per read. The limit is met to within half of itself: a connection is closed at the second look that finds it waiting too
-/// long, because at the first one it may be this process that stood still, while the rest of the frame came.
+/// Closes connections that stall in the middle of a frame, using one timer for all of them. A connection must be overdue in two consecutive
+/// sweeps, because this process itself may have been paused. The effective timeout is up to 1.5 times the limit.
 /// </summary>
 internal sealed class FrameIdleMonitor : IDisposable
 {
@@ -27,7 +26,7 @@ internal sealed class FrameIdleMonitor : IDisposable
     private readonly TimeSpan _limit;
     private readonly ITimer _timer;
 
-    /// <summary>Starts watching; a target is closed when it has waited for longer than <paramref name="limit"/>.</summary>
+    /// <summary>Starts the sweep timer.</summary>
     public FrameIdleMonitor(TimeProvider time, TimeSpan limit)
     {
         _time = time;
@@ -36,13 +35,11 @@ internal sealed class FrameIdleMonitor : IDisposable
         _timer = time.CreateTimer(static state => ((FrameIdleMonitor)state!).Sweep(), this, period, period);
     }
 
-    /// <summary>From now on <paramref name="target"/> is looked at.</summary>
     public void Add(IFrameIdleTarget target) => _suspects.TryAdd(target, IFrameIdleTarget.NotInFrame);
 
-    /// <summary>It is gone.</summary>
     public void Remove(IFrameIdleTarget target) => _suspects.TryRemove(target, out _);
 
-    /// <summary>The rule; <paramref name="since"/> as <see cref="IFrameIdleTarget.MidFrameSince"/> says.</summary>
+    /// <summary>Whether a connection that has been waiting since <paramref name="since"/> has exceeded the timeout.</summary>
     public static bool IsExpired(long since, long now, TimeSpan limit, TimeProvider time) =>
         since != IFrameIdleTarget.NotInFrame && time.GetElapsedTime(since, now) >= limit;
 
@@ -65,7 +62,7 @@ internal sealed class FrameIdleMonitor : IDisposable
             }
             else
             {
-                _suspects.TryUpdate(target, since, suspectSince); // Not when it is gone by now.
+                _suspects.TryUpdate(target, since, suspectSince); // Does not re-add a target that was removed concurrently.
             }
         }
     }

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Walrus.Broker.Network;
 
-/// <summary>Waits for the first bytes of a connection, and tells what it speaks. Takes nothing: the protocol that serves it reads them again.</summary>
+/// <summary>Detects a connection's protocol from its first bytes, without consuming them.</summary>
 internal sealed class ProtocolDetector(PipeReader input, TimeProvider time) : IFrameIdleTarget
 {
     private long _midFrameSince = IFrameIdleTarget.NotInFrame;
@@ -12,7 +12,7 @@ internal sealed class ProtocolDetector(PipeReader input, TimeProvider time) : IF
     /// <inheritdoc/>
     public long MidFrameSince => Volatile.Read(ref _midFrameSince);
 
-    /// <summary>Looks once, at a socket that no pipes read yet. Unknown when too few bytes have come to tell.</summary>
+    /// <summary>Peeks once at a raw socket. Returns Unknown if too few bytes have arrived.</summary>
     /// <exception cref="SocketException">The client reset the connection.</exception>
     public static async ValueTask<ClientProtocol> PeekAsync(Socket socket, CancellationToken cancellationToken)
     {
@@ -21,22 +21,21 @@ internal sealed class ProtocolDetector(PipeReader input, TimeProvider time) : IF
         return ProtocolSignature.Tell(first.AsSpan(0, bytes));
     }
 
-    /// <summary>Ends the wait.</summary>
     public void CloseIdle() => input.CancelPendingRead();
 
-    /// <summary>The protocol; unknown when nothing that tells it comes any more.</summary>
+    /// <summary>Waits for enough bytes to detect the protocol. Returns Unknown if the input ends first.</summary>
     /// <exception cref="IOException">The client reset the connection.</exception>
-    public async ValueTask<ClientProtocol> TellAsync()
+    public async ValueTask<ClientProtocol> DetectAsync()
     {
         while (true)
         {
             ReadResult read = await input.ReadAsync();
             Volatile.Write(ref _midFrameSince, IFrameIdleTarget.NotInFrame);
-            ClientProtocol spoken = Tell(read.Buffer);
-            if (spoken != ClientProtocol.Unknown || read.IsCompleted || read.IsCanceled)
+            ClientProtocol protocol = Tell(read.Buffer);
+            if (protocol != ClientProtocol.Unknown || read.IsCompleted || read.IsCanceled)
             {
                 input.AdvanceTo(read.Buffer.Start);
-                return spoken;
+                return protocol;
             }
 
             input.AdvanceTo(read.Buffer.Start, read.Buffer.End);

@@ -1,28 +1,24 @@
 namespace Walrus.Broker.Network;
 
-/// <summary>What a client speaks.</summary>
 internal enum ClientProtocol
 {
-    /// <summary>Too little has come to tell.</summary>
+    /// <summary>Too few bytes have arrived to detect the protocol.</summary>
     Unknown = 0,
 
-    /// <summary>The text protocol of Walrus.</summary>
     Text,
 
-    /// <summary>The Kafka protocol.</summary>
     Kafka,
 
-    /// <summary>TLS, which this port does not expect.</summary>
     Tls,
 }
 
 /// <summary>
-/// Tells from the first bytes of a connection what it speaks, so that one port serves all. Both protocols begin with a length of four bytes, which count from
-/// opposite ends; behind it stands a letter in the text protocol, and the high byte of a small number in Kafka's.
+/// Distinguishes TLS, native and Kafka connections on one port. A native frame starts with a little-endian length and an ASCII letter. A
+/// Kafka request starts with a big-endian length and the API key's high byte, which is zero.
 /// </summary>
 internal static class ProtocolSignature
 {
-    /// <summary>How many bytes are enough to tell.</summary>
+    /// <summary>The number of bytes that always suffices for detection.</summary>
     public const int Enough = 6;
 
     private const byte TlsHandshake = 0x16;
@@ -32,7 +28,7 @@ internal static class ProtocolSignature
     /// <summary>The highest first byte of a Kafka request: lengths below 32 MiB.</summary>
     private const byte KafkaLengthMax = 1;
 
-    /// <summary>Tells it, or says that more has to come. Most text frames are short, and known by their first byte.</summary>
+    /// <summary>Returns the protocol, or Unknown if more bytes are needed.</summary>
     public static ClientProtocol Tell(ReadOnlySpan<byte> first)
     {
         if (first.IsEmpty)
@@ -49,7 +45,8 @@ internal static class ProtocolSignature
         }
 
         return first[0] > KafkaLengthMax ? ClientProtocol.Text
-            : first.Length >= sizeof(int) && first[..sizeof(int)].IndexOfAnyExcept((byte)0) < 0 ? ClientProtocol.Text // A frame of length 0, which is answered at once.
+            // An empty native frame, which gets an immediate error.
+            : first.Length >= sizeof(int) && first[..sizeof(int)].IndexOfAnyExcept((byte)0) < 0 ? ClientProtocol.Text
             : first.Length <= sizeof(int) ? ClientProtocol.Unknown
             : first[sizeof(int)] == 0 ? ClientProtocol.Kafka
             : ClientProtocol.Text;

@@ -6,17 +6,17 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Walrus.Broker.Network;
 
 /// <summary>
-/// Has Linux acknowledge at once what has come of a frame. A client that sends a frame in two writes, with Nagle's algorithm on, keeps the second one back
-/// until the first is acknowledged, which the system otherwise delays by 40 ms, in the hope that an answer will carry it.
+/// Makes Linux acknowledge a partial frame immediately. Otherwise Nagle's algorithm and delayed ACKs add 40 ms for a client that sends a
+/// frame in two writes.
 /// </summary>
 internal static class TcpQuickAck
 {
-    // linux/tcp.h: TCP_QUICKACK. The system forgets it after a while, so it is set anew each time.
+    // TCP_QUICKACK from linux/tcp.h. The option is not permanent, so it is set each time.
     private const int QuickAckOption = 12;
 
     private static ReadOnlySpan<int> On => [1];
 
-    /// <summary>What does it for a connection; null where the system has nothing of the kind.</summary>
+    /// <summary>Returns an action that sends the ACK, or null if the platform does not support it.</summary>
     public static Action? Of(ConnectionContext connection) =>
         OperatingSystem.IsLinux() && connection.Features.Get<IConnectionSocketFeature>() is { Socket: { } socket } ? () => Send(socket) : null;
 
@@ -28,7 +28,7 @@ internal static class TcpQuickAck
         }
         catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
         {
-            // The reader finds out by itself.
+            // The read loop detects the closed socket itself.
         }
     }
 }

@@ -2,18 +2,18 @@ using Walrus.Broker.Node.Clustering;
 
 namespace Walrus.Broker.Node;
 
-/// <summary>Where the node is between its start and its stop, for probes.</summary>
+/// <summary>Tracks the node's lifecycle for health checks and metrics.</summary>
 internal sealed class LifecycleState(NodeStore store, ClusterNodeHandle cluster)
 {
     private volatile bool _isStopping;
 
-    /// <summary>What the health endpoints answer now.</summary>
+    /// <summary>The current liveness and readiness.</summary>
     public NodeHealth Health => NodeHealth.Of(
         store.Engine?.State, cluster.Part is not null, _isStopping, store.Engine?.Failure?.Message ?? cluster.Failure, cluster.Part?.Isolation);
 
-    /// <summary>When the first of the certificates of its ports expires; null without one.</summary>
+    /// <summary>Returns the earliest expiry time of the node's certificates, or null without TLS.</summary>
     public Func<DateTimeOffset?> CertificateExpires { get; set; } = static () => null;
 
-    /// <summary>From here on the node is not ready.</summary>
+    /// <summary>Marks the node as not ready.</summary>
     public void BeginStopping() => _isStopping = true;
 }

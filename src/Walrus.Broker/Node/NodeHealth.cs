@@ -2,21 +2,19 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Node;
 
-/// <summary>What the health endpoints answer.</summary>
-/// <param name="IsAlive">False when only a restart helps: the engine has failed.</param>
-/// <param name="IsReady">True when clients are served in full.</param>
-/// <param name="Reason">One line for people and probes.</param>
+/// <summary>The result of the health checks.</summary>
+/// <param name="IsAlive">Liveness: false if the node has failed and needs a restart.</param>
+/// <param name="IsReady">Readiness: true if the node can serve clients.</param>
+/// <param name="Reason">The one-line response body.</param>
 internal readonly record struct NodeHealth(bool IsAlive, bool IsReady, string Reason)
 {
-    /// <summary>Decides from the facts.</summary>
-    /// <param name="engine">The store's state; null until it is open.</param>
-    /// <param name="takesPart">Whether the node has entered its cluster.</param>
-    /// <param name="isStopping">Whether it was asked to stop.</param>
-    /// <param name="failure">What ended the store or the node's part in the metadata; null while nothing has.</param>
-    /// <param name="isolation">Why this node cannot do anything by itself, though nothing has failed; null while it can.</param>
+    /// <summary>
+    /// Derives liveness and readiness. <paramref name="engine"/> is null until the store is open. <paramref name="takesPart"/> is true once
+    /// the node has joined. <paramref name="isolation"/> is set while the node has no majority.
+    /// </summary>
     public static NodeHealth Of(EngineState? engine, bool takesPart, bool isStopping, string? failure, string? isolation = null) => engine switch
     {
-        EngineState.Failed => new NodeHealth(false, false, $"failed: {failure ?? "the store takes no writes"}"),
+        EngineState.Failed => new NodeHealth(false, false, $"failed: {failure ?? "the store rejects writes"}"),
         _ when isStopping => new NodeHealth(true, false, "stopping"),
         _ when failure is not null => new NodeHealth(false, false, $"failed: {failure}"),
         null => new NodeHealth(true, false, "opening the store"),

@@ -4,25 +4,23 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Node;
 
-/// <summary>Opens an engine: <see cref="LogEngine.OpenAsync"/>, or in tests one whose disk fails.</summary>
+/// <summary>Opens the storage engine. Tests replace <see cref="LogEngine.OpenAsync"/> to inject disk faults.</summary>
 internal delegate Task<LogEngine> OpenEngine(LogOptions options, CancellationToken cancellationToken);
 
-/// <summary>
-/// Owns the engine from open to close.
-/// </summary>
+/// <summary>Opens, owns and closes the node's storage engine.</summary>
 internal sealed partial class NodeStore(NodeOptions options, OpenEngine openEngine, TimeProvider time, ILoggerFactory logging)
 {
     private readonly ILogger _log = logging.CreateLogger<NodeStore>();
     private volatile LogEngine? _engine;
 
-    /// <summary>The engine, or null before it is open. Not null any more afterwards, closed or not.</summary>
+    /// <summary>The engine, or null until it is open. Remains set after it is closed.</summary>
     public LogEngine? Engine => _engine;
 
-    /// <summary>The store's directory, the instance key applied.</summary>
+    /// <summary>The store's directory, including the instance key's subdirectory.</summary>
     public string Directory { get; } = NamespaceKey.Directory(options.DataDirectory, options.InstanceKey);
 
-    /// <summary>Opens the store, with recovery.</summary>
-    /// <exception cref="StorageException">The store cannot be opened; the message says why and what to do.</exception>
+    /// <summary>Opens the store and runs crash recovery.</summary>
+    /// <exception cref="StorageException">The store cannot be opened.</exception>
     public async Task<LogEngine> OpenAsync(CancellationToken cancellationToken)
     {
         LogEngine engine = await openEngine(EngineOptions(), cancellationToken);
@@ -30,7 +28,9 @@ internal sealed partial class NodeStore(NodeOptions options, OpenEngine openEngi
         return engine;
     }
 
-    /// <summary>Flushes and closes the store. False when that did not succeed within <paramref name="max"/>; the reason is logged.</summary>
+    /// <summary>
+    /// Flushes and closes the store. False when that did not succeed within <paramref name="max"/>; the reason is logged.
+    /// </summary>
     public async Task<bool> CloseAsync(TimeSpan max)
     {
         if (_engine is not { } engine)
@@ -65,7 +65,7 @@ internal sealed partial class NodeStore(NodeOptions options, OpenEngine openEngi
         PackCompression = options.PackCompression,
         Backend = options.JournalBackend,
         MayUseIoUring = options.MayUseIoUring,
-        Level = FormatLevel.First, // The cluster says when it rises (StoreFormatUpgrader).
+        Level = FormatLevel.First, // StoreFormatUpgrader raises it to the cluster's level.
         RaisesLevel = false,
         Faults = options.Faults?.Disk,
         Time = time,

@@ -21,7 +21,10 @@ internal enum BrokerErrorCode
     OutcomeUnknown,
 }
 
-/// <summary>An expected failure of an operation. Front ends branch on the code. The message is also the native protocol's error text, whose leading words released clients match.</summary>
+/// <summary>
+/// An expected failure of an operation. Front ends branch on the code. The message is also the native protocol's error text, whose leading
+/// words released clients match.
+/// </summary>
 internal sealed record BrokerError(BrokerErrorCode Code, string Message)
 {
     public static BrokerError EndUnavailable { get; } = new(BrokerErrorCode.Unavailable, ErrorTexts.EndUnavailable);

@@ -5,18 +5,17 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Security;
 
-/// <summary>Users and grants as the text protocol says them, and back.</summary>
+/// <summary>Converts between the access table and the native protocol's JSON documents.</summary>
 internal static class AccessMapper
 {
     private const string Open = "open";
     private const string Required = "required";
 
-    /// <summary>The words of operations, by their numbers.</summary>
     private static readonly FrozenDictionary<string, Operation> Operations = Enum.GetValues<Operation>().Where(operation => operation != Operation.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
 
     private static readonly FrozenDictionary<string, ResourceKind> Resources = Enum.GetValues<ResourceKind>().Where(resource => resource != ResourceKind.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
 
-    /// <summary>The answer to ACCESS.</summary>
+    /// <summary>Builds the ACCESS response, which contains no credentials.</summary>
     public static AccessDocument Of(AccessTable table) => new(
         table.Mode == AccessMode.Open ? Open : Required,
         [.. table.Users.Values.Select(user => new UserDocument(
@@ -25,7 +24,7 @@ internal static class AccessMapper
             user.SentBytesMax, user.ReceivedBytesMax))],
         [.. table.Grants.Select(Of)]);
 
-    /// <summary>All of it with the users' keys, as a change that makes the same in an empty cluster.</summary>
+    /// <summary>Exports the whole table, including credentials, as a patch that recreates it in an empty cluster.</summary>
     public static AccessPatch Save(AccessTable table) => new()
     {
         Mode = table.Mode == AccessMode.Open ? Open : Required,
@@ -44,7 +43,7 @@ internal static class AccessMapper
         RevokedUsers = table.Revocations.IsEmpty ? null : [.. table.Revocations.Keys.Where(table.IsRevoked)],
     };
 
-    /// <summary>The changes that a patch asks for, over a table; or what is wrong with it.</summary>
+    /// <summary>Converts a patch to changes of <paramref name="table"/>, or returns why the patch is invalid.</summary>
     public static (ImmutableArray<AccessChange> Changes, string? Problem) Read(AccessPatch patch, AccessTable table, FormatLevel level)
     {
         ImmutableArray<AccessChange>.Builder changes = ImmutableArray.CreateBuilder<AccessChange>();
@@ -71,7 +70,7 @@ internal static class AccessMapper
             }
             else
             {
-                problem ??= $"no such grant can be: {grant.User} {grant.Operation} {grant.Resource} {grant.Name}";
+                problem ??= $"invalid grant: {grant.User} {grant.Operation} {grant.Resource} {grant.Name}";
             }
         }
 
@@ -83,21 +82,21 @@ internal static class AccessMapper
                 changes.Add(new SetMode(patch.Mode == Open ? AccessMode.Open : AccessMode.Required));
                 break;
             default:
-                problem ??= $"mode is {Open} or {Required}";
+                problem ??= $"mode must be {Open} or {Required}";
                 break;
         }
 
-        return (changes.ToImmutable(), problem ?? (changes.Count == 0 ? "it changes nothing" : null));
+        return (changes.ToImmutable(), problem ?? (changes.Count == 0 ? "the request contains no changes" : null));
     }
 
-    /// <summary>What changed, for the audit log.</summary>
+    /// <summary>Summarizes a patch for the audit log.</summary>
     public static string Describe(AccessPatch patch) => string.Join(", ", new[]
     {
         Names("users set", patch.Users?.Select(user => user.Name)),
         Names("users deleted", patch.DropUsers),
         Names("users revoked", patch.RevokedUsers),
         Names("granted", patch.Grants?.Select(Describe)),
-        Names("taken back", patch.DropGrants?.Select(Describe)),
+        Names("grants removed", patch.DropGrants?.Select(Describe)),
         patch.Mode is null ? null : $"access {patch.Mode}",
     }.OfType<string>());
 
@@ -127,7 +126,7 @@ internal static class AccessMapper
         }
 
         changes.Add(new SetUser(user));
-        return user.IsValid ? null : $"no such user can be: {patch.Name}";
+        return user.IsValid ? null : $"invalid user: {patch.Name}";
     }
 
     private static GrantDocument Of(Grant grant) =>
@@ -137,7 +136,7 @@ internal static class AccessMapper
         grant.User, grant.Host, Resources.GetValueOrDefault(grant.Resource ?? ""), grant.Name, grant.IsPrefix ? NamePattern.Prefix : NamePattern.Literal,
         Operations.GetValueOrDefault(grant.Operation ?? ""), grant.IsDenied);
 
-    /// <summary>AlterConfigs is alter-configs.</summary>
+    /// <summary>Converts an enum name to kebab case, such as <c>alter-configs</c>.</summary>
     private static string Word<T>(T value)
         where T : struct, Enum =>
         string.Concat(value.ToString().Select((letter, at) => char.IsUpper(letter) ? (at == 0 ? "" : "-") + char.ToLowerInvariant(letter) : letter.ToString()));

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Broker.Security;
 
-/// <summary>One line for each failed login, each refusal and each change of users and grants, in the category <see cref="Category"/>.</summary>
+/// <summary>Logs logins, denied requests and changes to users and grants, under <see cref="Category"/>.</summary>
 internal sealed partial class AuditLog(ILoggerFactory loggers)
 {
     public const string Category = "Walrus.Audit";
@@ -29,7 +29,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     [LoggerMessage(1701, LogLevel.Warning, "A login by {Mechanism} from {Host} failed: {Reason}")]
     private static partial void LogLoginFailed(ILogger logger, string host, string mechanism, string reason);
 
-    [LoggerMessage(1704, LogLevel.Warning, "A token was refused: {Why}")]
+    [LoggerMessage(1704, LogLevel.Warning, "A token was rejected: {Why}")]
     private static partial void LogTokenRefused(ILogger logger, string why);
 
     [LoggerMessage(1702, LogLevel.Warning, "{User} at {Host} may not {What}")]

@@ -21,7 +21,7 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
     /// <summary>The size limit of the client's next request, given the front end's own <paramref name="limit"/>.</summary>
     public int RequestBytesMax(ClientSession session, int limit) => NeedsLogin(session) ? Math.Min(limit, PreLoginBytesMax) : limit;
 
-    /// <summary>Why the client may not have that carried out; null when it may.</summary>
+    /// <summary>Returns null if the client may perform the operation. Otherwise audits the denial and returns the error.</summary>
     public BrokerError? Authorize(ClientSession session, RequestKind kind, TopicName name = default, CursorName? group = null)
     {
         AccessTable table = Table;
@@ -63,18 +63,18 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
         return refused is null ? null : new BrokerError(BrokerErrorCode.Forbidden, AccessErrors.MayNot(session.User, refused));
     }
 
-    /// <summary>Whether the client may know of a topic.</summary>
+    /// <summary>Whether the client may describe the topic.</summary>
     public bool Shows(ClientSession session, TopicName topic) => MayAll(session) || session.Sees(Table, ResourceKind.Topic, topic.Value);
 
-    /// <summary>Whether the client may know of a consumer group.</summary>
+    /// <summary>Whether the client may see the consumer group in lists.</summary>
     public bool Shows(ClientSession session, CursorName group) => ShowsGroup(session, group.Value);
 
-    /// <summary>The same for one of Kafka's clients, whose names may be any text.</summary>
+    /// <summary>Whether the client may see a consumer group in lists. Accepts any Kafka group ID.</summary>
     public bool ShowsGroup(ClientSession session, string group) => ShowsCluster(session) || session.Sees(Table, ResourceKind.Group, group);
 
     /// <summary>Whether the client may describe the cluster. As in Kafka, that includes listing all groups.</summary>
     public bool ShowsCluster(ClientSession session) => MayAll(session) || session.Sees(Table, ResourceKind.Cluster, Grant.ClusterName);
 
-    /// <summary>Whether this node lets the client do everything, whatever is granted, until its next start.</summary>
+    /// <summary>Whether the client bypasses authorization: a loopback client in recovery mode.</summary>
     public bool MayAll(ClientSession session) => recovers && session.IsLocal;
 }

@@ -30,10 +30,9 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
         return new ClientSession(address?.ToString() ?? NoAddress, hasTls || isLocal, isLocal);
     }
 
-    /// <summary>The client's address.</summary>
     public string Host => host;
 
-    /// <summary>True when a secret may be sent as it is.</summary>
+    /// <summary>Whether a clear-text password is allowed, because the connection uses TLS or the loopback.</summary>
     public bool IsSecure => isSecure;
 
     /// <summary>True when the client is on this machine.</summary>
@@ -51,7 +50,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     /// <summary>The SASL exchange in progress.</summary>
     public SaslExchange? Login { get; set; }
 
-    /// <summary>A Kafka client of the oldest kind: until it has logged in, its frames hold the bare messages of the mechanism.</summary>
+    /// <summary>True after SaslHandshake v0: the client sends raw SASL tokens without Kafka headers until it is authenticated.</summary>
     public bool SendsBareTokens { get; set; }
 
     /// <summary>Records a successful login. <paramref name="time"/> is the clock for <see cref="LoginTerms.Expires"/>.</summary>
@@ -109,7 +108,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     public bool Sees(AccessTable table, ResourceKind resource, string name) =>
         !NeedsLogin(table) && (User is not { } user || table.Rules.Allows(user, Terms.Subject, host, Operation.Describe, resource, name));
 
-    /// <summary>Whether the client may do that to anything of the kind.</summary>
+    /// <summary>Whether the client may perform the operation on at least one resource of this type.</summary>
     public bool MayAny(AccessTable table, Operation operation, ResourceKind resource) =>
         !NeedsLogin(table) && (User is not { } user || table.Rules.AllowsAny(user, Terms.Subject, host, operation, resource));
 

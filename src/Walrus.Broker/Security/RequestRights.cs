@@ -4,20 +4,20 @@ using Walrus.Security;
 namespace Walrus.Broker.Security;
 
 /// <summary>
-/// What a text command needs, as data. A command without a row here cannot be dispatched, so a new one fails the first test that starts a broker.
+/// The permission that a native command, or its HTTP equivalent, requires. <see cref="Authorizer"/> fails at startup if a command has no
+/// entry.
 /// </summary>
-/// <param name="Operation">What its client must be allowed to do; none for commands that every client may use.</param>
-/// <param name="Resource">To what.</param>
-/// <param name="Words">How an error says it.</param>
-/// <param name="GroupOperation">What it must be allowed to do to the consumer group, too.</param>
+/// <param name="Operation">The required operation. None if a login is sufficient.</param>
+/// <param name="Resource">The resource type.</param>
+/// <param name="Words">Describes the action in an error message.</param>
+/// <param name="GroupOperation">The operation that is also required on the consumer group.</param>
 internal readonly record struct RequestRight(Operation Operation, ResourceKind Resource, string Words, Operation GroupOperation = Operation.None)
 {
-    /// <summary>The rows by command.</summary>
     public static IReadOnlyDictionary<RequestKind, RequestRight> All { get; } = new Dictionary<RequestKind, RequestRight>
     {
         [RequestKind.Invalid] = default,
         [RequestKind.Auth] = default,
-        [RequestKind.Topics] = default, // The answer holds what the client may describe.
+        [RequestKind.Topics] = default, // The response is filtered instead.
         [RequestKind.Groups] = new(Operation.Describe, ResourceKind.Topic, "describe"),
         [RequestKind.Put] = new(Operation.Write, ResourceKind.Topic, "write to"),
         [RequestKind.Produce] = new(Operation.Write, ResourceKind.Topic, "write to"),
@@ -46,7 +46,7 @@ internal readonly record struct RequestRight(Operation Operation, ResourceKind R
         [RequestKind.Metrics] = new(Operation.Describe, ResourceKind.Cluster, "describe the cluster"),
         [RequestKind.Access] = new(Operation.Alter, ResourceKind.Cluster, "see users and grants"),
         [RequestKind.SetAccess] = new(Operation.Alter, ResourceKind.Cluster, "change users and grants"),
-        [RequestKind.Save] = new(Operation.All, ResourceKind.Cluster, "back up the cluster"), // With the keys of all users.
+        [RequestKind.Save] = new(Operation.All, ResourceKind.Cluster, "back up the cluster"), // A backup includes all credentials.
         [RequestKind.Restore] = new(Operation.All, ResourceKind.Cluster, "restore the cluster"),
         [RequestKind.Drain] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
         [RequestKind.Undrain] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),

@@ -4,15 +4,11 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Security;
 
-/// <summary>What all doors of a node share to find out who a client is and what it may do.</summary>
-/// <param name="Gate">Decides.</param>
-/// <param name="Desk">Lets clients log in.</param>
-/// <param name="Flow">Quotas and the memory budget.</param>
-/// <param name="Audit">Writes down what matters later.</param>
-internal sealed record SecurityContext(Authorizer Gate, Authenticator Desk, FlowControl Flow, AuditLog Audit)
+/// <summary>The authentication, authorization, flow control and audit components that all front ends share.</summary>
+internal sealed record SecurityContext(Authorizer Authorizer, Authenticator Authenticator, FlowControl Flow, AuditLog Audit)
 {
     /// <summary>
-    /// The door of a node whose newest metadata <paramref name="state"/> gives. <paramref name="recovers"/>: clients of this machine may do everything.
+    /// <paramref name="state"/> returns the current metadata. With <paramref name="recovers"/>, loopback clients bypass authorization.
     /// </summary>
     public static SecurityContext Of(
         Func<ClusterMetadata> state, bool recovers, JwtValidator? tokens, ILoggerFactory loggers, TimeProvider time, long? memoryBytes = null)

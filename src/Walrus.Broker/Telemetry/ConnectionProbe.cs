@@ -5,7 +5,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Telemetry;
 
-/// <summary>What connections count. Recording allocates nothing.</summary>
+/// <summary>Records connection and request metrics without allocating.</summary>
 internal sealed class ConnectionProbe
 {
     private static readonly object[] CommandTags = [.. Enum.GetValues<RequestKind>().Select(kind => (object)kind.ToString().ToUpperInvariant())];
@@ -26,10 +26,10 @@ internal sealed class ConnectionProbe
     {
         _active = meter.CreateUpDownCounter<long>("walrus.node.connections.active", "{connections}", "Client connections open now.");
         _opened = meter.CreateCounter<long>("walrus.node.connections.opened", "{connections}", "Client connections accepted.");
-        _refused = meter.CreateCounter<long>("walrus.node.connections.refused", "{connections}", "Client connections refused because there were too many.");
-        _failed = meter.CreateCounter<long>("walrus.node.connections.failed", "{connections}", "Client connections closed by an unexpected exception; each is a defect.");
-        _requests = meter.CreateCounter<long>("walrus.node.requests", "{requests}", "Requests answered, by command and outcome.");
-        _duration = meter.CreateHistogram<double>("walrus.node.request.duration", "s", "From the start of a request to the turn of its answer, by command.");
+        _refused = meter.CreateCounter<long>("walrus.node.connections.refused", "{connections}", "Client connections rejected because of the connection limit.");
+        _failed = meter.CreateCounter<long>("walrus.node.connections.failed", "{connections}", "Client connections closed by an unexpected exception; each indicates a bug.");
+        _requests = meter.CreateCounter<long>("walrus.node.requests", "{requests}", "Requests completed, by command and outcome.");
+        _duration = meter.CreateHistogram<double>("walrus.node.request.duration", "s", "Time from the start of a request until its response is ready to send, by command.");
         _received = meter.CreateCounter<long>("walrus.node.received", "By", "Bytes received from clients.");
         _sent = meter.CreateCounter<long>("walrus.node.sent", "By", "Bytes sent to clients.");
         _protocolErrors = meter.CreateCounter<long>("walrus.node.protocol.errors", "{errors}", "Frames that break the protocol, by kind.");
@@ -57,14 +57,14 @@ internal sealed class ConnectionProbe
     /// <summary>A connection was closed in the middle of a frame.</summary>
     public void IdleFrame() => _protocolErrors.Add(1, new KeyValuePair<string, object?>("kind", "idle_frame"));
 
-    /// <summary>So many requests were answered alike.</summary>
+    /// <summary>Counts native responses with the same command and outcome.</summary>
     public void Answered(RequestKind kind, ReplyOutcome outcome, int count) =>
         _requests.Add(count, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]), new KeyValuePair<string, object?>("outcome", OutcomeTags[(int)outcome]));
 
-    /// <summary>How long one request took.</summary>
+    /// <summary>Records the latency of a native request.</summary>
     public void Took(RequestKind kind, TimeSpan took) => _duration.Record(took.TotalSeconds, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]));
 
-    /// <summary>A request of a Kafka client was answered. Its errors stand in the answer, one for each partition.</summary>
+    /// <summary>Records a Kafka request. The outcome is always "ok", because Kafka reports errors per item inside the response.</summary>
     public void AnsweredKafka(ApiKey key, TimeSpan took)
     {
         KeyValuePair<string, object?> command = new("command", KafkaTags[key]);

@@ -7,13 +7,13 @@ using Walrus.Kafka.Groups;
 namespace Walrus.Broker.Telemetry;
 
 /// <summary>
-/// How far topics have come, and how far consumer groups are behind them. Each node tells of the partitions that it leads and of the groups that it owns, so
-/// that sums over the nodes are those of the cluster. Ends are with other nodes: <see cref="RefreshAsync"/> asks for them before a scrape; a collector that
-/// does not call it gets what was known, and sets it going.
+/// Exports topic end offsets and consumer lag. Each node reports only the partitions that it leads and the groups that it coordinates, so
+/// the values can be summed across nodes. Lag needs remote offsets: a collector that does not await <see cref="RefreshAsync"/> gets cached
+/// values.
 /// </summary>
 internal sealed class ConsumerProbe
 {
-    /// <summary>Stands for all topics that are not named; no topic can have it for a name.</summary>
+    /// <summary>The label for all topics beyond the cardinality limit. It is not a valid topic name.</summary>
     private const string Others = "(other topics)";
 
     private readonly Lock _gate = new();
@@ -27,11 +27,11 @@ internal sealed class ConsumerProbe
     {
         _cluster = cluster;
         _time = time;
-        meter.CreateObservableGauge("walrus.topic.end.offset", Ends, "{entries}", "Offsets given out by the partitions of a topic that this node leads, summed up.");
-        meter.CreateObservableGauge("walrus.group.lag", Lags, "{entries}", "Entries of a topic that a consumer group has not done with, by the group's owner.");
+        meter.CreateObservableGauge("walrus.topic.end.offset", Ends, "{entries}", "Sum of the end offsets of a topic's partitions that this node leads.");
+        meter.CreateObservableGauge("walrus.group.lag", Lags, "{entries}", "Consumer lag in records, by group and topic, reported by the group's coordinator.");
     }
 
-    /// <summary>Finds out how far the groups here are behind; concurrent callers share one look.</summary>
+    /// <summary>Recomputes the lag of the local groups. Concurrent callers share one refresh.</summary>
     public Task RefreshAsync()
     {
         lock (_gate)
@@ -42,13 +42,13 @@ internal sealed class ConsumerProbe
 
     private IEnumerable<Measurement<long>> Ends()
     {
-        if (_cluster.Part is not { } part)
+        if (_cluster.Part is not { } runtime)
         {
             return [];
         }
 
-        ClusterMetadata state = part.View.State;
-        return part.Data.Segments.LedEnds
+        ClusterMetadata state = runtime.View.State;
+        return runtime.Data.Segments.LedEnds
             .GroupBy(static led => led.Partition.Topic, static led => led.End.Value)
             .OrderBy(static topic => topic.Key)
             .Select(topic => (state.FindTopic(topic.Key)?.Name, End: topic.Sum()))
@@ -70,15 +70,15 @@ internal sealed class ConsumerProbe
 
     private async Task LookAsync()
     {
-        if (_cluster.Part is not { } part)
+        if (_cluster.Part is not { } runtime)
         {
             return;
         }
 
-        ClusterMetadata state = part.View.State;
+        ClusterMetadata state = runtime.View.State;
         Dictionary<PartitionId, Offset?> ends = [];
         List<(string Group, string Topic, long Lag)> found = [];
-        foreach (GroupStanding group in part.Data.OwnedGroups)
+        foreach (GroupStanding group in runtime.Data.OwnedGroups)
         {
             if (state.FindTopic(group.Topic) is { } topic)
             {
@@ -87,7 +87,7 @@ internal sealed class ConsumerProbe
             }
         }
 
-        foreach (PositionsStored group in part.Data.KafkaGroups.Serving.SelectMany(static coordinator => coordinator.Positions()))
+        foreach (PositionsStored group in runtime.Data.KafkaGroups.Serving.SelectMany(static coordinator => coordinator.Positions()))
         {
             foreach (IGrouping<TopicId, KeyValuePair<PositionKey, GroupPosition>> positions in group.Positions.Where(static position => position.Value.Offset >= 0).GroupBy(static position => position.Key.Topic))
             {
@@ -121,12 +121,12 @@ internal sealed class ConsumerProbe
                 PartitionId id = topic.PartitionId(place.Partition.Value);
                 if (!ends.TryGetValue(id, out Offset? end))
                 {
-                    ends[id] = end = await part.Data.Ends.FindAsync(id, CancellationToken.None);
+                    ends[id] = end = await runtime.Data.Ends.FindAsync(id, CancellationToken.None);
                 }
 
                 if (end is not { } known)
                 {
-                    return; // Not known at the moment: no figure is better than a wrong one.
+                    return; // Omit the group instead of reporting a partial lag.
                 }
 
                 lag += Math.Max(0, known - Offset.Max(place.Position, partition.Start) - place.DoneAbove);

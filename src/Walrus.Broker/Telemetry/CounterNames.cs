@@ -4,8 +4,8 @@ using System.Diagnostics.Metrics;
 namespace Walrus.Broker.Telemetry;
 
 /// <summary>
-/// The counters of our meters, also those that have counted nothing yet, of which OpenTelemetry does not tell. A counter that appears with its first event
-/// hides that event: increase() needs a value before it.
+/// Tracks all counters, so that unused ones can be exported as 0. OpenTelemetry omits them, and Prometheus's increase() would then miss the
+/// first event.
 /// </summary>
 internal sealed class CounterNames : IDisposable
 {
@@ -24,7 +24,6 @@ internal sealed class CounterNames : IDisposable
         _listener.Start();
     }
 
-    /// <summary>All that have been made so far.</summary>
     public IEnumerable<Instrument> All => _counters;
 
     public void Dispose() => _listener.Dispose();

@@ -5,7 +5,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Broker.Telemetry;
 
-/// <summary>Logs that metrics could not be sent over OTLP, less and less often: the SDK reports that only through its event source.</summary>
+/// <summary>
+/// Logs OTLP export failures, with exponentially decreasing frequency. The SDK reports them only through its event source.
+/// </summary>
 internal sealed partial class ExportFailures(ILogger log) : EventListener
 {
     private const string Exporter = "OpenTelemetry-Exporter-OpenTelemetryProtocol";

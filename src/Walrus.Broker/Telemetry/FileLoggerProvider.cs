@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging.Console;
 namespace Walrus.Broker.Telemetry;
 
 /// <summary>
-/// Appends log lines to one file, in the form of the console's formatter. A line that cannot be written (full disk) is dropped:
-/// logging never stops the node. The file is not rotated here: another program copies and truncates it, or moves it away and sends SIGHUP.
+/// Appends log lines to a file in the console's format. A line that cannot be written is dropped, so logging never stops the node. Rotation
+/// is external: use copytruncate, or rename the file and send SIGHUP.
 /// </summary>
 internal sealed class FileLoggerProvider : ILoggerProvider
 {
@@ -16,7 +16,7 @@ internal sealed class FileLoggerProvider : ILoggerProvider
     private StreamWriter _file;
     private bool _disposed;
 
-    /// <summary>Takes over <paramref name="file"/>, which is open at its path, and closes it when disposed.</summary>
+    /// <summary>Takes ownership of <paramref name="file"/>.</summary>
     public FileLoggerProvider(FileStream file, ConsoleFormatter formatter)
     {
         _path = file.Name;
@@ -29,9 +29,7 @@ internal sealed class FileLoggerProvider : ILoggerProvider
     /// <exception cref="UnauthorizedAccessException">The path may not be written.</exception>
     public static FileStream Open(string path) => new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
 
-    /// <summary>Goes on in a new file at the same path, when the old one was moved away.</summary>
-    /// <exception cref="IOException">The path cannot be opened; lines go where they went.</exception>
-    /// <exception cref="UnauthorizedAccessException">The path may not be written; lines go where they went.</exception>
+    /// <summary>Reopens the path after log rotation. If this throws, logging continues to the previous file.</summary>
     public void Reopen()
     {
         StreamWriter opened = new(Open(_path)) { AutoFlush = true };
@@ -67,7 +65,7 @@ internal sealed class FileLoggerProvider : ILoggerProvider
 
             try
             {
-                // Where the file ends now: a stream goes on where it wrote last, which after a truncation leaves a hole of zeros as long as the old log.
+                // Seek to the current end. After an external truncation, the old position would leave a hole of zeros.
                 _ = _file.BaseStream.CanSeek ? _file.BaseStream.Seek(0, SeekOrigin.End) : 0;
                 _formatter.Write(entry, null, _file);
             }

@@ -5,7 +5,7 @@ using Walrus.Broker.Configuration;
 
 namespace Walrus.Broker.Telemetry;
 
-/// <summary>Where log lines go: stderr always (stdout has only the ready line), and the log file when there is one.</summary>
+/// <summary>Configures logging to stderr and the optional log file. Stdout carries only the ready line.</summary>
 internal static class LoggingSetup
 {
     private const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z' ";
@@ -16,7 +16,7 @@ internal static class LoggingSetup
         logging.SetMinimumLevel(options.LogLevels.Minimum);
         logging.AddFilter("Microsoft", options.LogLevels.Minimum > LogLevel.Warning ? options.LogLevels.Minimum : LogLevel.Warning);
 
-        // A start that fails is thrown as well and reported in one line; what ends a running host is logged as critical.
+        // Startup failures are already reported in one line, so suppress the host's duplicate error.
         logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.Critical);
         foreach ((string category, LogLevel level) in options.LogLevels.Rules)
         {

@@ -4,7 +4,7 @@ using OpenTelemetry.Metrics;
 
 namespace Walrus.Broker.Telemetry;
 
-/// <summary>Renders what the SDK collects at a scrape, and only then. One scrape at a time.</summary>
+/// <summary>A pull exporter that renders OpenTelemetry metrics in the Prometheus text format. Scrapes are serialized.</summary>
 [ExportModes(ExportModes.Pull)]
 internal sealed class PrometheusExporter : BaseExporter<Metric>, IPullMetricExporter
 {
@@ -14,10 +14,12 @@ internal sealed class PrometheusExporter : BaseExporter<Metric>, IPullMetricExpo
     /// <summary>Set by the reader that this exporter is given to; returns false when collecting failed.</summary>
     public Func<int, bool>? Collect { get; set; }
 
-    /// <summary>Counters to tell of before they have counted anything; null for none.</summary>
+    /// <summary>The counters to export as 0 until their first increment.</summary>
     public CounterNames? Counters { get; set; }
 
-    /// <summary>Finds out beforehand what cannot be had while collecting; not waited for longer than <see cref="Limits.MetricsPatience"/>.</summary>
+    /// <summary>
+    /// Refreshes asynchronously computed metrics before a scrape. Awaited for at most <see cref="Limits.MetricsPatience"/>.
+    /// </summary>
     public Func<Task>? Prepare { get; set; }
 
     /// <summary>Collects and renders all metrics; null when collecting failed.</summary>

@@ -8,7 +8,10 @@ namespace Walrus.Broker.Telemetry;
 /// </summary>
 internal static class PrometheusNames
 {
-    /// <summary><c>walrus.storage.flush.duration</c> in <c>s</c> becomes <c>walrus_storage_flush_duration_seconds</c>; counters end in <c>_total</c>.</summary>
+    /// <summary>
+    /// <c>walrus.storage.flush.duration</c> in <c>s</c> becomes <c>walrus_storage_flush_duration_seconds</c>; counters end in
+    /// <c>_total</c>.
+    /// </summary>
     public static string Of(string instrument, string? unit, bool isCounter)
     {
         StringBuilder name = new(Sanitise(instrument));
@@ -50,7 +53,7 @@ internal static class PrometheusNames
         "ms" => "milliseconds",
         "By" => "bytes",
         "%" => "percent",
-        _ when unit.StartsWith('{') => string.Empty, // an annotation such as {entries}: the name says it
+        _ when unit.StartsWith('{') => string.Empty, // Annotation units such as {entries} add no suffix.
         _ => Sanitise(unit),
     };
 

@@ -9,13 +9,13 @@ namespace Walrus.Broker.Telemetry;
 /// <summary>Writes metrics in Prometheus's text format 0.0.4 (https://prometheus.io/docs/instrumenting/exposition_formats/).</summary>
 internal sealed class PrometheusText
 {
-    /// <summary>What .NET tells as counters, and what goes down as well as up.</summary>
+    /// <summary>Instruments that .NET declares as counters although they can decrease. They are exported as gauges.</summary>
     private static readonly string[] Levels = ["dotnet.thread_pool.thread.count", "dotnet.thread_pool.queue.length"];
 
     private readonly StringBuilder _text = new();
     private readonly HashSet<string> _described = new(StringComparer.Ordinal);
 
-    /// <summary>Appends one metric with all its points. Kinds that the format cannot say (exponential histograms) are left out.</summary>
+    /// <summary>Appends a metric with all its points. Exponential histograms are skipped, because the format cannot express them.</summary>
     public void Append(Metric metric)
     {
         switch (metric.MetricType)
@@ -37,7 +37,7 @@ internal sealed class PrometheusText
         }
     }
 
-    /// <summary>Appends a counter with 0, unless it has counted something and is there.</summary>
+    /// <summary>Appends a counter with the value 0, unless it was already written.</summary>
     public void AppendUnlessThere(Instrument counter)
     {
         string name = PrometheusNames.Of(counter.Name, counter.Unit, isCounter: true);
@@ -48,10 +48,9 @@ internal sealed class PrometheusText
         }
     }
 
-    /// <summary>Everything so far.</summary>
     public override string ToString() => _text.ToString();
 
-    /// <summary>A number as the format wants it: shortest form that reads back, <c>+Inf</c>, <c>-Inf</c> and <c>NaN</c> by name.</summary>
+    /// <summary>Formats a sample value in round-trip form, with <c>+Inf</c>, <c>-Inf</c> and <c>NaN</c> for special values.</summary>
     internal static string Number(double value) => value switch
     {
         double.PositiveInfinity => "+Inf",
@@ -86,7 +85,7 @@ internal sealed class PrometheusText
             long below = 0;
             foreach (HistogramBucket bucket in point.GetHistogramBuckets())
             {
-                // OpenTelemetry counts each bucket by itself, Prometheus everything up to the bound.
+                // Prometheus buckets are cumulative, unlike OpenTelemetry's.
                 below += bucket.BucketCount;
                 string bound = $"le=\"{Number(bucket.ExplicitBound)}\"";
                 AppendSample(name, "_bucket", labels.Length == 0 ? bound : $"{labels},{bound}", below.ToString(CultureInfo.InvariantCulture));

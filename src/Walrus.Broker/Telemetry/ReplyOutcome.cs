@@ -1,14 +1,11 @@
 namespace Walrus.Broker.Telemetry;
 
-/// <summary>How a request ended, as the metrics name it.</summary>
+/// <summary>The <c>outcome</c> label of the request metrics.</summary>
 internal enum ReplyOutcome
 {
-    /// <summary>Done.</summary>
     Ok,
 
-    /// <summary>Nothing there.</summary>
     Empty,
 
-    /// <summary>Refused or failed.</summary>
     Error,
 }

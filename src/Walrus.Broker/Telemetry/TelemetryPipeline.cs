@@ -9,19 +9,15 @@ using Walrus.Broker.Configuration;
 
 namespace Walrus.Broker.Telemetry;
 
-/// <summary>The OpenTelemetry pipeline: our meters into <c>/metrics</c>, and over OTLP when the standard variables ask for it.</summary>
+/// <summary>Configures OpenTelemetry to export metrics at <c>/metrics</c> and, optionally, over OTLP.</summary>
 internal sealed class TelemetryPipeline : IDisposable
 {
-    /// <summary>The engine's meter.</summary>
     public const string StorageMeter = "Walrus.Storage";
 
-    /// <summary>The node's meter.</summary>
     public const string NodeMeter = "Walrus.Node";
 
-    /// <summary>The meter of failover, repair and retention.</summary>
     public const string RepairMeter = "Walrus.Cluster.Failover";
 
-    /// <summary>The meter of scrubbing.</summary>
     public const string ScrubMeter = "Walrus.Cluster.Scrubbing";
 
     /// <summary>The meter of the metadata group. Only <see cref="RaftPersists"/> is taken from it.</summary>
@@ -29,7 +25,7 @@ internal sealed class TelemetryPipeline : IDisposable
 
     private const string RaftPersists = "walrus.raft.persist.duration";
 
-    // 50 µs is a flush on a fast disk, a second one that hangs; between them a bucket per factor of about 2.
+    // Latency buckets from 50 µs (an fsync on a fast disk) to 1 s, roughly doubling.
     private static readonly double[] Seconds =
         [0.000_05, 0.000_1, 0.000_2, 0.000_35, 0.000_5, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1];
 
@@ -37,15 +33,16 @@ internal sealed class TelemetryPipeline : IDisposable
     private readonly CounterNames _counters = new(StorageMeter, NodeMeter, RepairMeter, ScrubMeter);
     private readonly ExportFailures? _failures;
 
-    /// <summary>Starts listening to the meters of this process.</summary>
-    /// <param name="exporter">Renders <c>/metrics</c>.</param>
-    /// <param name="nodeId">Tells this node from the others, unless the environment says something else.</param>
-    /// <param name="otlp">Hears what goes wrong with sending metrics over OTLP; null when they are not sent.</param>
+    /// <summary>
+    /// Starts collecting metrics. <paramref name="nodeId"/> is the default service instance ID. <paramref name="otlp"/> logs export
+    /// failures; null disables OTLP.
+    /// </summary>
     public TelemetryPipeline(PrometheusExporter exporter, string nodeId, ILogger? otlp)
     {
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder()
             .ConfigureServices(static services => services.AddSingleton<IConfiguration>(Environment()))
-            .ConfigureResource(resource => resource.AddService("walrus", serviceVersion: NodeVersion.Text, serviceInstanceId: nodeId).AddEnvironmentVariableDetector()) // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES win.
+            // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES win.
+            .ConfigureResource(resource => resource.AddService("walrus", serviceVersion: NodeVersion.Text, serviceInstanceId: nodeId).AddEnvironmentVariableDetector())
             .AddMeter(StorageMeter, NodeMeter, RepairMeter, ScrubMeter, RaftMeter, "System.Runtime")
             .AddView(ViewOf)
             .AddReader(new BaseExportingMetricReader(exporter));
@@ -74,7 +71,7 @@ internal sealed class TelemetryPipeline : IDisposable
         _ => null,
     };
 
-    /// <summary>What the SDK goes by. OTEL_SDK_DISABLED is for what is sent elsewhere, not for <c>/metrics</c>, which is this node's own.</summary>
+    /// <summary>The SDK's configuration. OTEL_SDK_DISABLED is overridden here, because it must not disable <c>/metrics</c>.</summary>
     private static IConfigurationRoot Environment() =>
         new ConfigurationBuilder().AddEnvironmentVariables().AddInMemoryCollection([KeyValuePair.Create<string, string?>("OTEL_SDK_DISABLED", "false")]).Build();
 }

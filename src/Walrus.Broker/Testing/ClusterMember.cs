@@ -10,24 +10,24 @@ using Walrus.Peers;
 
 namespace Walrus.Broker;
 
-/// <summary>One node of a <see cref="WalrusCluster"/> over all its lives.</summary>
-internal sealed class ClusterMember(int node, string directory, LinkSwitch links, InjectedErrors answers, bool hasConsole) : IAsyncDisposable
+/// <summary>One node of a <see cref="WalrusCluster"/>, across its restarts.</summary>
+internal sealed class ClusterMember(int node, string directory, LinkSwitch links, InjectedErrors errors, bool hasConsole) : IAsyncDisposable
 {
     private ListenAddress? _http = hasConsole ? new ListenAddress("127.0.0.1", 0) : null;
     private readonly RestartableListener _clients = new();
     private volatile NodeHost? _host;
-    private NodeFaults _faults = new(node, links, answers);
+    private NodeFaults _faults = new(node, links, errors);
     private Task _dying = Task.CompletedTask;
 
     public int Node => node;
 
-    /// <summary>Where clients connect, in all lives.</summary>
+    /// <summary>The client address, which is stable across restarts.</summary>
     public string Address => _clients.EndPoint.ToString();
 
-    /// <summary>Where other nodes connect, in this life.</summary>
+    /// <summary>The peer address, which changes at each restart.</summary>
     public string PeerAddress => _host!.Raft.ToString();
 
-    /// <summary>The web console, in all lives; null without one.</summary>
+    /// <summary>The console's URL, which is stable across restarts. Null if the console is disabled.</summary>
     public Uri? Console => _http is { } http ? new Uri($"http://{http.Host}:{http.Port}") : null;
 
     public bool IsRunning => _host is not null;
@@ -38,16 +38,16 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         set => _faults.Disk.IsFull = value;
     }
 
-    /// <summary>Begins a life. <paramref name="join"/> is for the first one.</summary>
+    /// <summary>Starts or restarts the node. <paramref name="join"/> is needed only for the first start.</summary>
     public async Task StartAsync(string? join, CancellationToken cancellationToken)
     {
         if (_host is not null)
         {
-            throw new InvalidOperationException($"Node {node} runs.");
+            throw new InvalidOperationException($"Node {node} is already running.");
         }
 
-        await _dying; // It has the directory for as long as that takes.
-        _faults = new NodeFaults(node, links, answers);
+        await _dying; // The killed instance holds the data directory until it is disposed.
+        _faults = new NodeFaults(node, links, errors);
         links.Rejoin(node);
         WalrusBrokerOptions options = new() { NodeId = node, Join = join };
         NodeHost host = await NodeHost.StartAsync(
@@ -59,7 +59,7 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         _clients.Open(host.Client);
     }
 
-    /// <summary>Cuts it off first, so that nothing of its old life is written or answered, and lets it find out.</summary>
+    /// <summary>Simulates a crash: disconnects the node's network and disk, then disposes it in the background.</summary>
     public void Kill()
     {
         if (_host is not { } host)
@@ -86,22 +86,22 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         _clients.Resume();
     }
 
-    /// <summary>Whether a node votes, as this one knows it.</summary>
-    public bool HasVote(int other) => Part is { } part && GroupMembers.HasVote(part.Group.Status.Members, new NodeId(other));
+    /// <summary>Whether this node sees <paramref name="other"/> as a Raft voter.</summary>
+    public bool HasVote(int other) => Part is { } runtime && GroupMembers.HasVote(runtime.Group.Status.Members, new NodeId(other));
 
-    /// <summary>Whether all of so many nodes answer, and every segment has all its copies on them, as far as this node can tell.</summary>
+    /// <summary>Whether this node sees at least <paramref name="running"/> live nodes and no under-replicated segment.</summary>
     public async Task<bool> IsWholeAsync(int running) =>
         _host is { } host
         && await host.Services.GetRequiredService<Lazy<BrokerServices>>().Value.Status.DescribeAsync() is { UnderReplicatedSegments: 0 } cluster
         && cluster.Nodes.Count(static node => node is { IsLive: true, Status: "alive" }) >= running;
 
-    /// <summary>The leader of a partition, as this node knows it; null when it does not run, or does not know.</summary>
+    /// <summary>Returns a partition's leader from this node's metadata. Null if the node is down or the partition is unknown.</summary>
     public int? LeaderOf(TopicName topic, int partition) =>
         Part?.View.State.FindTopic(topic)?.Find(new PartitionNumber(partition)) is { } chain ? (int)chain.Last.Leader.Node.Value : null;
 
-    /// <summary>Has another node lead a partition.</summary>
+    /// <summary>Transfers a partition's leadership to another node.</summary>
     public Task HandOverAsync(TopicName topic, int partition, CancellationToken cancellationToken) =>
-        Part is { } part && part.View.State.FindTopic(topic) is { } found ? part.HandOverAsync(found.PartitionId(partition), cancellationToken) : Task.CompletedTask;
+        Part is { } runtime && runtime.View.State.FindTopic(topic) is { } found ? runtime.HandOverAsync(found.PartitionId(partition), cancellationToken) : Task.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {

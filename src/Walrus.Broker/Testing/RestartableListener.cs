@@ -4,8 +4,7 @@ using System.Net.Sockets;
 namespace Walrus.Broker;
 
 /// <summary>
-/// The port for clients of a node that may die: it stays taken over all lives of the node. Bytes pass on to the present one; while there is none, connections
-/// are reset. Thread-safe.
+/// A TCP proxy that keeps a test node's client port bound across restarts. It resets connections while the node is down. Thread-safe.
 /// </summary>
 internal sealed class RestartableListener : IAsyncDisposable
 {
@@ -19,7 +18,6 @@ internal sealed class RestartableListener : IAsyncDisposable
     private TaskCompletionSource _passing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IPEndPoint? _node;
 
-    /// <summary>Takes a free port.</summary>
     public RestartableListener()
     {
         _listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -29,10 +27,9 @@ internal sealed class RestartableListener : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Where clients connect.</summary>
     public IPEndPoint EndPoint { get; }
 
-    /// <summary>The node lives, and listens there.</summary>
+    /// <summary>Starts forwarding new connections to <paramref name="node"/>.</summary>
     public void Open(IPEndPoint node)
     {
         lock (_gate)
@@ -41,7 +38,7 @@ internal sealed class RestartableListener : IAsyncDisposable
         }
     }
 
-    /// <summary>The node is dead: what it says from now on reaches no client.</summary>
+    /// <summary>Resets all connections and stops forwarding.</summary>
     public void Close()
     {
         Socket[] open;
@@ -56,7 +53,7 @@ internal sealed class RestartableListener : IAsyncDisposable
         Resume();
     }
 
-    /// <summary>Nothing passes until <see cref="Resume"/>, and nothing is lost.</summary>
+    /// <summary>Pauses forwarding until <see cref="Resume"/>, without dropping data.</summary>
     public void Hold()
     {
         lock (_gate)
@@ -65,7 +62,7 @@ internal sealed class RestartableListener : IAsyncDisposable
         }
     }
 
-    /// <summary>What was held passes on.</summary>
+    /// <summary>Resumes forwarding.</summary>
     public void Resume()
     {
         lock (_gate)
@@ -74,7 +71,7 @@ internal sealed class RestartableListener : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends all connections, and gives the port back.</summary>
+    /// <summary>Resets all connections and releases the port.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -92,7 +89,7 @@ internal sealed class RestartableListener : IAsyncDisposable
         }
         catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
         {
-            // It has been closed already.
+            // The socket is already closed.
         }
 
         socket.Dispose();
@@ -110,7 +107,7 @@ internal sealed class RestartableListener : IAsyncDisposable
         }
         catch (Exception stopped) when (stopped is OperationCanceledException or SocketException or ObjectDisposedException)
         {
-            // The port is given back.
+            // The listener was disposed.
         }
     }
 
@@ -129,7 +126,7 @@ internal sealed class RestartableListener : IAsyncDisposable
         }
         catch (Exception broken) when (broken is SocketException or OperationCanceledException or ObjectDisposedException)
         {
-            // One side went away: so does the other.
+            // One side disconnected. The finally block resets both.
         }
         finally
         {
@@ -185,7 +182,7 @@ internal sealed class RestartableListener : IAsyncDisposable
         }
         catch
         {
-            Reset(from); // The other direction would wait for ever.
+            Reset(from); // Otherwise the copy in the other direction would never end.
             Reset(to);
             throw;
         }

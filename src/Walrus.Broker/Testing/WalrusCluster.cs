@@ -5,8 +5,8 @@ using Walrus.Kafka;
 namespace Walrus.Broker;
 
 /// <summary>
-/// A cluster in this process that fails on command, for tests of what programs do then: with Kafka clients and with ours. It has free ports, which stay its own
-/// over all lives of its nodes, and a folder that goes with it. Nodes count from 1.
+/// An in-process cluster with fault injection, for testing Kafka and Walrus clients. It uses a temporary directory and free ports, and
+/// client ports stay the same across restarts. Node numbers start at 1.
 /// </summary>
 public sealed class WalrusCluster : IAsyncDisposable
 {
@@ -14,29 +14,26 @@ public sealed class WalrusCluster : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("walrus-");
     private readonly LinkSwitch _links = new();
-    private readonly InjectedErrors _answers = new();
+    private readonly InjectedErrors _errors = new();
     private readonly ClusterMember[] _members;
 
     private WalrusCluster(int nodes, bool hasConsole) =>
-        _members = [.. Enumerable.Range(1, nodes).Select(node => new ClusterMember(node, Path.Combine(_folder.FullName, $"node-{node}"), _links, _answers, hasConsole))];
+        _members = [.. Enumerable.Range(1, nodes).Select(node => new ClusterMember(node, Path.Combine(_folder.FullName, $"node-{node}"), _links, _errors, hasConsole))];
 
-    /// <summary>
-    /// Where clients connect, all nodes with commas between them: <c>BootstrapServers</c> of Kafka clients, <c>WalrusClientOptions.Address</c> of ours.
-    /// </summary>
+    /// <summary>The comma-separated client addresses, for Kafka's <c>bootstrap.servers</c> or <c>WalrusClientOptions.Address</c>.</summary>
     public string BootstrapServers => string.Join(',', _members.Select(static member => member.Address));
 
-    /// <summary>The same as a URL.</summary>
+    /// <summary>The client addresses as a <c>walrus://</c> URL.</summary>
     public string ConnectionString => "walrus://" + BootstrapServers;
 
-    /// <summary>How many nodes it has, dead ones included.</summary>
+    /// <summary>The number of nodes, including killed ones.</summary>
     public int Nodes => _members.Length;
 
-    /// <summary>Starts a cluster. When this returns it serves, and any minority of its nodes may fail.</summary>
-    /// <param name="nodes">1 to 7.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Starts a cluster. When the task completes, the cluster is ready and tolerates the failure of any minority.</summary>
+    /// <param name="nodes">The number of nodes, from 1 to 7.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
     public static Task<WalrusCluster> StartAsync(int nodes = 3, CancellationToken cancellationToken = default) => StartAsync(nodes, hasConsole: false, cancellationToken);
 
-    /// <summary>The same, where each node may serve the web console.</summary>
     internal static async Task<WalrusCluster> StartAsync(int nodes, bool hasConsole, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(nodes, 1);
@@ -57,24 +54,24 @@ public sealed class WalrusCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Where clients reach one node, running or not.</summary>
+    /// <summary>Returns a node's client address, whether or not the node is running.</summary>
     public string AddressOf(int node) => Member(node).Address;
 
-    /// <summary>The web console of one node, running or not.</summary>
     internal Uri ConsoleOf(int node) => Member(node).Console!;
 
     /// <summary>
-    /// Kills a node as <c>kill -9</c> does: from this moment on it writes nothing and answers nothing. Its port stays taken, and connections to it are reset.
+    /// Kills a node, like <c>kill -9</c>. Disk writes and responses stop immediately. The port stays bound, and connections to it are
+    /// reset.
     /// </summary>
     public void Kill(int node) => Member(node).Kill();
 
-    /// <summary>Starts a killed node again, with what it had on its disk. It serves when this returns.</summary>
-    /// <exception cref="InvalidOperationException">It runs.</exception>
+    /// <summary>Restarts a killed node with its existing data, and waits until it is ready.</summary>
+    /// <exception cref="InvalidOperationException">The node is already running.</exception>
     public Task RestartAsync(int node, CancellationToken cancellationToken = default) => Member(node).StartAsync(null, cancellationToken);
 
     /// <summary>
-    /// Completes when the running nodes have all copies of all entries again: a node that was away may have missed some, and until it has fetched them another
-    /// one that fails may take the last ones along. For tests that kill one node after the other.
+    /// Waits until no segment is under-replicated. Call it between killing nodes, so that a restarted node catches up before the next one
+    /// fails.
     /// </summary>
     public async Task WaitForCopiesAsync(CancellationToken cancellationToken = default)
     {
@@ -84,34 +81,36 @@ public sealed class WalrusCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops a node for a while, as a long pause of a virtual machine does: it answers nothing, and its clients' connections stay open.</summary>
+    /// <summary>Simulates a long process pause. The node stops responding, but client connections stay open.</summary>
     public void Pause(int node) => Member(node).Pause();
 
-    /// <summary>A paused node goes on, also with what it was asked meanwhile.</summary>
+    /// <summary>Resumes a paused node, which then processes the requests that were sent during the pause.</summary>
     public void Resume(int node) => Member(node).Resume();
 
-    /// <summary>Cuts the link between two nodes; clients reach both.</summary>
+    /// <summary>Partitions two nodes from each other. Clients can still reach both.</summary>
     public void CutLink(int one, int other) => _links.Cut(Member(one).Node, Member(other).Node);
 
-    /// <summary>Mends it.</summary>
+    /// <summary>Restores the link between two nodes.</summary>
     public void HealLink(int one, int other) => _links.Heal(Member(one).Node, Member(other).Node);
 
-    /// <summary>Lets a node's disk be full: within about a second it takes no entries, and others lead what it has led.</summary>
+    /// <summary>
+    /// Simulates a full disk. Within about a second, the node stops accepting records and its partitions move to other leaders.
+    /// </summary>
     public void FillDisk(int node) => Member(node).IsDiskFull = true;
 
-    /// <summary>Gives the disk its room back.</summary>
+    /// <summary>Reverses <see cref="FillDisk"/>.</summary>
     public void EmptyDisk(int node) => Member(node).IsDiskFull = false;
 
     /// <summary>
-    /// The next request of a client about a topic, to whichever node, is answered with an error, and not carried out. Several wait for their turn.
+    /// Fails the next produce or fetch request for a topic, on any node, without executing it. Repeated calls queue further errors.
     /// </summary>
-    /// <param name="request">Which.</param>
-    /// <param name="topic">The topic.</param>
-    /// <param name="error">What a Kafka client is told; one of ours is told the same in words.</param>
-    public void AnswerNext(ClientRequest request, string topic, KafkaError error) => _answers.Add(request, new TopicName(topic).Value, error);
+    /// <param name="request">The type of request to fail.</param>
+    /// <param name="topic">The topic name.</param>
+    /// <param name="error">The error for a Kafka client. A native client gets a corresponding error message.</param>
+    public void AnswerNext(ClientRequest request, string topic, KafkaError error) => _errors.Add(request, new TopicName(topic).Value, error);
 
-    /// <summary>The node that leads a partition, where entries go to: a running one.</summary>
-    /// <exception cref="OperationCanceledException">The topic did not come, or it had no leader, before the token was cancelled.</exception>
+    /// <summary>Waits until a running node leads the partition, and returns that node's number.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled before the partition had a leader.</exception>
     public async Task<int> LeaderOfAsync(string topic, int partition = 0, CancellationToken cancellationToken = default)
     {
         TopicName name = new(topic);
@@ -120,8 +119,8 @@ public sealed class WalrusCluster : IAsyncDisposable
         return leader!.Value;
     }
 
-    /// <summary>Makes another node lead a partition, and returns which.</summary>
-    /// <exception cref="OperationCanceledException">There was no other node to lead it before the token was cancelled.</exception>
+    /// <summary>Moves a partition's leadership to another node, and returns the new leader.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled before another node took over.</exception>
     public async Task<int> MoveLeaderAsync(string topic, int partition = 0, CancellationToken cancellationToken = default)
     {
         int before = await LeaderOfAsync(topic, partition, cancellationToken);
@@ -136,12 +135,12 @@ public sealed class WalrusCluster : IAsyncDisposable
         return after;
     }
 
-    /// <summary>Ends all nodes, and removes what they had.</summary>
+    /// <summary>Stops all nodes and deletes their data.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (ClusterMember member in _members)
         {
-            member.Kill(); // What they have goes with them: there is nothing to hand over.
+            member.Kill(); // The data is deleted anyway, so a graceful shutdown is unnecessary.
         }
 
         await Task.WhenAll(_members.Select(static member => member.DisposeAsync().AsTask()));

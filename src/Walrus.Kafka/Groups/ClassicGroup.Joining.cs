@@ -1,15 +1,12 @@
 namespace Walrus.Kafka.Groups;
 
-/// <content>Balances: from the first JoinGroup to the assignments.</content>
+/// <content>The rebalance protocol, from the first JoinGroup to the distribution of assignments.</content>
 internal sealed partial class ClassicGroup
 {
-    /// <summary>A member joins; the answer may have to wait for the others.</summary>
-    /// <param name="request">Checked: it has a session time that may be, and a protocol.</param>
-    /// <param name="mayAskTwice">The client knows that it is to join again with the id that it gets.</param>
-    /// <param name="client">Where it comes from.</param>
-    /// <param name="asker">Comes back with the answer.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="effects">Gets what follows.</param>
+    /// <summary>
+    /// Handles a validated JoinGroup. The response may wait for the other members. <paramref name="mayAskTwice"/> means that the client
+    /// supports MEMBER_ID_REQUIRED.
+    /// </summary>
     public void Join(JoinGroupRequest request, bool mayAskTwice, GroupClient client, object asker, TimeSpan now, GroupEffects effects)
     {
         KafkaError refusal = Judge(request, out GroupMember? member);
@@ -28,7 +25,7 @@ internal sealed partial class ClassicGroup
         string id = request.MemberId.Length > 0 ? request.MemberId : $"{request.InstanceId ?? client.ClientId}-{newId()}";
         if (request.MemberId.Length == 0 && request.InstanceId is null && mayAskTwice)
         {
-            // A client that gives up and tries again would leave a member behind each time: so it has to show first that the answer reached it.
+            // KIP-394: the client must rejoin with its assigned ID. Otherwise each timed-out attempt would leave an orphaned member.
             _expected[id] = now + request.SessionTimeout;
             effects.Answer(asker, new JoinGroupAnswer(KafkaError.MemberIdRequired) { MemberId = id });
             return;
@@ -50,7 +47,7 @@ internal sealed partial class ClassicGroup
         }
     }
 
-    /// <summary>A member asks for its assignment; the leader brings all of them.</summary>
+    /// <summary>Handles SyncGroup. The group leader's request supplies the assignments for all members.</summary>
     public void Sync(SyncGroupRequest request, object asker, TimeSpan now, GroupEffects effects)
     {
         KafkaError error = Find(request.Member, out GroupMember? member);
@@ -82,7 +79,7 @@ internal sealed partial class ClassicGroup
 
     private static bool Contradicts(string? said, string? present) => said is not null && said != present;
 
-    /// <summary>Whether a member may join; finds it when the group has it already.</summary>
+    /// <summary>Validates a join, and finds the member if it already belongs to the group.</summary>
     private KafkaError Judge(JoinGroupRequest request, out GroupMember? member)
     {
         bool hasId = request.MemberId.Length > 0;
@@ -108,7 +105,7 @@ internal sealed partial class ClassicGroup
         return hasId && member.Id != request.MemberId ? KafkaError.FencedInstanceId : KafkaError.None;
     }
 
-    /// <summary>The group stays one whose members all have a protocol in common.</summary>
+    /// <summary>Whether the joining member shares the protocol type and at least one protocol with all other members.</summary>
     private bool Fits(JoinGroupRequest request, GroupMember? self)
     {
         GroupMember[] others = [.. _members.Values.Where(member => member != self)];
@@ -118,7 +115,7 @@ internal sealed partial class ClassicGroup
 
     private void JoinAgain(GroupMember member, JoinGroupRequest request, GroupClient client, object asker, TimeSpan now, GroupEffects effects)
     {
-        bool isReplaced = request.MemberId.Length == 0; // A static member after a restart: the instance that had its place is fenced.
+        bool isReplaced = request.MemberId.Length == 0; // A restarted static member, which fences its previous instance.
         string formerId = member.Id;
         if (isReplaced)
         {
@@ -156,7 +153,7 @@ internal sealed partial class ClassicGroup
     private static ReadOnlyMemory<byte> Metadata(JoinGroupRequest request, string protocol) =>
         request.Protocols.First(own => own.Name == protocol).Metadata;
 
-    /// <summary>A new instance of a static member takes its place, under another id.</summary>
+    /// <summary>Gives a restarted static member a new member ID, and fails its previous instance's pending requests.</summary>
     private void Replace(GroupMember member, GroupClient client, GroupEffects effects)
     {
         effects.Answer(member.Joining, new JoinGroupAnswer(KafkaError.FencedInstanceId) { MemberId = member.Id });
@@ -174,7 +171,8 @@ internal sealed partial class ClassicGroup
     {
         member.SessionTimeout = request.SessionTimeout;
         member.RebalanceTimeout = request.RebalanceTimeout;
-        member.Protocols = [.. request.Protocols.Select(static own => own with { Metadata = own.Metadata.ToArray() })]; // The request's memory is not the group's to keep.
+        // Copied, because the request's buffer is reused.
+        member.Protocols = [.. request.Protocols.Select(static own => own with { Metadata = own.Metadata.ToArray() })];
         member.Joining = asker;
         member.SilentUntil = now + request.SessionTimeout;
     }
@@ -195,7 +193,7 @@ internal sealed partial class ClassicGroup
         CompleteJoinIfAllAreHere(now, effects);
     }
 
-    /// <summary>One more member has come while the group waited for its first ones: it waits as long again.</summary>
+    /// <summary>Restarts the initial rebalance delay when another member joins.</summary>
     private void ExtendFirstBalance(TimeSpan now)
     {
         if (_firstBalanceEndsLatest is { } latest)
@@ -206,7 +204,9 @@ internal sealed partial class ClassicGroup
 
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
-    /// <summary>How long members have to join: never nothing, or a group that waits for a static one would be looked at again and again without end.</summary>
+    /// <summary>
+    /// The group's rebalance timeout. It has a minimum, because zero would make the timer spin while waiting for a static member.
+    /// </summary>
     private TimeSpan LongestRebalance() => _members.Values.Select(member => member.RebalanceTimeout).Append(KafkaLimits.RebalanceTimeoutMin).Max();
 
     private void CompleteJoinIfAllAreHere(TimeSpan now, GroupEffects effects)
@@ -217,7 +217,7 @@ internal sealed partial class ClassicGroup
         }
     }
 
-    /// <summary>The next generation begins, with those that have joined; static members may still be on their way back.</summary>
+    /// <summary>Starts the next generation. Dynamic members that did not rejoin are removed, but static members stay.</summary>
     private void CompleteJoin(TimeSpan now, GroupEffects effects)
     {
         _firstBalanceEndsLatest = null;
@@ -257,7 +257,7 @@ internal sealed partial class ClassicGroup
         }
     }
 
-    /// <summary>The protocol that most members like best, of those that all have.</summary>
+    /// <summary>Selects the protocol that most members prefer, among those that all support.</summary>
     private string Vote()
     {
         string[] common = [.. _members.Values.First().Protocols.Select(protocol => protocol.Name).Where(name => _members.Values.All(member => member.Supports(name)))];
@@ -266,7 +266,7 @@ internal sealed partial class ClassicGroup
             .MaxBy(votes => votes.Count())!.Key;
     }
 
-    /// <summary>What the members would vote for if <paramref name="member"/> had the protocols of <paramref name="request"/>.</summary>
+    /// <summary>Returns the protocol that would be selected if the member had the request's protocols.</summary>
     private string ProtocolWith(GroupMember member, JoinGroupRequest request)
     {
         IReadOnlyList<GroupProtocol> before = member.Protocols;
@@ -313,7 +313,7 @@ internal sealed partial class ClassicGroup
         Members = member.Id == _leader ? AllJoined() : [],
     };
 
-    /// <summary>A leader that came back under another id need not assign again. Clients that cannot be told so are not told that they lead.</summary>
+    /// <summary>Builds the response for a restarted static leader, which must not compute a new assignment.</summary>
     private ReturnedLeaderAnswer ReturnedLeader(GroupMember member, string formerId) =>
         new(JoinedOf(member) with { SkipsAssignment = true }, JoinedOf(member) with { Leader = formerId, Members = [] });
 

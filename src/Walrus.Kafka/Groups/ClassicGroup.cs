@@ -1,61 +1,59 @@
 namespace Walrus.Kafka.Groups;
 
-/// <summary>What a group does.</summary>
+/// <summary>The state of a consumer group. The names are reported to Kafka clients.</summary>
 internal enum GroupPhase
 {
-    /// <summary>It has no members, perhaps positions.</summary>
+    /// <summary>The group has no members, but may have committed offsets.</summary>
     Empty,
 
-    /// <summary>It waits for its members to join.</summary>
+    /// <summary>The group is waiting for its members to rejoin.</summary>
     PreparingRebalance,
 
-    /// <summary>All have joined; it waits for the leader's assignments.</summary>
+    /// <summary>All members have joined, and the group is waiting for the leader's assignment.</summary>
     CompletingRebalance,
 
-    /// <summary>Every member knows what it reads.</summary>
+    /// <summary>The assignment is complete.</summary>
     Stable,
 }
 
 /// <summary>
-/// A group whose members share out partitions among themselves (Kafka's classic protocol): the coordinator only counts generations, hands the leader the list
-/// of members and hands out what the leader assigns. Pure: requests and time come in, answers and records go out.
+/// The state machine of one consumer group in Kafka's classic protocol, where the group leader computes the assignment. It does no I/O: it
+/// takes requests and the time, and emits responses and log records.
 /// </summary>
 internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Func<Guid> newId)
 {
     private readonly Dictionary<string, GroupMember> _members = [];
 
-    // Ids that were given out with "join again with this one", and until when they hold.
+    // Pending member IDs that were issued with MEMBER_ID_REQUIRED, and their expiry times.
     private readonly Dictionary<string, TimeSpan> _expected = [];
 
-    // When the phase ends though members are missing.
+    // The deadline of the current rebalance phase.
     private TimeSpan _phaseEnds;
 
-    // The first balance of an empty group waits for more members, but no longer than this.
+    // The limit up to which new members can extend the initial rebalance delay.
     private TimeSpan? _firstBalanceEndsLatest;
     private string? _leader;
 
-    /// <summary>What it does now.</summary>
     public GroupPhase Phase { get; private set; }
 
-    /// <summary>Such as <c>consumer</c>; empty before the first member.</summary>
+    /// <summary>The protocol type, such as <c>consumer</c>. Empty until the first member joins.</summary>
     public string ProtocolType { get; private set; } = "";
 
-    /// <summary>Counts its balances.</summary>
+    /// <summary>The generation ID, which each rebalance increments.</summary>
     public int Generation { get; private set; }
 
-    /// <summary>What its members share out partitions by; null without members.</summary>
+    /// <summary>The selected assignment protocol. Null for an empty group.</summary>
     public string? Protocol { get; private set; }
 
-    /// <summary>True while a member takes part or was asked to join.</summary>
+    /// <summary>Whether the group has members. Pending member IDs do not count.</summary>
     public bool HasMembers => _members.Count > 0;
 
     /// <summary>The last completed generation. A rebalance in progress is never stored, because it would load as stable.</summary>
     public GroupStored Stored { get; private set; } = new(name, "", 0, null, null, []);
 
-    /// <summary>All members.</summary>
     public IReadOnlyCollection<GroupMember> Members => _members.Values;
 
-    /// <summary>When <see cref="Advance"/> has something to do; null when time changes nothing.</summary>
+    /// <summary>The next time at which <see cref="Advance"/> must run, or null if no timeout is pending.</summary>
     public TimeSpan? NextDeadline
     {
         get
@@ -75,7 +73,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>The group as the log has it. Every member has one session time to say something.</summary>
+    /// <summary>Restores the group from a log record. Every member starts with a full session timeout.</summary>
     public void Restore(GroupStored stored, TimeSpan now)
     {
         _members.Clear();
@@ -98,7 +96,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>Gives every member a whole session.</summary>
+    /// <summary>Restarts every member's session timeout.</summary>
     public void Resume(TimeSpan now)
     {
         foreach (GroupMember member in _members.Values)
@@ -125,7 +123,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>A member says that it is alive.</summary>
+    /// <summary>Handles Heartbeat by renewing the member's session.</summary>
     public KafkaError Heartbeat(in MemberReference reference, TimeSpan now)
     {
         if (Find(reference, out GroupMember? member) is var error and not KafkaError.None)
@@ -142,7 +140,9 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         return Phase == GroupPhase.PreparingRebalance ? KafkaError.RebalanceInProgress : KafkaError.None;
     }
 
-    /// <summary>Whether positions may be committed now, by a member or from outside of the group. A member that commits is alive.</summary>
+    /// <summary>
+    /// Checks whether a member or a standalone consumer may commit offsets. A member's commit also counts as a heartbeat.
+    /// </summary>
     public KafkaError Commit(in MemberReference reference, TimeSpan now)
     {
         if (reference.Generation < 0)
@@ -151,12 +151,12 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
 
         KafkaError error = Heartbeat(reference, now);
-        return error == KafkaError.RebalanceInProgress ? KafkaError.None // It finishes its work before it joins again.
+        return error == KafkaError.RebalanceInProgress ? KafkaError.None // Members commit before they rejoin.
             : error == KafkaError.None && Phase == GroupPhase.CompletingRebalance ? KafkaError.RebalanceInProgress
             : error;
     }
 
-    /// <summary>A member leaves, or a tool removes it.</summary>
+    /// <summary>Removes a member, at its own or an administrator's request.</summary>
     public KafkaError Leave(in LeavingMember leaving, TimeSpan now, GroupEffects effects)
     {
         if (leaving.MemberId.Length > 0 && leaving.InstanceId is null && _expected.Remove(leaving.MemberId))
@@ -180,7 +180,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         return KafkaError.None;
     }
 
-    /// <summary>Does what is due: members that are silent go, and phases end that have waited long enough.</summary>
+    /// <summary>Expires member sessions and rebalance phases whose deadlines have passed.</summary>
     public void Advance(TimeSpan now, GroupEffects effects)
     {
         foreach (string id in _expected.Where(entry => entry.Value <= now).Select(entry => entry.Key).ToArray())
@@ -213,9 +213,7 @@ internal sealed partial class ClassicGroup(string name, TimeSpan firstDelay, Fun
         }
     }
 
-    /// <summary>
-    /// Finds the member that a request speaks of; an error for one that is none, and for a static one whose place another instance has taken.
-    /// </summary>
+    /// <summary>Finds a request's member. Returns UNKNOWN_MEMBER_ID, or FENCED_INSTANCE_ID for a replaced static member.</summary>
     private KafkaError Find(in MemberReference reference, out GroupMember? member)
     {
         member = _members.GetValueOrDefault(reference.MemberId);

@@ -1,18 +1,18 @@
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// What follows from a decision about groups: records for the log, and answers. An answer leaves once every record that was decided before it is stored; when
-/// one cannot be stored, the table is thrown away and read from the log again.
+/// The output of the group state machine. The caller must commit all earlier records before it sends a response. If an append fails, the
+/// caller must discard the table and reload it from the log.
 /// </summary>
 public sealed class GroupEffects
 {
-    /// <summary>For the log, in this order.</summary>
+    /// <summary>The records to append to the group log, in order.</summary>
     public List<GroupRecord> Records { get; } = [];
 
-    /// <summary>Each with the request that it is for, as the caller gave it.</summary>
+    /// <summary>The responses to send, each with the caller's token for its request.</summary>
     public List<(object Asker, IKafkaAnswer Answer)> Answers { get; } = [];
 
-    /// <summary>Adds an answer; nothing without an asker.</summary>
+    /// <summary>Adds a response. Does nothing if the request token is null.</summary>
     public void Answer(object? asker, IKafkaAnswer answer)
     {
         if (asker is not null)

@@ -1,47 +1,42 @@
 namespace Walrus.Kafka.Groups;
 
-/// <summary>Where a member's requests come from; shown to tools, and nothing is decided by it.</summary>
-/// <param name="ClientId">What the client calls itself.</param>
-/// <param name="Host">Its address.</param>
+/// <summary>A member's client ID and host, as reported by DescribeGroups.</summary>
 public readonly record struct GroupClient(string ClientId, string Host);
 
-/// <summary>A member of a group. Guarded by its group.</summary>
+/// <summary>A consumer group member. Not thread-safe.</summary>
 internal sealed class GroupMember(string id, string? instanceId, GroupClient client)
 {
-    /// <summary>Its id; a static member that comes back gets another one.</summary>
+    /// <summary>The member ID. A static member gets a new one after each restart.</summary>
     public string Id { get; set; } = id;
 
-    /// <summary>Of a static member, which keeps its place over a restart.</summary>
+    /// <summary>The <c>group.instance.id</c> of a static member, otherwise null.</summary>
     public string? InstanceId => instanceId;
 
-    /// <summary>Where it comes from.</summary>
     public GroupClient Client { get; set; } = client;
 
-    /// <summary>How long it may be silent.</summary>
     public TimeSpan SessionTimeout { get; set; }
 
-    /// <summary>How long it may take to join again.</summary>
     public TimeSpan RebalanceTimeout { get; set; }
 
-    /// <summary>What it can share out partitions by, its favourite first.</summary>
+    /// <summary>The supported assignment protocols, in order of preference.</summary>
     public IReadOnlyList<GroupProtocol> Protocols { get; set; } = [];
 
-    /// <summary>What it reads in the present generation.</summary>
+    /// <summary>The member's assignment in the current generation.</summary>
     public ReadOnlyMemory<byte> Assignment { get; set; }
 
-    /// <summary>When it counts as gone, unless it says something before.</summary>
+    /// <summary>The time at which the member's session expires.</summary>
     public TimeSpan SilentUntil { get; set; }
 
-    /// <summary>Its JoinGroup that waits for the others; null when none does.</summary>
+    /// <summary>The token of the member's pending JoinGroup request, if any.</summary>
     public object? Joining { get; set; }
 
-    /// <summary>Its SyncGroup that waits for the assignments; null when none does.</summary>
+    /// <summary>The token of the member's pending SyncGroup request, if any.</summary>
     public object? Syncing { get; set; }
 
-    /// <summary>While a request of it waits here it is alive.</summary>
+    /// <summary>Whether a request is pending. The session cannot expire during that time.</summary>
     public bool IsWaiting => Joining is not null || Syncing is not null;
 
-    /// <summary>What it said for a protocol; empty when it does not have it.</summary>
+    /// <summary>Returns the member's subscription metadata for a protocol, or empty if it does not support the protocol.</summary>
     public ReadOnlyMemory<byte> MetadataFor(string? protocol)
     {
         foreach (GroupProtocol own in Protocols)
@@ -55,6 +50,5 @@ internal sealed class GroupMember(string id, string? instanceId, GroupClient cli
         return default;
     }
 
-    /// <summary>Whether it has a protocol.</summary>
     public bool Supports(string protocol) => Protocols.Any(own => own.Name == protocol);
 }

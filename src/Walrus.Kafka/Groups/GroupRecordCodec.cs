@@ -2,9 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Kafka.Groups;
 
-/// <summary>
-/// Records of groups as bytes, docs/formats/kafka-groups.md: a kind, a version, then fields as flexible versions of Kafka's requests have them.
-/// </summary>
+/// <summary>Serializes group log records: a type byte, a version byte, then the fields in Kafka's flexible encoding.</summary>
 public static class GroupRecordCodec
 {
     private const byte Version = 1;
@@ -13,7 +11,7 @@ public static class GroupRecordCodec
     private const byte PositionsForgottenKind = 3;
     private const byte GroupForgottenKind = 4;
 
-    /// <summary>The bytes of a record.</summary>
+    /// <summary>Encodes a record.</summary>
     public static byte[] Encode(GroupRecord record)
     {
         ArrayBufferWriter<byte> bytes = new();
@@ -49,7 +47,7 @@ public static class GroupRecordCodec
         return bytes.WrittenSpan.ToArray();
     }
 
-    /// <summary>The record; null when the bytes are none that this build knows.</summary>
+    /// <summary>Decodes a record. Returns null if it is malformed, or has an unknown type or version.</summary>
     public static GroupRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
         KafkaReader from = new(bytes, Version, isFlexible: true);

@@ -1,12 +1,12 @@
 namespace Walrus.Kafka.Groups;
 
-/// <content>What clients ask.</content>
+/// <content>The handlers of client requests.</content>
 public sealed partial class GroupTable
 {
     private const string ConsumerType = "consumer";
     private const short AsksTwiceFrom = 4;
 
-    /// <summary>JoinGroup. The answer may come with a later decision.</summary>
+    /// <summary>Handles JoinGroup. The response may be emitted by a later call.</summary>
     public void Join(JoinGroupRequest request, short version, GroupClient client, object asker, TimeSpan now, GroupEffects effects)
     {
         KafkaError refusal = request.Group.Length == 0 ? KafkaError.InvalidGroupId
@@ -27,7 +27,7 @@ public sealed partial class GroupTable
         Touch(entry, now);
     }
 
-    /// <summary>SyncGroup. The answer may come with a later decision.</summary>
+    /// <summary>Handles SyncGroup. The response may be emitted by a later call.</summary>
     public void Sync(SyncGroupRequest request, object asker, TimeSpan now, GroupEffects effects)
     {
         KafkaError refusal = request.Group.Length == 0 ? KafkaError.InvalidGroupId
@@ -46,7 +46,7 @@ public sealed partial class GroupTable
         Touch(entry, now);
     }
 
-    /// <summary>Heartbeat.</summary>
+    /// <summary>Handles Heartbeat and returns its error code.</summary>
     public KafkaError Heartbeat(HeartbeatRequest request, TimeSpan now)
     {
         if (!_groups.TryGetValue(request.Group, out Entry? entry))
@@ -59,7 +59,7 @@ public sealed partial class GroupTable
         return error;
     }
 
-    /// <summary>LeaveGroup.</summary>
+    /// <summary>Handles LeaveGroup.</summary>
     public LeaveGroupAnswer Leave(LeaveGroupRequest request, TimeSpan now, GroupEffects effects)
     {
         if (!_groups.TryGetValue(request.Group, out Entry? entry))
@@ -74,7 +74,9 @@ public sealed partial class GroupTable
         return new LeaveGroupAnswer(KafkaError.None, left);
     }
 
-    /// <summary>OffsetCommit: the positions stand once their record is stored. The error is for all of them.</summary>
+    /// <summary>
+    /// Handles OffsetCommit. The returned error applies to all partitions. The commit is durable once its records are stored.
+    /// </summary>
     public KafkaError Commit(
         string group, in MemberReference member, IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> positions, TimeSpan now, GroupEffects effects)
     {
@@ -98,15 +100,13 @@ public sealed partial class GroupTable
         return error;
     }
 
-    /// <summary>All positions of a group; none for one that is not there.</summary>
+    /// <summary>Returns a group's committed offsets, which are empty for an unknown group.</summary>
     public IReadOnlyDictionary<PositionKey, GroupPosition> PositionsOf(string group) =>
         _groups.TryGetValue(group, out Entry? entry) ? entry.Positions : new Dictionary<PositionKey, GroupPosition>();
 
-    /// <summary>OffsetDelete: for each position whether it is gone, or the error for the whole group.</summary>
-    /// <param name="group">The group.</param>
-    /// <param name="positions">With the names of their topics.</param>
-    /// <param name="effects">Gets what follows.</param>
-    /// <param name="error">For the whole group; then nothing is returned.</param>
+    /// <summary>
+    /// Handles OffsetDelete and returns an error code per partition. The list is empty if the group-level <paramref name="error"/> is set.
+    /// </summary>
     public IReadOnlyList<KafkaError> DeletePositions(
         string group, IReadOnlyList<(string Topic, PositionKey Key)> positions, GroupEffects effects, out KafkaError error)
     {
@@ -130,7 +130,7 @@ public sealed partial class GroupTable
         return [.. positions.Select(position => read.Contains(position.Topic) ? KafkaError.GroupSubscribedToTopic : KafkaError.None)];
     }
 
-    /// <summary>DeleteGroups, for one group.</summary>
+    /// <summary>Deletes a group and its offsets. The group must have no members.</summary>
     public KafkaError Delete(string group, GroupEffects effects)
     {
         if (!_groups.TryGetValue(group, out Entry? entry))
@@ -148,7 +148,7 @@ public sealed partial class GroupTable
         return KafkaError.None;
     }
 
-    /// <summary>DescribeGroups, for one group.</summary>
+    /// <summary>Describes a group. An unknown group has the state <c>Dead</c>.</summary>
     public DescribedGroup Describe(string group, int rights)
     {
         if (!_groups.TryGetValue(group, out Entry? entry))
@@ -162,14 +162,14 @@ public sealed partial class GroupTable
             new DescribedMember(member.Id, member.InstanceId, member.Client.ClientId, member.Client.Host, member.MetadataFor(protocol), isStable ? member.Assignment : default))], rights);
     }
 
-    /// <summary>ListGroups.</summary>
+    /// <summary>Lists this coordinator's groups.</summary>
     public IEnumerable<ListedGroup> List() => _groups.Values.Select(entry => new ListedGroup(entry.Name, entry.Group.ProtocolType, entry.Group.Phase.ToString()));
 }
 
-/// <summary>What members of kind <c>consumer</c> say when they join, as far as the broker looks into it.</summary>
+/// <summary>Parses the subscription metadata of the <c>consumer</c> protocol type.</summary>
 internal static class Subscription
 {
-    /// <summary>The topics that a member reads; none when the bytes are not a consumer's.</summary>
+    /// <summary>Returns the subscribed topics, or none if the metadata is malformed.</summary>
     public static string[] TopicsOf(ReadOnlyMemory<byte> metadata)
     {
         KafkaReader from = new(metadata, version: 0, isFlexible: false);

@@ -1,23 +1,23 @@
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// The groups of one coordinator with their positions, as the records of its log say them, and the decisions about them. Pure, for one caller at a time: time
-/// comes in, and what is to be stored and answered goes out (<see cref="GroupEffects"/>).
+/// The state machine of one group coordinator: all its groups and their committed offsets. It does no I/O and reports its output through
+/// <see cref="GroupEffects"/>. Not thread-safe.
 /// </summary>
-/// <param name="firstDelay">How long a group without members waits for more than the first one.</param>
-/// <param name="newId">Makes what no other member id has had.</param>
+/// <param name="firstDelay">The initial rebalance delay of an empty group.</param>
+/// <param name="newId">Generates the unique suffix of a member ID.</param>
 public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
 {
     private readonly Dictionary<string, Entry> _groups = new(StringComparer.Ordinal);
     private readonly PriorityQueue<Entry, TimeSpan> _due = new();
 
-    /// <summary>How many groups there are.</summary>
+    /// <summary>The number of groups.</summary>
     public int Count => _groups.Count;
 
-    /// <summary>When <see cref="Advance"/> may have something to do; null when time changes nothing.</summary>
+    /// <summary>The next time at which <see cref="Advance"/> must run, or null if no timeout is pending.</summary>
     public TimeSpan? NextDeadline => _due.TryPeek(out _, out TimeSpan due) ? due : null;
 
-    /// <summary>Takes a record of the log.</summary>
+    /// <summary>Applies a record of the group log.</summary>
     public void Apply(GroupRecord record, TimeSpan now)
     {
         if (record is GroupForgotten)
@@ -76,7 +76,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         }
     }
 
-    /// <summary>Forgets the positions in topics that are gone. A group without members that has no others goes with them.</summary>
+    /// <summary>Removes the committed offsets of deleted topics.</summary>
     public void ForgetTopics(Func<TopicId, bool> isGone)
     {
         foreach (Entry entry in _groups.Values.ToArray())
@@ -89,7 +89,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         }
     }
 
-    /// <summary>Every member has a whole session from now on: they could not be heard while the log was read.</summary>
+    /// <summary>Restarts all session timeouts, because heartbeats could not be processed while the log was loading.</summary>
     public void Resume(TimeSpan now)
     {
         foreach (Entry entry in _groups.Values)
@@ -118,7 +118,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         }
     }
 
-    /// <summary>Does what is due in all groups.</summary>
+    /// <summary>Processes expired sessions, rebalance timeouts and offset retention in all groups.</summary>
     public void Advance(TimeSpan now, GroupEffects effects)
     {
         while (_due.TryPeek(out Entry? entry, out TimeSpan due) && due <= now)
@@ -169,7 +169,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
         }
     }
 
-    /// <summary>Something happened in the group: while it has members it is kept, and without them for a while from then on.</summary>
+    /// <summary>Reschedules a group after activity. Offset retention starts when its last member leaves.</summary>
     private void Touch(Entry entry, TimeSpan now)
     {
         if (entry.Group.HasMembers || entry.HadMembers)
@@ -204,12 +204,12 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId)
 
         public Dictionary<PositionKey, GroupPosition> Positions { get; } = [];
 
-        /// <summary>When it goes, if no member comes and nothing is committed.</summary>
+        /// <summary>The time at which an empty group expires.</summary>
         public TimeSpan KeptUntil { get; set; }
 
         public bool HadMembers { get; set; }
 
-        /// <summary>The earliest time at which it stands in the queue.</summary>
+        /// <summary>The deadline of the group's current timer. Queue items with another deadline are stale.</summary>
         public TimeSpan Due { get; set; } = TimeSpan.MaxValue;
     }
 }

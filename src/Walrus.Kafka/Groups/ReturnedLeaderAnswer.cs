@@ -1,10 +1,9 @@
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// JoinGroup's answer to a static leader that has come back: from version 9 on it can be told to skip the assigning; before, it must not believe that it leads.
+/// The JoinGroup response for a restarted static leader. Version 9 tells it to skip the assignment (KIP-814). Earlier versions treat it as
+/// a follower.
 /// </summary>
-/// <param name="Skipping">From version 9 on.</param>
-/// <param name="Following">Before.</param>
 internal sealed record ReturnedLeaderAnswer(JoinGroupAnswer Skipping, JoinGroupAnswer Following) : IKafkaAnswer
 {
     private const short SkipsFrom = 9;

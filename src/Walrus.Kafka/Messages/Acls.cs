@@ -1,49 +1,34 @@
 namespace Walrus.Kafka;
 
-/// <summary>A rule of an access control list, with Kafka's numbers.</summary>
-/// <param name="Resource">What it is about.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Pattern">How the name counts.</param>
-/// <param name="Principal">The user, as <c>User:name</c>.</param>
-/// <param name="Host">The client's address.</param>
-/// <param name="Operation">What may be done.</param>
-/// <param name="Permission"><see cref="Allow"/> or <see cref="Deny"/>.</param>
+/// <summary>An ACL binding with Kafka's wire codes. The principal has the form <c>User:name</c>.</summary>
 public readonly record struct AclEntry(sbyte Resource, string Name, sbyte Pattern, string Principal, string Host, sbyte Operation, sbyte Permission)
 {
-    /// <summary>The rule forbids.</summary>
+    /// <summary>The DENY permission type.</summary>
     public const sbyte Deny = 2;
 
-    /// <summary>The rule allows.</summary>
+    /// <summary>The ALLOW permission type.</summary>
     public const sbyte Allow = 3;
 
     internal static AclEntry Read(ref KafkaReader from) => new(from.Int8(), from.Text(), from.Int8(), from.Text(), from.Text(), from.Int8(), from.Int8());
 }
 
-/// <summary>Which rules are meant. Null, and <see cref="Any"/>, stand for all.</summary>
-/// <param name="Resource">What they are about.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Pattern">How the name counts; <see cref="Match"/> for every rule that holds for the name.</param>
-/// <param name="Principal">The user.</param>
-/// <param name="Host">The client's address.</param>
-/// <param name="Operation">What may be done.</param>
-/// <param name="Permission">Whether it allows.</param>
+/// <summary>An ACL binding filter. Null and <see cref="Any"/> match every value.</summary>
 public readonly record struct AclFilter(sbyte Resource, string? Name, sbyte Pattern, string? Principal, string? Host, sbyte Operation, sbyte Permission)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>The filter code that matches every value.</summary>
     public const sbyte Any = 1;
 
-    /// <summary>A pattern: what holds for the name, by whatever it names.</summary>
+    /// <summary>The MATCH pattern type: selects all literal, wildcard and prefixed ACLs that apply to the name.</summary>
     public const sbyte Match = 2;
 
     internal static AclFilter Read(ref KafkaReader from) =>
         new(from.Int8(), from.NullableText(), from.Int8(), from.NullableText(), from.NullableText(), from.Int8(), from.Int8());
 }
 
-/// <summary>DescribeAcls (29).</summary>
-/// <param name="Filter">Which are wanted.</param>
+/// <summary>The DescribeAcls request (API key 29).</summary>
 public sealed record DescribeAclsRequest(AclFilter Filter)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DescribeAclsRequest Read(ref KafkaReader from)
     {
         DescribeAclsRequest request = new(AclFilter.Read(ref from));
@@ -52,9 +37,7 @@ public sealed record DescribeAclsRequest(AclFilter Filter)
     }
 }
 
-/// <summary>The answer to DescribeAcls.</summary>
-/// <param name="Error">None when it was done.</param>
-/// <param name="Entries">The rules, those of one resource behind one another.</param>
+/// <summary>The DescribeAcls response.</summary>
 public sealed record DescribeAclsAnswer(KafkaError Error, IReadOnlyList<AclEntry> Entries) : IKafkaAnswer
 {
     /// <inheritdoc/>
@@ -80,11 +63,10 @@ public sealed record DescribeAclsAnswer(KafkaError Error, IReadOnlyList<AclEntry
     }
 }
 
-/// <summary>CreateAcls (30).</summary>
-/// <param name="Entries">The new rules.</param>
+/// <summary>The CreateAcls request (API key 30).</summary>
 public sealed record CreateAclsRequest(IReadOnlyList<AclEntry> Entries)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static CreateAclsRequest Read(ref KafkaReader from)
     {
         CreateAclsRequest request = new(from.Structs(AclEntry.Read));
@@ -93,8 +75,7 @@ public sealed record CreateAclsRequest(IReadOnlyList<AclEntry> Entries)
     }
 }
 
-/// <summary>The answer to CreateAcls.</summary>
-/// <param name="Results">One for each rule.</param>
+/// <summary>The CreateAcls response.</summary>
 public sealed record CreateAclsAnswer(IReadOnlyList<(KafkaError Error, string? Reason)> Results) : IKafkaAnswer
 {
     /// <inheritdoc/>
@@ -110,11 +91,10 @@ public sealed record CreateAclsAnswer(IReadOnlyList<(KafkaError Error, string? R
     }
 }
 
-/// <summary>DeleteAcls (31).</summary>
-/// <param name="Filters">Rules that any of them means go.</param>
+/// <summary>The DeleteAcls request (API key 31).</summary>
 public sealed record DeleteAclsRequest(IReadOnlyList<AclFilter> Filters)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DeleteAclsRequest Read(ref KafkaReader from)
     {
         DeleteAclsRequest request = new(from.Structs(AclFilter.Read));
@@ -123,8 +103,7 @@ public sealed record DeleteAclsRequest(IReadOnlyList<AclFilter> Filters)
     }
 }
 
-/// <summary>The answer to DeleteAcls.</summary>
-/// <param name="Results">One for each filter, with the rules that went.</param>
+/// <summary>The DeleteAcls response. It lists the deleted ACLs for each filter.</summary>
 public sealed record DeleteAclsAnswer(IReadOnlyList<(KafkaError Error, IReadOnlyList<AclEntry> Entries)> Results) : IKafkaAnswer
 {
     /// <inheritdoc/>

@@ -1,37 +1,31 @@
 namespace Walrus.Kafka;
 
-/// <summary>How a setting is to be changed.</summary>
+/// <summary>The operation of an IncrementalAlterConfigs change.</summary>
 public enum ConfigOperation : sbyte
 {
-    /// <summary>The value takes the place of the present one.</summary>
+    /// <summary>Sets the value.</summary>
     Set = 0,
 
-    /// <summary>The default holds again.</summary>
+    /// <summary>Reverts the config to its default.</summary>
     Delete = 1,
 
-    /// <summary>The words are added to a list.</summary>
+    /// <summary>Adds items to a list config.</summary>
     Append = 2,
 
-    /// <summary>The words are taken out of a list.</summary>
+    /// <summary>Removes items from a list config.</summary>
     Subtract = 3,
 }
 
-/// <summary>A change of one setting.</summary>
-/// <param name="Name">Kafka's name.</param>
-/// <param name="Operation">Any number may come.</param>
-/// <param name="Value">Null for <see cref="ConfigOperation.Delete"/>.</param>
+/// <summary>A change to one config. The operation code is not validated during decoding.</summary>
 public readonly record struct ConfigChange(string Name, ConfigOperation Operation, string? Value);
 
-/// <summary>Changes of a topic or a node.</summary>
-/// <param name="Type">What is changed; any number may come.</param>
-/// <param name="Name">Which one.</param>
-/// <param name="Changes">All of them or none.</param>
+/// <summary>The config changes for one resource, applied atomically. The resource type is not validated during decoding.</summary>
 public sealed record ConfigChanges(ConfigResource Type, string Name, IReadOnlyList<ConfigChange> Changes);
 
-/// <summary>AlterConfigs (33) and IncrementalAlterConfigs (44).</summary>
-/// <param name="Resources">What is to be changed.</param>
-/// <param name="OnlyChecks">Nothing is to be changed, only the answer counts.</param>
-/// <param name="ReplacesAll">AlterConfigs: what is not named takes its default again.</param>
+/// <summary>
+/// The AlterConfigs (API key 33) or IncrementalAlterConfigs (44) request. <c>OnlyChecks</c> is <c>validate_only</c>. <c>ReplacesAll</c> is
+/// true for AlterConfigs, which resets omitted configs.
+/// </summary>
 public sealed record AlterConfigsRequest(IReadOnlyList<ConfigChanges> Resources, bool OnlyChecks, bool ReplacesAll)
 {
     /// <summary>Reads the fields of AlterConfigs.</summary>
@@ -51,15 +45,10 @@ public sealed record AlterConfigsRequest(IReadOnlyList<ConfigChanges> Resources,
     }
 }
 
-/// <summary>What became of the changes of a topic or a node.</summary>
-/// <param name="Type">As asked.</param>
-/// <param name="Name">As asked.</param>
-/// <param name="Error">None when all of them were made.</param>
-/// <param name="Reason">For people.</param>
+/// <summary>The result of altering one resource's configs.</summary>
 public sealed record AlteredResource(ConfigResource Type, string Name, KafkaError Error, string? Reason = null);
 
-/// <summary>The answer to both.</summary>
-/// <param name="Resources">One for each that was named.</param>
+/// <summary>The AlterConfigs or IncrementalAlterConfigs response.</summary>
 public sealed record AlterConfigsAnswer(IReadOnlyList<AlteredResource> Resources) : IKafkaAnswer
 {
     /// <inheritdoc/>

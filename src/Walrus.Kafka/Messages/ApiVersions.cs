@@ -1,11 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>ApiVersions (18): what a client asks first.</summary>
-/// <param name="Software">What the client is; null before version 3.</param>
-/// <param name="SoftwareVersion">Its version; null before version 3.</param>
+/// <summary>The ApiVersions request (API key 18). The client software name and version are null before version 3.</summary>
 public sealed record ApiVersionsRequest(string? Software, string? SoftwareVersion)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static ApiVersionsRequest Read(ref KafkaReader from)
     {
         ApiVersionsRequest request = from.Version >= 3 ? new ApiVersionsRequest(from.Text(), from.Text()) : new ApiVersionsRequest(null, null);
@@ -13,7 +11,7 @@ public sealed record ApiVersionsRequest(string? Software, string? SoftwareVersio
         return request;
     }
 
-    /// <summary>False for names that Kafka refuses: letters, digits, and inside also <c>-</c> and <c>.</c></summary>
+    /// <summary>Whether the software name and version contain only letters and digits, with optional inner hyphens and dots.</summary>
     public bool HasValidNames => IsValid(Software) && IsValid(SoftwareVersion);
 
     private static bool IsValid(string? name) =>
@@ -21,9 +19,7 @@ public sealed record ApiVersionsRequest(string? Software, string? SoftwareVersio
             && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.'));
 }
 
-/// <summary>The answer to ApiVersions.</summary>
-/// <param name="Error">Unsupported version: then the answer has the layout of version 0.</param>
-/// <param name="Ranges">What is offered.</param>
+/// <summary>The ApiVersions response. With UNSUPPORTED_VERSION, it is encoded as version 0.</summary>
 public sealed record ApiVersionsAnswer(KafkaError Error, IReadOnlyList<ApiRange> Ranges) : IKafkaAnswer
 {
     /// <inheritdoc/>

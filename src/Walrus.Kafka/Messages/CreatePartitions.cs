@@ -1,18 +1,14 @@
 namespace Walrus.Kafka;
 
-/// <summary>A topic that is to grow.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Count">How many partitions it has then.</param>
-/// <param name="Assignments">Nodes for each new partition; null when the broker is to choose.</param>
+/// <summary>
+/// A topic in a CreatePartitions request. <c>Count</c> is the new total. Null assignments let the broker choose the replicas.
+/// </summary>
 public sealed record GrowingTopic(string Name, int Count, IReadOnlyList<IReadOnlyList<int>>? Assignments);
 
-/// <summary>CreatePartitions (37).</summary>
-/// <param name="Topics">What is to grow.</param>
-/// <param name="Timeout">How long the broker may wait; 0 changes nothing.</param>
-/// <param name="OnlyChecks">Nothing is to be changed, only the answer counts.</param>
+/// <summary>The CreatePartitions request (API key 37). <c>OnlyChecks</c> is <c>validate_only</c>.</summary>
 public sealed record CreatePartitionsRequest(IReadOnlyList<GrowingTopic> Topics, TimeSpan Timeout, bool OnlyChecks)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static CreatePartitionsRequest Read(ref KafkaReader from)
     {
         CreatePartitionsRequest request = new(
@@ -25,14 +21,10 @@ public sealed record CreatePartitionsRequest(IReadOnlyList<GrowingTopic> Topics,
     }
 }
 
-/// <summary>What became of a topic.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Error">None when it was done.</param>
-/// <param name="Reason">For people.</param>
+/// <summary>The CreatePartitions result for one topic.</summary>
 public sealed record TopicOutcome(string Name, KafkaError Error, string? Reason = null);
 
-/// <summary>The answer to CreatePartitions.</summary>
-/// <param name="Topics">One for each that was named.</param>
+/// <summary>The CreatePartitions response.</summary>
 public sealed record CreatePartitionsAnswer(IReadOnlyList<TopicOutcome> Topics) : IKafkaAnswer
 {
     /// <inheritdoc/>

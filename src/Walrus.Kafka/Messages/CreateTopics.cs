@@ -1,33 +1,23 @@
 namespace Walrus.Kafka;
 
-/// <summary>A setting and its value.</summary>
-/// <param name="Name">Kafka's name.</param>
-/// <param name="Value">Null is refused, or takes the default, as the request has it.</param>
+/// <summary>A config name and its value.</summary>
 public readonly record struct NamedValue(string Name, string? Value)
 {
     internal static NamedValue Read(ref KafkaReader from) => new(from.Text(), from.NullableText());
 }
 
-/// <summary>The nodes that a client wants for a partition.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Nodes">Their ids.</param>
+/// <summary>The broker IDs that a client assigns to one partition.</summary>
 public sealed record ReplicaAssignment(int Partition, IReadOnlyList<int> Nodes);
 
-/// <summary>A topic that is to be made.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Partitions">-1 for the broker's default, and beside assignments.</param>
-/// <param name="Replicas">-1 for the broker's default, and beside assignments.</param>
-/// <param name="Assignments">Empty when the broker is to choose.</param>
-/// <param name="Configs">Its own settings.</param>
+/// <summary>
+/// A topic in a CreateTopics request. The partition count and replication factor are -1 to use the defaults or a manual assignment.
+/// </summary>
 public sealed record NewTopic(string Name, int Partitions, short Replicas, IReadOnlyList<ReplicaAssignment> Assignments, IReadOnlyList<NamedValue> Configs);
 
-/// <summary>CreateTopics (19).</summary>
-/// <param name="Topics">What is to be made.</param>
-/// <param name="Timeout">How long the broker may wait; 0 makes nothing.</param>
-/// <param name="OnlyChecks">Nothing is to be made, only the answer counts.</param>
+/// <summary>The CreateTopics request (API key 19). <c>OnlyChecks</c> is <c>validate_only</c>.</summary>
 public sealed record CreateTopicsRequest(IReadOnlyList<NewTopic> Topics, TimeSpan Timeout, bool OnlyChecks)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static CreateTopicsRequest Read(ref KafkaReader from)
     {
         CreateTopicsRequest request = new(
@@ -44,29 +34,26 @@ public sealed record CreateTopicsRequest(IReadOnlyList<NewTopic> Topics, TimeSpa
     }
 }
 
-/// <summary>What became of a topic.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Error">None when it is there.</param>
+/// <summary>The CreateTopics result for one topic.</summary>
 public sealed record CreatedTopic(string Name, KafkaError Error)
 {
-    /// <summary>Its id.</summary>
+    /// <summary>The topic ID.</summary>
     public Guid Id { get; init; }
 
-    /// <summary>For people.</summary>
+    /// <summary>The error message, if any.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>How many it has; -1 beside an error.</summary>
+    /// <summary>The partition count, or -1 on error.</summary>
     public int Partitions { get; init; } = -1;
 
-    /// <summary>How many copies there are; -1 beside an error.</summary>
+    /// <summary>The replication factor, or -1 on error.</summary>
     public short Replicas { get; init; } = -1;
 
-    /// <summary>Its settings. Empty, never null: Java's client ends on null.</summary>
+    /// <summary>The topic's configs. Never null, because the Java client fails on a null array.</summary>
     public IReadOnlyList<DescribedConfig> Configs { get; init; } = [];
 }
 
-/// <summary>The answer to CreateTopics.</summary>
-/// <param name="Topics">One for each that was named.</param>
+/// <summary>The CreateTopics response.</summary>
 public sealed record CreateTopicsAnswer(IReadOnlyList<CreatedTopic> Topics) : IKafkaAnswer
 {
     /// <inheritdoc/>

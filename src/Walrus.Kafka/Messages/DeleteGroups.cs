@@ -1,10 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>DeleteGroups (42).</summary>
-/// <param name="Groups">Their names.</param>
+/// <summary>The DeleteGroups request (API key 42).</summary>
 public sealed record DeleteGroupsRequest(IReadOnlyList<string> Groups) : IKafkaRequest
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DeleteGroupsRequest Read(ref KafkaReader from)
     {
         DeleteGroupsRequest request = new(from.Values(static (ref KafkaReader at) => at.Text()));
@@ -20,16 +19,13 @@ public sealed record DeleteGroupsRequest(IReadOnlyList<string> Groups) : IKafkaR
     }
 }
 
-/// <summary>What became of a group.</summary>
-/// <param name="Group">Its name.</param>
-/// <param name="Error">None when it is gone.</param>
+/// <summary>The DeleteGroups result for one group.</summary>
 public readonly record struct DeletedGroup(string Group, KafkaError Error);
 
-/// <summary>The answer to DeleteGroups.</summary>
-/// <param name="Groups">One for each that was named.</param>
+/// <summary>The DeleteGroups response.</summary>
 public sealed record DeleteGroupsAnswer(IReadOnlyList<DeletedGroup> Groups) : IKafkaAnswer
 {
-    /// <summary>Reads the fields, as a client does.</summary>
+    /// <summary>Decodes the response body.</summary>
     public static DeleteGroupsAnswer Read(ref KafkaReader from)
     {
         _ = from.Int32();

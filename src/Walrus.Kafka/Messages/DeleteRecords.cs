@@ -1,15 +1,12 @@
 namespace Walrus.Kafka;
 
-/// <summary>What a partition is to give up.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Before">The first offset that stays; -1 for the end of what readers see.</param>
+/// <summary>A partition in a DeleteRecords request. <c>Before</c> is the first offset to keep, or -1 for the high watermark.</summary>
 public readonly record struct RecordsBefore(int Partition, long Before);
 
-/// <summary>DeleteRecords (21).</summary>
-/// <param name="Topics">What is to go.</param>
+/// <summary>The DeleteRecords request (API key 21).</summary>
 public sealed record DeleteRecordsRequest(IReadOnlyList<TopicItems<RecordsBefore>> Topics)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DeleteRecordsRequest Read(ref KafkaReader from)
     {
         DeleteRecordsRequest request = new(TopicItems<RecordsBefore>.ReadAll(ref from, static (ref KafkaReader at) => new RecordsBefore(at.Int32(), at.Int64())));
@@ -19,14 +16,10 @@ public sealed record DeleteRecordsRequest(IReadOnlyList<TopicItems<RecordsBefore
     }
 }
 
-/// <summary>Where a partition begins now.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Start">-1 beside an error.</param>
-/// <param name="Error">None when it was done, or was so before.</param>
+/// <summary>The DeleteRecords result for one partition: its new log start offset, or -1 on error.</summary>
 public readonly record struct NewStart(int Partition, long Start, KafkaError Error);
 
-/// <summary>The answer to DeleteRecords.</summary>
-/// <param name="Topics">What became of each partition.</param>
+/// <summary>The DeleteRecords response.</summary>
 public sealed record DeleteRecordsAnswer(IReadOnlyList<TopicItems<NewStart>> Topics) : IKafkaAnswer
 {
     /// <inheritdoc/>

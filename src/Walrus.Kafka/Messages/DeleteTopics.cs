@@ -1,11 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>DeleteTopics (20).</summary>
-/// <param name="Topics">By name, or from version 6 on by id.</param>
-/// <param name="Timeout">How long the broker may wait; 0 deletes nothing.</param>
+/// <summary>The DeleteTopics request (API key 20). Topics are identified by name or, from version 6, by ID.</summary>
 public sealed record DeleteTopicsRequest(IReadOnlyList<TopicReference> Topics, TimeSpan Timeout)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DeleteTopicsRequest Read(ref KafkaReader from)
     {
         TopicReference[] topics = from.Version >= 6
@@ -21,14 +19,10 @@ public sealed record DeleteTopicsRequest(IReadOnlyList<TopicReference> Topics, T
     }
 }
 
-/// <summary>What became of a topic.</summary>
-/// <param name="Topic">Its name and id, as far as they are known.</param>
-/// <param name="Error">None when it is gone.</param>
-/// <param name="Reason">For people.</param>
+/// <summary>The DeleteTopics result for one topic.</summary>
 public sealed record DeletedTopic(TopicReference Topic, KafkaError Error, string? Reason = null);
 
-/// <summary>The answer to DeleteTopics.</summary>
-/// <param name="Topics">One for each that was named.</param>
+/// <summary>The DeleteTopics response.</summary>
 public sealed record DeleteTopicsAnswer(IReadOnlyList<DeletedTopic> Topics) : IKafkaAnswer
 {
     /// <inheritdoc/>

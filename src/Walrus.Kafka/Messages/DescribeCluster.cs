@@ -1,14 +1,15 @@
 namespace Walrus.Kafka;
 
-/// <summary>DescribeCluster (60).</summary>
-/// <param name="WantsRights">The client asks for what it may do with the cluster.</param>
-/// <param name="Endpoints">1 for brokers, 2 for controllers.</param>
+/// <summary>
+/// The DescribeCluster request (API key 60). <c>WantsRights</c> requests the authorized operations. <c>Endpoints</c> is 1 for brokers and 2
+/// for controllers.
+/// </summary>
 public sealed record DescribeClusterRequest(bool WantsRights, sbyte Endpoints)
 {
-    /// <summary>Brokers, as opposed to controllers.</summary>
+    /// <summary>The endpoint type of brokers.</summary>
     public const sbyte Brokers = 1;
 
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DescribeClusterRequest Read(ref KafkaReader from)
     {
         DescribeClusterRequest request = new(from.Bool(), from.Version >= 1 ? from.Int8() : Brokers);
@@ -17,13 +18,7 @@ public sealed record DescribeClusterRequest(bool WantsRights, sbyte Endpoints)
     }
 }
 
-/// <summary>The answer to DescribeCluster.</summary>
-/// <param name="Error">None when it was done.</param>
-/// <param name="Endpoints">As asked.</param>
-/// <param name="ClusterId">Which cluster this is.</param>
-/// <param name="Controller">One of <paramref name="Brokers"/>.</param>
-/// <param name="Brokers">All nodes that answer.</param>
-/// <param name="Rights"><see cref="MetadataAnswer.RightsNotAsked"/> when the client did not ask.</param>
+/// <summary>The DescribeCluster response. <c>Rights</c> is the authorized-operations bit field.</summary>
 public sealed record DescribeClusterAnswer(
     KafkaError Error, sbyte Endpoints, string ClusterId, int Controller, IReadOnlyList<KafkaBroker> Brokers, int Rights) : IKafkaAnswer
 {

@@ -1,38 +1,38 @@
 namespace Walrus.Kafka;
 
-/// <summary>What has settings.</summary>
+/// <summary>The type of a resource that has configs.</summary>
 public enum ConfigResource : sbyte
 {
     /// <summary>A topic, by name.</summary>
     Topic = 2,
 
-    /// <summary>A node, by id; the empty name for all.</summary>
+    /// <summary>A broker, by ID. An empty name means all brokers.</summary>
     Broker = 4,
 }
 
 /// <summary>Where a setting's value comes from.</summary>
 public enum ConfigSource : sbyte
 {
-    /// <summary>The topic's own.</summary>
+    /// <summary>A per-topic override.</summary>
     Topic = 1,
 
-    /// <summary>Of all brokers, set while they run.</summary>
+    /// <summary>A dynamic cluster-wide broker default.</summary>
     AllBrokers = 3,
 
-    /// <summary>Given to the broker when it was started.</summary>
+    /// <summary>The broker's startup configuration.</summary>
     Static = 4,
 
-    /// <summary>Nothing was said.</summary>
+    /// <summary>The default value.</summary>
     Default = 5,
 }
 
-/// <summary>What kind of value a setting has.</summary>
+/// <summary>The data type of a config value.</summary>
 public enum ConfigType : sbyte
 {
-    /// <summary>Yes or no.</summary>
+    /// <summary>A Boolean value.</summary>
     Boolean = 1,
 
-    /// <summary>Any text.</summary>
+    /// <summary>A string.</summary>
     Text = 2,
 
     /// <summary>A 32-bit number.</summary>
@@ -41,25 +41,20 @@ public enum ConfigType : sbyte
     /// <summary>A 64-bit number.</summary>
     Long = 5,
 
-    /// <summary>A number with a fraction.</summary>
+    /// <summary>A floating-point number.</summary>
     Double = 6,
 
-    /// <summary>Words with commas between them.</summary>
+    /// <summary>A comma-separated list.</summary>
     List = 7,
 }
 
-/// <summary>Settings that are asked for.</summary>
-/// <param name="Type">What has them; any number may come.</param>
-/// <param name="Name">Which one.</param>
-/// <param name="Keys">Null or empty for all.</param>
+/// <summary>A resource in a DescribeConfigs request. Null or empty keys request all configs.</summary>
 public sealed record ConfigQuery(ConfigResource Type, string Name, IReadOnlyList<string>? Keys);
 
-/// <summary>DescribeConfigs (32).</summary>
-/// <param name="Resources">What is asked for.</param>
-/// <param name="WantsSynonyms">The client wants to know what would hold if the value were not set.</param>
+/// <summary>The DescribeConfigs request (API key 32).</summary>
 public sealed record DescribeConfigsRequest(IReadOnlyList<ConfigQuery> Resources, bool WantsSynonyms)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DescribeConfigsRequest Read(ref KafkaReader from)
     {
         DescribeConfigsRequest request = new(
@@ -76,25 +71,13 @@ public sealed record DescribeConfigsRequest(IReadOnlyList<ConfigQuery> Resources
     }
 }
 
-/// <summary>A setting.</summary>
-/// <param name="Name">Kafka's name.</param>
-/// <param name="Value">What holds.</param>
-/// <param name="Source">Where it comes from.</param>
-/// <param name="Type">What kind of value it is.</param>
-/// <param name="IsReadOnly">It cannot be changed here.</param>
+/// <summary>A config with its effective value and the source of that value.</summary>
 public sealed record DescribedConfig(string Name, string? Value, ConfigSource Source, ConfigType Type, bool IsReadOnly = false);
 
-/// <summary>The settings of a topic or a node.</summary>
-/// <param name="Error">None when there are some.</param>
-/// <param name="Type">As asked.</param>
-/// <param name="Name">As asked.</param>
-/// <param name="Configs">Those that were asked for and are known.</param>
-/// <param name="Reason">For people.</param>
+/// <summary>The DescribeConfigs result for one resource.</summary>
 public sealed record DescribedResource(KafkaError Error, ConfigResource Type, string Name, IReadOnlyList<DescribedConfig> Configs, string? Reason = null);
 
-/// <summary>The answer to DescribeConfigs.</summary>
-/// <param name="Resources">One for each that was asked for.</param>
-/// <param name="HasSynonyms">As asked.</param>
+/// <summary>The DescribeConfigs response.</summary>
 public sealed record DescribeConfigsAnswer(IReadOnlyList<DescribedResource> Resources, bool HasSynonyms) : IKafkaAnswer
 {
     /// <inheritdoc/>

@@ -1,11 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>DescribeGroups (15).</summary>
-/// <param name="Groups">Their names.</param>
-/// <param name="WantsRights">The client asks for what it may do with them.</param>
+/// <summary>The DescribeGroups request (API key 15). <c>WantsRights</c> requests the authorized operations.</summary>
 public sealed record DescribeGroupsRequest(IReadOnlyList<string> Groups, bool WantsRights) : IKafkaRequest
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DescribeGroupsRequest Read(ref KafkaReader from)
     {
         DescribeGroupsRequest request = new(from.Values(static (ref KafkaReader at) => at.Text()), from.Version >= 3 && from.Bool());
@@ -26,32 +24,21 @@ public sealed record DescribeGroupsRequest(IReadOnlyList<string> Groups, bool Wa
     }
 }
 
-/// <summary>A member as tools see it.</summary>
-/// <param name="MemberId">Its id.</param>
-/// <param name="InstanceId">Of a static member.</param>
-/// <param name="ClientId">What the client calls itself.</param>
-/// <param name="Host">Where it comes from.</param>
-/// <param name="Metadata">For the chosen protocol; empty while the group is being balanced.</param>
-/// <param name="Assignment">What it reads; empty while the group is being balanced.</param>
+/// <summary>A member in a DescribeGroups response. Its metadata and assignment are empty during a rebalance.</summary>
 public sealed record DescribedMember(
     string MemberId, string? InstanceId, string ClientId, string Host, ReadOnlyMemory<byte> Metadata, ReadOnlyMemory<byte> Assignment);
 
-/// <summary>A group as tools see it.</summary>
-/// <param name="Error">None also for a group that is not there: its state is <c>Dead</c> then.</param>
-/// <param name="Group">Its name.</param>
-/// <param name="State">Kafka's name for it.</param>
-/// <param name="ProtocolType">Such as <c>consumer</c>.</param>
-/// <param name="Protocol">Empty while the group is being balanced.</param>
-/// <param name="Members">All of them.</param>
-/// <param name="Rights"><see cref="MetadataAnswer.RightsNotAsked"/> when the client did not ask.</param>
+/// <summary>
+/// A group in a DescribeGroups response. An unknown group has no error and the state <c>Dead</c>. <c>Rights</c> is the
+/// authorized-operations bit field.
+/// </summary>
 public sealed record DescribedGroup(
     KafkaError Error, string Group, string State, string ProtocolType, string Protocol, IReadOnlyList<DescribedMember> Members, int Rights);
 
-/// <summary>The answer to DescribeGroups.</summary>
-/// <param name="Groups">One for each that was asked for.</param>
+/// <summary>The DescribeGroups response.</summary>
 public sealed record DescribeGroupsAnswer(IReadOnlyList<DescribedGroup> Groups) : IKafkaAnswer
 {
-    /// <summary>Reads the fields, as a client does. What members have said and got are slices of the answer.</summary>
+    /// <summary>Decodes the response body. Member metadata and assignments are slices of the input buffer.</summary>
     public static DescribeGroupsAnswer Read(ref KafkaReader from)
     {
         if (from.Version >= 1)

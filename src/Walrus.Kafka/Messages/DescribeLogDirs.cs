@@ -1,10 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>DescribeLogDirs (35).</summary>
-/// <param name="Topics">Null for all.</param>
+/// <summary>The DescribeLogDirs request (API key 35). A null topic list requests all topics.</summary>
 public sealed record DescribeLogDirsRequest(IReadOnlyList<TopicPartitions>? Topics)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DescribeLogDirsRequest Read(ref KafkaReader from)
     {
         DescribeLogDirsRequest request = new(from.NullableStructs(TopicPartitions.Read));
@@ -13,17 +12,10 @@ public sealed record DescribeLogDirsRequest(IReadOnlyList<TopicPartitions>? Topi
     }
 }
 
-/// <summary>How much a partition's copy takes.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Bytes">On this node.</param>
+/// <summary>The size of a partition's replicas on this node, in bytes.</summary>
 public readonly record struct PartitionSize(int Partition, long Bytes);
 
-/// <summary>The answer to DescribeLogDirs: a node has one directory.</summary>
-/// <param name="Error">Of the directory.</param>
-/// <param name="Path">Where it is.</param>
-/// <param name="Topics">What lies there.</param>
-/// <param name="TotalBytes">Of the volume; -1 when it is not known.</param>
-/// <param name="UsableBytes">Of the volume; -1 when it is not known.</param>
+/// <summary>The DescribeLogDirs response. A node has one log directory. The volume sizes are -1 if unknown.</summary>
 public sealed record DescribeLogDirsAnswer(
     KafkaError Error, string Path, IReadOnlyList<TopicItems<PartitionSize>> Topics, long TotalBytes, long UsableBytes) : IKafkaAnswer
 {

@@ -1,31 +1,22 @@
 namespace Walrus.Kafka;
 
-/// <summary>Where a consumer stands in one partition.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="LeaderEpoch">The epoch that the client knows; -1 for no check.</param>
-/// <param name="Offset">The first offset that it wants.</param>
-/// <param name="LastEpoch">The epoch of the last record that it has read; -1 when it does not say.</param>
-/// <param name="BytesMax">Most bytes of this partition, but for a first batch that is larger.</param>
+/// <summary>
+/// A partition in a Fetch request. <c>LeaderEpoch</c> is the client's current leader epoch, and <c>LastEpoch</c> is that of its last
+/// fetched record; -1 skips the check. The first batch may exceed <c>BytesMax</c>.
+/// </summary>
 public readonly record struct FetchPartition(int Partition, int LeaderEpoch, long Offset, int LastEpoch, int BytesMax);
 
-/// <summary>A topic of a Fetch: by name up to version 12, by id from then on.</summary>
-/// <param name="Topic">The topic.</param>
-/// <param name="Partitions">Where the consumer stands.</param>
+/// <summary>A topic in a Fetch request, identified by name up to version 12 and by ID afterwards.</summary>
 public sealed record FetchTopic(TopicReference Topic, IReadOnlyList<FetchPartition> Partitions);
 
-/// <summary>Fetch (1).</summary>
-/// <param name="Replica">-1 for consumers.</param>
-/// <param name="WaitMax">How long to wait for <paramref name="BytesMin"/>.</param>
-/// <param name="BytesMin">Bytes that are worth an answer.</param>
-/// <param name="BytesMax">Most bytes of the answer, but for a first batch that is larger.</param>
-/// <param name="IsReadCommitted">The consumer wants nothing of transactions that have not ended well.</param>
-/// <param name="Session">0 when the request names all partitions.</param>
-/// <param name="SessionEpoch">0 or -1 for a request that stands alone.</param>
-/// <param name="Topics">In the order in which they are to be served.</param>
+/// <summary>
+/// The Fetch request (API key 1). The broker waits up to <c>WaitMax</c> for <c>BytesMin</c> bytes. <c>Replica</c> is -1 for consumers, and
+/// <c>Session</c> is 0 without a fetch session.
+/// </summary>
 public sealed record FetchRequest(
     int Replica, TimeSpan WaitMax, int BytesMin, int BytesMax, bool IsReadCommitted, int Session, int SessionEpoch, IReadOnlyList<FetchTopic> Topics)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static FetchRequest Read(ref KafkaReader from)
     {
         FetchRequest request = new(
@@ -64,46 +55,41 @@ public sealed record FetchRequest(
         int lastEpoch = from.Version >= 12 ? from.Int32() : -1;
         if (from.Version >= 5)
         {
-            _ = from.Int64(); // A follower's first offset.
+            _ = from.Int64(); // The log start offset, which only Kafka followers send.
         }
 
         return new FetchPartition(partition, epoch, offset, lastEpoch, from.Int32());
     }
 }
 
-/// <summary>What a consumer gets of one partition, beside the records.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Error">None also when there is nothing new.</param>
+/// <summary>The Fetch result for one partition.</summary>
 public sealed record FetchedPartition(int Partition, KafkaError Error)
 {
-    /// <summary>Where what readers see ends, exclusive; -1 beside an error.</summary>
+    /// <summary>The high watermark, or -1 if it is unavailable.</summary>
     public long HighWatermark { get; init; } = -1;
 
-    /// <summary>The first offset that the partition still has; -1 beside an error.</summary>
+    /// <summary>The log start offset, or -1 if it is unavailable.</summary>
     public long LogStart { get; init; } = -1;
 
-    /// <summary>The epoch of the client's last record ended here: what it has read behind that is not in the log any more. Null when it did not.</summary>
+    /// <summary>
+    /// The epoch and end offset at which the client's position diverges from the log. Null if no truncation was detected.
+    /// </summary>
     public (int Epoch, long End)? Diverging { get; init; }
 
-    /// <summary>Whole record batches. Empty, never null: some clients end on null.</summary>
+    /// <summary>Complete record batches. Never encoded as null, because some clients fail on that.</summary>
     public ReadOnlyMemory<byte> Records { get; init; }
 }
 
-/// <summary>A topic of a Fetch answer.</summary>
-/// <param name="Topic">As the request named it.</param>
-/// <param name="Partitions">In the order of the request.</param>
+/// <summary>The Fetch results for one topic, in request order.</summary>
 public sealed record FetchedTopic(TopicReference Topic, IReadOnlyList<FetchedPartition> Partitions);
 
-/// <summary>The answer to Fetch.</summary>
-/// <param name="Error">For the whole request.</param>
-/// <param name="Topics">In the order of the request.</param>
-/// <param name="IsReadCommitted">As asked: the list of aborted transactions is there then, and empty.</param>
+/// <summary>The Fetch response. With <c>IsReadCommitted</c>, the list of aborted transactions is empty instead of null.</summary>
 public sealed record FetchAnswer(KafkaError Error, IReadOnlyList<FetchedTopic> Topics, bool IsReadCommitted) : IKafkaAnswer
 {
     /// <inheritdoc cref="ProduceAnswer.HeldBack"/>
     public TimeSpan HeldBack { get; init; }
 
-    private const int DivergingBytes = sizeof(int) + sizeof(long) + 1; // epoch, end, no tagged fields
+    private const int DivergingBytes = sizeof(int) + sizeof(long) + 1; // The epoch, the end offset and an empty tag buffer.
 
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
@@ -137,7 +123,7 @@ public sealed record FetchAnswer(KafkaError Error, IReadOnlyList<FetchedTopic> T
         to.Int32(partition.Partition);
         to.Error(partition.Error);
         to.Int64(partition.HighWatermark);
-        to.Int64(partition.HighWatermark); // Without transactions all that is visible is stable.
+        to.Int64(partition.HighWatermark); // Without transactions, the last stable offset is the high watermark.
         if (to.Version >= 5)
         {
             to.Int64(partition.LogStart);

@@ -1,17 +1,15 @@
 namespace Walrus.Kafka;
 
-/// <summary>FindCoordinator (10).</summary>
-/// <param name="Kind">What the keys are.</param>
-/// <param name="Keys">Names of groups; one before version 4.</param>
+/// <summary>The FindCoordinator request (API key 10). Before version 4 it has exactly one key.</summary>
 public sealed record FindCoordinatorRequest(sbyte Kind, IReadOnlyList<string> Keys)
 {
-    /// <summary>The keys are groups.</summary>
+    /// <summary>The key type for group IDs.</summary>
     public const sbyte Group = 0;
 
-    /// <summary>The keys are transactional ids.</summary>
+    /// <summary>The key type for transactional IDs.</summary>
     public const sbyte Transaction = 1;
 
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static FindCoordinatorRequest Read(ref KafkaReader from)
     {
         string? key = from.Version < 4 ? from.Text() : null;
@@ -22,15 +20,10 @@ public sealed record FindCoordinatorRequest(sbyte Kind, IReadOnlyList<string> Ke
     }
 }
 
-/// <summary>The node that coordinates a group.</summary>
-/// <param name="Key">The group.</param>
-/// <param name="Error">Why there is none.</param>
-/// <param name="Node">Null beside an error.</param>
-/// <param name="Reason">For people.</param>
+/// <summary>The FindCoordinator result for one key. The node is null on error.</summary>
 public sealed record FoundCoordinator(string Key, KafkaError Error, KafkaBroker? Node, string? Reason = null);
 
-/// <summary>The answer to FindCoordinator.</summary>
-/// <param name="Found">One for each key.</param>
+/// <summary>The FindCoordinator response.</summary>
 public sealed record FindCoordinatorAnswer(IReadOnlyList<FoundCoordinator> Found) : IKafkaAnswer
 {
     /// <inheritdoc/>

@@ -1,17 +1,12 @@
 namespace Walrus.Kafka;
 
-/// <summary>How a member names itself.</summary>
-/// <param name="MemberId">As the broker gave it; empty for none.</param>
-/// <param name="InstanceId">Of a static member.</param>
-/// <param name="Generation">The generation that it takes part in; -1 from outside of the group.</param>
+/// <summary>Identifies a group member in a request. A standalone consumer sends an empty member ID and generation -1.</summary>
 public readonly record struct MemberReference(string MemberId, string? InstanceId, int Generation);
 
-/// <summary>Heartbeat (12).</summary>
-/// <param name="Group">The group's name.</param>
-/// <param name="Member">The member that is alive.</param>
+/// <summary>The Heartbeat request (API key 12).</summary>
 public sealed record HeartbeatRequest(string Group, MemberReference Member)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static HeartbeatRequest Read(ref KafkaReader from)
     {
         string group = from.Text();
@@ -22,8 +17,7 @@ public sealed record HeartbeatRequest(string Group, MemberReference Member)
     }
 }
 
-/// <summary>The answer to Heartbeat.</summary>
-/// <param name="Error">RebalanceInProgress asks the member to join again.</param>
+/// <summary>The Heartbeat response. REBALANCE_IN_PROGRESS tells the member to rejoin.</summary>
 public sealed record HeartbeatAnswer(KafkaError Error) : IKafkaAnswer
 {
     /// <inheritdoc/>

@@ -1,8 +1,8 @@
 namespace Walrus.Kafka;
 
-/// <summary>An answer that knows its layout in every version.</summary>
+/// <summary>A Kafka response that can encode itself in every supported version.</summary>
 public interface IKafkaAnswer
 {
-    /// <summary>Writes all fields behind the answer's head.</summary>
+    /// <summary>Encodes the response body, without the header.</summary>
     void Write(KafkaWriter to);
 }

@@ -1,8 +1,8 @@
 namespace Walrus.Kafka;
 
-/// <summary>A request that a node makes of another one, as a client would.</summary>
+/// <summary>A Kafka request that a node can encode, to forward it to another node.</summary>
 public interface IKafkaRequest
 {
-    /// <summary>Writes the fields in the writer's version.</summary>
+    /// <summary>Encodes the request body in the writer's version.</summary>
     void Write(KafkaWriter to);
 }

@@ -1,10 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>InitProducerId (22).</summary>
-/// <param name="TransactionalId">Null outside of transactions.</param>
+/// <summary>The InitProducerId request (API key 22). The transactional ID is null for an idempotent producer.</summary>
 public sealed record InitProducerIdRequest(string? TransactionalId)
 {
-    /// <summary>Reads the fields. What a client says of its old id makes no difference: it gets a new one.</summary>
+    /// <summary>Decodes the request body. A previous producer ID and epoch are ignored, because a new ID is always assigned.</summary>
     public static InitProducerIdRequest Read(ref KafkaReader from)
     {
         InitProducerIdRequest request = new(from.NullableText());
@@ -20,10 +19,7 @@ public sealed record InitProducerIdRequest(string? TransactionalId)
     }
 }
 
-/// <summary>The answer to InitProducerId.</summary>
-/// <param name="Error">None when there is an id.</param>
-/// <param name="Producer">An id that no other producer has had; -1 beside an error.</param>
-/// <param name="Epoch">0; -1 beside an error.</param>
+/// <summary>The InitProducerId response. The producer ID and epoch are -1 on error.</summary>
 public sealed record InitProducerIdAnswer(KafkaError Error, long Producer = -1, short Epoch = -1) : IKafkaAnswer
 {
     /// <inheritdoc/>

@@ -1,22 +1,13 @@
 namespace Walrus.Kafka;
 
-/// <summary>A way of sharing out partitions that a member knows, and what it says for that.</summary>
-/// <param name="Name">Such as <c>range</c>.</param>
-/// <param name="Metadata">For the group's leader; the broker does not look into it.</param>
+/// <summary>An assignment protocol that a member supports, such as <c>range</c>, with its opaque subscription metadata.</summary>
 public readonly record struct GroupProtocol(string Name, ReadOnlyMemory<byte> Metadata);
 
-/// <summary>JoinGroup (11).</summary>
-/// <param name="Group">The group's name.</param>
-/// <param name="SessionTimeout">How long the member may be silent.</param>
-/// <param name="RebalanceTimeout">How long it may take to join again.</param>
-/// <param name="MemberId">Empty for a member that has none yet.</param>
-/// <param name="InstanceId">Of a static member: it keeps its place over a restart.</param>
-/// <param name="ProtocolType">Such as <c>consumer</c>: equal in all members.</param>
-/// <param name="Protocols">The member's favourite first.</param>
+/// <summary>The JoinGroup request (API key 11). The member ID is empty on the first join. Protocols are in order of preference.</summary>
 public sealed record JoinGroupRequest(
     string Group, TimeSpan SessionTimeout, TimeSpan RebalanceTimeout, string MemberId, string? InstanceId, string ProtocolType, IReadOnlyList<GroupProtocol> Protocols)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static JoinGroupRequest Read(ref KafkaReader from)
     {
         string group = from.Text();
@@ -24,7 +15,8 @@ public sealed record JoinGroupRequest(
         JoinGroupRequest request = new(
             group,
             session,
-            from.Version >= 1 ? TimeSpan.FromMilliseconds(from.Int32()) : session, // Kafka takes the session time where none was said.
+            // Version 0 uses the session timeout as the rebalance timeout.
+            from.Version >= 1 ? TimeSpan.FromMilliseconds(from.Int32()) : session,
             from.Text(),
             from.Version >= 5 ? from.NullableText() : null,
             from.Text(),
@@ -39,35 +31,31 @@ public sealed record JoinGroupRequest(
     }
 }
 
-/// <summary>A member as the group's leader is told of it.</summary>
-/// <param name="MemberId">Its id.</param>
-/// <param name="InstanceId">Of a static member.</param>
-/// <param name="Metadata">What it said for the chosen protocol.</param>
+/// <summary>A member and its subscription metadata, as sent to the group leader.</summary>
 public readonly record struct JoinedMember(string MemberId, string? InstanceId, ReadOnlyMemory<byte> Metadata);
 
-/// <summary>The answer to JoinGroup.</summary>
-/// <param name="Error">None when the member takes part.</param>
+/// <summary>The JoinGroup response.</summary>
 public sealed record JoinGroupAnswer(KafkaError Error) : IKafkaAnswer
 {
-    /// <summary>Counts the group's balances; -1 beside an error.</summary>
+    /// <summary>The generation ID, or -1 on error.</summary>
     public int Generation { get; init; } = -1;
 
-    /// <summary>As the members said; null beside an error.</summary>
+    /// <summary>The group's protocol type, or null on error.</summary>
     public string? ProtocolType { get; init; }
 
-    /// <summary>What the members share out partitions by; null beside an error.</summary>
+    /// <summary>The selected assignment protocol, or null on error.</summary>
     public string? Protocol { get; init; }
 
-    /// <summary>The member that shares them out; empty beside an error.</summary>
+    /// <summary>The group leader's member ID, or empty on error.</summary>
     public string Leader { get; init; } = "";
 
-    /// <summary>A static leader has come back to assignments that hold: it need not share out again.</summary>
+    /// <summary>Tells a restarted static leader to keep the existing assignment (KIP-814).</summary>
     public bool SkipsAssignment { get; init; }
 
-    /// <summary>The member's own id, also beside <see cref="KafkaError.MemberIdRequired"/>.</summary>
+    /// <summary>The member's ID. Also set with MEMBER_ID_REQUIRED.</summary>
     public string MemberId { get; init; } = "";
 
-    /// <summary>All members, for the leader only.</summary>
+    /// <summary>All members. Only the group leader receives them.</summary>
     public IReadOnlyList<JoinedMember> Members { get; init; } = [];
 
     /// <inheritdoc/>

@@ -1,16 +1,12 @@
 namespace Walrus.Kafka;
 
-/// <summary>A member that leaves, or that a tool removes.</summary>
-/// <param name="MemberId">Empty when only the instance is known.</param>
-/// <param name="InstanceId">Of a static member.</param>
+/// <summary>A member in a LeaveGroup request. The member ID may be empty if the instance ID is set.</summary>
 public readonly record struct LeavingMember(string MemberId, string? InstanceId);
 
-/// <summary>LeaveGroup (13).</summary>
-/// <param name="Group">The group's name.</param>
-/// <param name="Members">One before version 3.</param>
+/// <summary>The LeaveGroup request (API key 13). Before version 3 it has exactly one member.</summary>
 public sealed record LeaveGroupRequest(string Group, IReadOnlyList<LeavingMember> Members)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static LeaveGroupRequest Read(ref KafkaReader from)
     {
         string group = from.Text();
@@ -29,14 +25,10 @@ public sealed record LeaveGroupRequest(string Group, IReadOnlyList<LeavingMember
     }
 }
 
-/// <summary>What became of a member.</summary>
-/// <param name="Member">As the request named it.</param>
-/// <param name="Error">None when it is gone.</param>
+/// <summary>The LeaveGroup result for one member.</summary>
 public readonly record struct LeftMember(LeavingMember Member, KafkaError Error);
 
-/// <summary>The answer to LeaveGroup.</summary>
-/// <param name="Error">For the whole request.</param>
-/// <param name="Members">One for each that was named.</param>
+/// <summary>The LeaveGroup response.</summary>
 public sealed record LeaveGroupAnswer(KafkaError Error, IReadOnlyList<LeftMember> Members) : IKafkaAnswer
 {
     /// <inheritdoc/>

@@ -1,11 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>ListGroups (16).</summary>
-/// <param name="States">Only groups in one of these; empty for all.</param>
-/// <param name="Types">Only groups of one of these; empty for all.</param>
+/// <summary>The ListGroups request (API key 16). An empty state or type filter matches all groups.</summary>
 public sealed record ListGroupsRequest(IReadOnlyList<string> States, IReadOnlyList<string> Types)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static ListGroupsRequest Read(ref KafkaReader from)
     {
         ListGroupsRequest request = new(
@@ -16,18 +14,13 @@ public sealed record ListGroupsRequest(IReadOnlyList<string> States, IReadOnlyLi
     }
 }
 
-/// <summary>A group in a list.</summary>
-/// <param name="Group">Its name.</param>
-/// <param name="ProtocolType">Such as <c>consumer</c>.</param>
-/// <param name="State">Kafka's name for it.</param>
+/// <summary>A group in a ListGroups response.</summary>
 public readonly record struct ListedGroup(string Group, string ProtocolType, string State);
 
-/// <summary>The answer to ListGroups.</summary>
-/// <param name="Error">For the whole list.</param>
-/// <param name="Groups">Those that the asked node coordinates.</param>
+/// <summary>The ListGroups response. It contains only the groups that the responding node coordinates.</summary>
 public sealed record ListGroupsAnswer(KafkaError Error, IReadOnlyList<ListedGroup> Groups) : IKafkaAnswer
 {
-    /// <summary>What every group is whose members share out partitions among themselves.</summary>
+    /// <summary>The group type of the classic rebalance protocol.</summary>
     public const string ClassicType = "classic";
 
     /// <inheritdoc/>

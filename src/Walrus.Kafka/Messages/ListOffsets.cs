@@ -1,35 +1,34 @@
 namespace Walrus.Kafka;
 
-/// <summary>An offset that is asked for.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="LeaderEpoch">The epoch that the client knows; -1 for no check.</param>
-/// <param name="Time">Milliseconds since 1970: the first record that is not older. Or one of the constants.</param>
+/// <summary>
+/// A partition in a ListOffsets request. <c>Time</c> is a Unix timestamp in milliseconds or one of the constants. A leader epoch of -1
+/// skips the check.
+/// </summary>
 public readonly record struct OffsetQuery(int Partition, int LeaderEpoch, long Time)
 {
-    /// <summary>The end of what readers see.</summary>
+    /// <summary>Requests the high watermark.</summary>
     public const long Latest = -1;
 
-    /// <summary>The first offset that the partition has.</summary>
+    /// <summary>Requests the log start offset.</summary>
     public const long Earliest = -2;
 
-    /// <summary>The record with the largest time.</summary>
+    /// <summary>Requests the record with the largest timestamp.</summary>
     public const long MaxTimestamp = -3;
 
-    /// <summary>The first offset on this broker's own disks.</summary>
+    /// <summary>Requests the first offset in local storage.</summary>
     public const long EarliestLocal = -4;
 }
 
-/// <summary>ListOffsets (2).</summary>
-/// <param name="Topics">What is asked for.</param>
+/// <summary>The ListOffsets request (API key 2).</summary>
 public sealed record ListOffsetsRequest(IReadOnlyList<TopicItems<OffsetQuery>> Topics)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static ListOffsetsRequest Read(ref KafkaReader from)
     {
-        _ = from.Int32(); // A follower's id.
+        _ = from.Int32(); // The replica ID, which only Kafka followers set.
         if (from.Version >= 2)
         {
-            _ = from.Int8(); // Without transactions both kinds of readers see the same end.
+            _ = from.Int8(); // The isolation level has no effect without transactions.
         }
 
         ListOffsetsRequest request = new(TopicItems<OffsetQuery>.ReadAll(ref from, static (ref KafkaReader at) =>
@@ -39,16 +38,10 @@ public sealed record ListOffsetsRequest(IReadOnlyList<TopicItems<OffsetQuery>> T
     }
 }
 
-/// <summary>An offset that was found.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Error">None also when no record is as new: offset and time are -1 then.</param>
-/// <param name="Time">The record's own time; -1 for start and end.</param>
-/// <param name="Offset">The offset.</param>
-/// <param name="LeaderEpoch">In which it was written; -1 when there is none.</param>
+/// <summary>The ListOffsets result for one partition. If no record matches the timestamp, the offset is -1 and there is no error.</summary>
 public readonly record struct FoundOffset(int Partition, KafkaError Error, long Time = -1, long Offset = -1, int LeaderEpoch = -1);
 
-/// <summary>The answer to ListOffsets.</summary>
-/// <param name="Topics">What was found.</param>
+/// <summary>The ListOffsets response.</summary>
 public sealed record ListOffsetsAnswer(IReadOnlyList<TopicItems<FoundOffset>> Topics) : IKafkaAnswer
 {
     /// <inheritdoc/>

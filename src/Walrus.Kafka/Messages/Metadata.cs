@@ -1,25 +1,22 @@
 namespace Walrus.Kafka;
 
-/// <summary>A topic that is asked for: by id when the name is null.</summary>
-/// <param name="Id">Empty when the topic is named.</param>
-/// <param name="Name">Null when only the id is known.</param>
+/// <summary>Identifies a topic by name, or by ID if the name is null.</summary>
 public readonly record struct TopicReference(Guid Id, string? Name);
 
-/// <summary>Metadata (3): nodes, topics, leaders.</summary>
-/// <param name="Topics">Null for all topics.</param>
-/// <param name="MayCreate">The client allows that a topic which is not there is made.</param>
-/// <param name="WantsClusterRights">The client asks for what it may do with the cluster.</param>
-/// <param name="WantsTopicRights">The client asks for what it may do with the topics.</param>
+/// <summary>
+/// The Metadata request (API key 3). A null topic list requests all topics. <c>MayCreate</c> is <c>allow_auto_topic_creation</c>. The last
+/// two flags request authorized operations.
+/// </summary>
 public sealed record MetadataRequest(IReadOnlyList<TopicReference>? Topics, bool MayCreate, bool WantsClusterRights, bool WantsTopicRights)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static MetadataRequest Read(ref KafkaReader from)
     {
         TopicReference[]? topics = from.NullableStructs(static (ref KafkaReader at) =>
             at.Version >= 10 ? new TopicReference(at.Uuid(), at.NullableText()) : new TopicReference(Guid.Empty, at.Text()));
         if (from.Version == 0 && topics is { Length: 0 })
         {
-            topics = null; // Before there was null, an empty list meant all.
+            topics = null; // In version 0, an empty list means all topics.
         }
 
         MetadataRequest request = new(
@@ -32,42 +29,23 @@ public sealed record MetadataRequest(IReadOnlyList<TopicReference>? Topics, bool
     }
 }
 
-/// <summary>A node that clients may connect to.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Host">Where clients reach it.</param>
-/// <param name="Port">Where clients reach it.</param>
+/// <summary>A broker's ID and advertised address.</summary>
 public sealed record KafkaBroker(int Id, string Host, int Port);
 
-/// <summary>A partition in the answer to Metadata.</summary>
-/// <param name="Error">LeaderNotAvailable while it has none.</param>
-/// <param name="Partition">From 0.</param>
-/// <param name="Leader">-1 while it has none.</param>
-/// <param name="LeaderEpoch">Rises with each leader.</param>
-/// <param name="Replicas">The nodes that hold a copy.</param>
-/// <param name="InSync">Those that answer.</param>
-/// <param name="Offline">Those that do not.</param>
+/// <summary>A partition in a Metadata response. Reachable replicas are reported as in sync, and the others as offline.</summary>
 public sealed record MetadataPartition(
     KafkaError Error, int Partition, int Leader, int LeaderEpoch, IReadOnlyList<int> Replicas, IReadOnlyList<int> InSync, IReadOnlyList<int> Offline);
 
-/// <summary>A topic in the answer to Metadata.</summary>
-/// <param name="Error">Why nothing can be said of it.</param>
-/// <param name="Name">Null when only an id was named that no topic has.</param>
-/// <param name="Id">Another one for a topic that is made anew under its name.</param>
-/// <param name="IsInternal">True for what the broker keeps for itself.</param>
-/// <param name="Partitions">All of them.</param>
-/// <param name="Rights">What the client may do; <see cref="MetadataAnswer.RightsNotAsked"/> when it did not ask.</param>
+/// <summary>
+/// A topic in a Metadata response. The name is null for an unknown topic ID. <c>Rights</c> is the authorized-operations bit field.
+/// </summary>
 public sealed record MetadataTopic(KafkaError Error, string? Name, Guid Id, bool IsInternal, IReadOnlyList<MetadataPartition> Partitions, int Rights);
 
-/// <summary>The answer to Metadata.</summary>
-/// <param name="Brokers">All nodes that answer.</param>
-/// <param name="ClusterId">Which cluster this is.</param>
-/// <param name="Controller">One of <paramref name="Brokers"/>: administrators' requests go there.</param>
-/// <param name="Topics">Those that were asked for.</param>
-/// <param name="ClusterRights">As for topics.</param>
+/// <summary>The Metadata response.</summary>
 public sealed record MetadataAnswer(
     IReadOnlyList<KafkaBroker> Brokers, string? ClusterId, int Controller, IReadOnlyList<MetadataTopic> Topics, int ClusterRights) : IKafkaAnswer
 {
-    /// <summary>Stands where rights were not asked for.</summary>
+    /// <summary>The value of an authorized-operations field that the client did not request.</summary>
     public const int RightsNotAsked = int.MinValue;
 
     /// <inheritdoc/>

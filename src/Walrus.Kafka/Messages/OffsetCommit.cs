@@ -1,24 +1,19 @@
 namespace Walrus.Kafka;
 
-/// <summary>A position that is to be kept.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Offset">The next offset that the group reads.</param>
-/// <param name="LeaderEpoch">Of the last record read; -1 when the client does not say.</param>
-/// <param name="Metadata">The client's own text beside it.</param>
+/// <summary>
+/// A partition's committed offset, which is the next offset to read. <c>LeaderEpoch</c> is -1 if the client did not send one.
+/// </summary>
 public readonly record struct CommittedPosition(int Partition, long Offset, int LeaderEpoch, string? Metadata)
 {
     /// <summary>In an OffsetFetch response: why this partition has no offset.</summary>
     public KafkaError Error { get; init; }
 }
 
-/// <summary>OffsetCommit (8).</summary>
-/// <param name="Group">The group's name.</param>
-/// <param name="Member">The member that commits; generation -1 from outside of the group.</param>
-/// <param name="Topics">The positions.</param>
+/// <summary>The OffsetCommit request (API key 8).</summary>
 public sealed record OffsetCommitRequest(string Group, MemberReference Member, IReadOnlyList<TopicItems<CommittedPosition>> Topics)
     : IKafkaRequest
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static OffsetCommitRequest Read(ref KafkaReader from)
     {
         string group = from.Text();
@@ -26,7 +21,7 @@ public sealed record OffsetCommitRequest(string Group, MemberReference Member, I
         MemberReference member = new(from.Text(), from.Version >= 7 ? from.NullableText() : null, generation);
         if (from.Version < 5)
         {
-            _ = from.Int64(); // How long to keep it: Kafka does not look at it any more.
+            _ = from.Int64(); // The retention time is ignored.
         }
 
         OffsetCommitRequest request = new(group, member, TopicItems<CommittedPosition>.ReadAll(ref from, static (ref KafkaReader at) =>
@@ -35,7 +30,7 @@ public sealed record OffsetCommitRequest(string Group, MemberReference Member, I
         return request;
     }
 
-    /// <summary>Writes the fields, as a client does.</summary>
+    /// <summary>Encodes the request body.</summary>
     public void Write(KafkaWriter to)
     {
         to.Text(Group);
@@ -48,7 +43,7 @@ public sealed record OffsetCommitRequest(string Group, MemberReference Member, I
 
         if (to.Version < 5)
         {
-            to.Int64(-1); // As long as the broker keeps positions.
+            to.Int64(-1); // Use the broker's default retention time.
         }
 
         to.Topics(Topics, static (at, position) =>
@@ -66,11 +61,10 @@ public sealed record OffsetCommitRequest(string Group, MemberReference Member, I
     }
 }
 
-/// <summary>The answer to OffsetCommit.</summary>
-/// <param name="Topics">What became of each position.</param>
+/// <summary>The OffsetCommit response.</summary>
 public sealed record OffsetCommitAnswer(IReadOnlyList<TopicItems<PartitionError>> Topics) : IKafkaAnswer
 {
-    /// <summary>Reads the fields, as a client does.</summary>
+    /// <summary>Decodes the response body.</summary>
     public static OffsetCommitAnswer Read(ref KafkaReader from)
     {
         if (from.Version >= 3)

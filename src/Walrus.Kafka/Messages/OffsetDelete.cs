@@ -1,11 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>OffsetDelete (47).</summary>
-/// <param name="Group">The group's name.</param>
-/// <param name="Topics">The partitions whose positions go.</param>
+/// <summary>The OffsetDelete request (API key 47).</summary>
 public sealed record OffsetDeleteRequest(string Group, IReadOnlyList<TopicItems<int>> Topics) : IKafkaRequest
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static OffsetDeleteRequest Read(ref KafkaReader from)
     {
         OffsetDeleteRequest request = new(from.Text(), TopicItems<int>.ReadAll(ref from, static (ref KafkaReader at) => at.Int32()));
@@ -22,12 +20,10 @@ public sealed record OffsetDeleteRequest(string Group, IReadOnlyList<TopicItems<
     }
 }
 
-/// <summary>The answer to OffsetDelete.</summary>
-/// <param name="Error">For the whole group.</param>
-/// <param name="Topics">What became of each position.</param>
+/// <summary>The OffsetDelete response.</summary>
 public sealed record OffsetDeleteAnswer(KafkaError Error, IReadOnlyList<TopicItems<PartitionError>> Topics) : IKafkaAnswer
 {
-    /// <summary>Reads the fields, as a client does.</summary>
+    /// <summary>Decodes the response body.</summary>
     public static OffsetDeleteAnswer Read(ref KafkaReader from)
     {
         KafkaError error = (KafkaError)from.Int16();

@@ -1,15 +1,12 @@
 namespace Walrus.Kafka;
 
-/// <summary>A group whose positions are asked for.</summary>
-/// <param name="Group">The group's name.</param>
-/// <param name="Topics">Null for all that it has.</param>
+/// <summary>A group in an OffsetFetch request. A null topic list requests all its offsets.</summary>
 public sealed record GroupPositionsQuery(string Group, IReadOnlyList<TopicPartitions>? Topics);
 
-/// <summary>OffsetFetch (9).</summary>
-/// <param name="Groups">One before version 8.</param>
+/// <summary>The OffsetFetch request (API key 9). Before version 8 it has exactly one group.</summary>
 public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Groups) : IKafkaRequest
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static OffsetFetchRequest Read(ref KafkaReader from)
     {
         GroupPositionsQuery[] groups = from.Version < 8
@@ -27,14 +24,14 @@ public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Group
             });
         if (from.Version >= 7)
         {
-            _ = from.Bool(); // Without transactions every position is stable.
+            _ = from.Bool(); // require_stable has no effect without transactions.
         }
 
         from.EndStruct();
         return new OffsetFetchRequest(groups);
     }
 
-    /// <summary>Writes the fields in version 8 or later: those before have no list of groups.</summary>
+    /// <summary>Encodes the request body. Supports only version 8 and later.</summary>
     public void Write(KafkaWriter to)
     {
         to.Structs(Groups, static (at, query) =>
@@ -57,17 +54,13 @@ public sealed record OffsetFetchRequest(IReadOnlyList<GroupPositionsQuery> Group
     }
 }
 
-/// <summary>A group's positions.</summary>
-/// <param name="Group">The group's name.</param>
-/// <param name="Error">For the whole group.</param>
-/// <param name="Topics">Offset -1 where nothing was committed, without an error.</param>
+/// <summary>The OffsetFetch result for one group. A partition without a committed offset has offset -1 and no error.</summary>
 public sealed record GroupPositions(string Group, KafkaError Error, IReadOnlyList<TopicItems<CommittedPosition>> Topics);
 
-/// <summary>The answer to OffsetFetch.</summary>
-/// <param name="Groups">One for each that was asked for.</param>
+/// <summary>The OffsetFetch response.</summary>
 public sealed record OffsetFetchAnswer(IReadOnlyList<GroupPositions> Groups) : IKafkaAnswer
 {
-    /// <summary>Reads the fields of version 8 or later, as a client does.</summary>
+    /// <summary>Decodes the response body. Supports only version 8 and later.</summary>
     public static OffsetFetchAnswer Read(ref KafkaReader from)
     {
         _ = from.Int32();

@@ -1,21 +1,20 @@
 namespace Walrus.Kafka;
 
-/// <summary>An epoch whose end is asked for.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="CurrentEpoch">The newest that the client knows; -1 for no check.</param>
-/// <param name="Epoch">The epoch of the last record that it has read.</param>
+/// <summary>
+/// A partition in an OffsetForLeaderEpoch request. <c>Epoch</c> is the epoch to look up. <c>CurrentEpoch</c> is the client's newest known
+/// epoch, or -1.
+/// </summary>
 public readonly record struct EpochQuery(int Partition, int CurrentEpoch, int Epoch);
 
-/// <summary>OffsetForLeaderEpoch (23).</summary>
-/// <param name="Topics">What is asked for.</param>
+/// <summary>The OffsetForLeaderEpoch request (API key 23).</summary>
 public sealed record OffsetForLeaderEpochRequest(IReadOnlyList<TopicItems<EpochQuery>> Topics)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static OffsetForLeaderEpochRequest Read(ref KafkaReader from)
     {
         if (from.Version >= 3)
         {
-            _ = from.Int32(); // A follower's id.
+            _ = from.Int32(); // The replica ID, which only Kafka followers set.
         }
 
         OffsetForLeaderEpochRequest request = new(
@@ -25,15 +24,10 @@ public sealed record OffsetForLeaderEpochRequest(IReadOnlyList<TopicItems<EpochQ
     }
 }
 
-/// <summary>Where an epoch ended.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Error">None also when the epoch is newer than all: the rest is -1 then.</param>
-/// <param name="Epoch">The newest epoch that is not above the one that was asked for.</param>
-/// <param name="End">Its end, exclusive.</param>
+/// <summary>The largest leader epoch not above the requested one, and its exclusive end offset. Both are -1 for a future epoch.</summary>
 public readonly record struct EpochEnd(int Partition, KafkaError Error, int Epoch = -1, long End = -1);
 
-/// <summary>The answer to OffsetForLeaderEpoch.</summary>
-/// <param name="Topics">What was found.</param>
+/// <summary>The OffsetForLeaderEpoch response.</summary>
 public sealed record OffsetForLeaderEpochAnswer(IReadOnlyList<TopicItems<EpochEnd>> Topics) : IKafkaAnswer
 {
     /// <inheritdoc/>

@@ -1,18 +1,12 @@
 namespace Walrus.Kafka;
 
-/// <summary>The batches for one partition.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Records">One record batch, if the client is right; a slice of the request.</param>
+/// <summary>A partition in a Produce request. <c>Records</c> is an unvalidated slice of the request buffer.</summary>
 public readonly record struct ProducePartition(int Partition, ReadOnlyMemory<byte>? Records);
 
-/// <summary>Produce (0).</summary>
-/// <param name="TransactionalId">Null outside of transactions.</param>
-/// <param name="Acks">0: no answer; 1: the leader has it; -1: all that count have it.</param>
-/// <param name="Timeout">How long the broker may wait.</param>
-/// <param name="Topics">What is to be stored.</param>
+/// <summary>The Produce request (API key 0). <c>Acks</c> is 0 for no response, 1 for the leader and -1 for a quorum of replicas.</summary>
 public sealed record ProduceRequest(string? TransactionalId, short Acks, TimeSpan Timeout, IReadOnlyList<TopicItems<ProducePartition>> Topics)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static ProduceRequest Read(ref KafkaReader from)
     {
         ProduceRequest request = new(
@@ -25,37 +19,32 @@ public sealed record ProduceRequest(string? TransactionalId, short Acks, TimeSpa
     }
 }
 
-/// <summary>A record that a batch was refused for.</summary>
-/// <param name="Index">Its place in the batch, from 0.</param>
-/// <param name="Reason">For people.</param>
+/// <summary>A record that caused its batch to be rejected, identified by its zero-based index in the batch.</summary>
 public readonly record struct RefusedRecord(int Index, string? Reason);
 
-/// <summary>What became of a partition's batch.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Error">None when it is stored.</param>
+/// <summary>The Produce result for one partition.</summary>
 public sealed record ProducedPartition(int Partition, KafkaError Error)
 {
-    /// <summary>The offset of the batch's first record; -1 beside an error.</summary>
+    /// <summary>The offset of the batch's first record, or -1 on error.</summary>
     public long BaseOffset { get; init; } = -1;
 
-    /// <summary>When the broker stored it, where topics have the times of the broker; else -1.</summary>
+    /// <summary>The broker's timestamp if the topic uses LogAppendTime, otherwise -1.</summary>
     public long AppendTime { get; init; } = -1;
 
-    /// <summary>The first offset that the partition still has; -1 beside an error.</summary>
+    /// <summary>The log start offset, or -1 on error.</summary>
     public long LogStart { get; init; } = -1;
 
-    /// <summary>The records that are to blame.</summary>
+    /// <summary>The records that caused the batch to be rejected.</summary>
     public IReadOnlyList<RefusedRecord> Refused { get; init; } = [];
 
-    /// <summary>For people.</summary>
+    /// <summary>The error message, if any.</summary>
     public string? Reason { get; init; }
 }
 
-/// <summary>The answer to Produce. There is none when acks were 0.</summary>
-/// <param name="Topics">What became of each batch.</param>
+/// <summary>The Produce response. It is not sent for acks=0.</summary>
 public sealed record ProduceAnswer(IReadOnlyList<TopicItems<ProducedPartition>> Topics) : IKafkaAnswer
 {
-    /// <summary>How long the request was held back, because its user sends more than it may.</summary>
+    /// <summary>The throttle time (<c>throttle_time_ms</c>) for a user that has exceeded its quota.</summary>
     public TimeSpan HeldBack { get; init; }
 
     /// <inheritdoc/>

@@ -1,9 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>Reads the fields of any request that is offered.</summary>
+/// <summary>Decodes the body of any supported request.</summary>
 public static class RequestReading
 {
-    /// <summary>The request; of no use when <paramref name="from"/> is broken afterwards.</summary>
+    /// <summary>Decodes a request body. The result is valid only if <see cref="KafkaReader.IsBroken"/> is false afterwards.</summary>
     public static object Read(ApiKey key, ref KafkaReader from) => key switch
     {
         ApiKey.Produce => ProduceRequest.Read(ref from),
@@ -40,6 +40,6 @@ public static class RequestReading
         ApiKey.IncrementalAlterConfigs => AlterConfigsRequest.ReadIncremental(ref from),
         ApiKey.OffsetDelete => OffsetDeleteRequest.Read(ref from),
         ApiKey.DescribeCluster => DescribeClusterRequest.Read(ref from),
-        _ => throw new ArgumentOutOfRangeException(nameof(key), key, "No such request is offered."),
+        _ => throw new ArgumentOutOfRangeException(nameof(key), key, "The API is not supported."),
     };
 }

@@ -1,10 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>SaslAuthenticate (36): one message of a login.</summary>
-/// <param name="Token">The bytes of the mechanism.</param>
+/// <summary>The SaslAuthenticate request (API key 36).</summary>
 public sealed record SaslAuthenticateRequest(ReadOnlyMemory<byte> Token)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static SaslAuthenticateRequest Read(ref KafkaReader from)
     {
         SaslAuthenticateRequest request = new(from.Bytes());
@@ -13,13 +12,10 @@ public sealed record SaslAuthenticateRequest(ReadOnlyMemory<byte> Token)
     }
 }
 
-/// <summary>The answer to SaslAuthenticate.</summary>
-/// <param name="Error">None while the login goes on, and when it is done.</param>
-/// <param name="Token">The bytes of the mechanism.</param>
-/// <param name="Reason">For people.</param>
+/// <summary>The SaslAuthenticate response.</summary>
 public sealed record SaslAuthenticateAnswer(KafkaError Error, ReadOnlyMemory<byte> Token, string? Reason = null) : IKafkaAnswer
 {
-    /// <summary>How long the login holds; zero for as long as the connection. The client logs in again before.</summary>
+    /// <summary>The session lifetime, within which the client must re-authenticate (KIP-368). Zero means unlimited.</summary>
     public TimeSpan Lasts { get; init; }
 
     /// <inheritdoc/>

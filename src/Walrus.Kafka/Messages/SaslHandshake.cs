@@ -1,17 +1,15 @@
 namespace Walrus.Kafka;
 
-/// <summary>SaslHandshake (17): the client names the way in which it wants to log in.</summary>
-/// <param name="Mechanism">Its name in SASL.</param>
-/// <param name="IsBare">In version 0 the messages of the login follow in frames without a header.</param>
+/// <summary>
+/// The SaslHandshake request (API key 17). <c>IsBare</c> is true for version 0, after which SASL tokens are sent without Kafka headers.
+/// </summary>
 public sealed record SaslHandshakeRequest(string Mechanism, bool IsBare)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static SaslHandshakeRequest Read(ref KafkaReader from) => new(from.Text(), from.Version == 0);
 }
 
-/// <summary>The answer to SaslHandshake.</summary>
-/// <param name="Error">None when the mechanism is there.</param>
-/// <param name="Mechanisms">All that are.</param>
+/// <summary>The SaslHandshake response. It lists the enabled mechanisms.</summary>
 public sealed record SaslHandshakeAnswer(KafkaError Error, IReadOnlyList<string> Mechanisms) : IKafkaAnswer
 {
     /// <inheritdoc/>

@@ -1,10 +1,9 @@
 namespace Walrus.Kafka;
 
-/// <summary>DescribeUserScramCredentials (50).</summary>
-/// <param name="Users">Null or empty for all.</param>
+/// <summary>The DescribeUserScramCredentials request (API key 50). A null or empty list requests all users.</summary>
 public sealed record DescribeScramUsersRequest(IReadOnlyList<string>? Users)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static DescribeScramUsersRequest Read(ref KafkaReader from)
     {
         DescribeScramUsersRequest request = new(from.NullableStructs(static (ref KafkaReader at) => at.Text()));
@@ -13,15 +12,10 @@ public sealed record DescribeScramUsersRequest(IReadOnlyList<string>? Users)
     }
 }
 
-/// <summary>How a user can log in with its password.</summary>
-/// <param name="User">The name.</param>
-/// <param name="Error">None when there are keys.</param>
-/// <param name="Credentials">Mechanism and rounds of each.</param>
+/// <summary>The mechanisms and iteration counts of one user's SCRAM credentials.</summary>
 public sealed record ScramUser(string User, KafkaError Error, IReadOnlyList<(sbyte Mechanism, int Iterations)> Credentials);
 
-/// <summary>The answer to DescribeUserScramCredentials.</summary>
-/// <param name="Error">None when it was done.</param>
-/// <param name="Users">One for each that was asked for.</param>
+/// <summary>The DescribeUserScramCredentials response.</summary>
 public sealed record DescribeScramUsersAnswer(KafkaError Error, IReadOnlyList<ScramUser> Users) : IKafkaAnswer
 {
     /// <inheritdoc/>
@@ -45,25 +39,16 @@ public sealed record DescribeScramUsersAnswer(KafkaError Error, IReadOnlyList<Sc
     }
 }
 
-/// <summary>Keys of a password that go.</summary>
-/// <param name="User">The name.</param>
-/// <param name="Mechanism">Of which mechanism.</param>
+/// <summary>A SCRAM credential to delete.</summary>
 public readonly record struct ScramDeletion(string User, sbyte Mechanism);
 
-/// <summary>A new password, as the client has stretched it.</summary>
-/// <param name="User">The name.</param>
-/// <param name="Mechanism">For which mechanism.</param>
-/// <param name="Iterations">Rounds of PBKDF2.</param>
-/// <param name="Salt">Random bytes.</param>
-/// <param name="Stretched">What PBKDF2 made of the password.</param>
+/// <summary>A SCRAM credential to create or replace. <c>Stretched</c> is the salted password that the client derived with PBKDF2.</summary>
 public readonly record struct ScramUpsertion(string User, sbyte Mechanism, int Iterations, ReadOnlyMemory<byte> Salt, ReadOnlyMemory<byte> Stretched);
 
-/// <summary>AlterUserScramCredentials (51).</summary>
-/// <param name="Deletions">What goes.</param>
-/// <param name="Upsertions">What is made or replaced.</param>
+/// <summary>The AlterUserScramCredentials request (API key 51).</summary>
 public sealed record AlterScramUsersRequest(IReadOnlyList<ScramDeletion> Deletions, IReadOnlyList<ScramUpsertion> Upsertions)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static AlterScramUsersRequest Read(ref KafkaReader from)
     {
         AlterScramUsersRequest request = new(
@@ -74,8 +59,7 @@ public sealed record AlterScramUsersRequest(IReadOnlyList<ScramDeletion> Deletio
     }
 }
 
-/// <summary>The answer to AlterUserScramCredentials.</summary>
-/// <param name="Users">One for each user that was named.</param>
+/// <summary>The AlterUserScramCredentials response.</summary>
 public sealed record AlterScramUsersAnswer(IReadOnlyList<(string User, KafkaError Error, string? Reason)> Users) : IKafkaAnswer
 {
     /// <inheritdoc/>

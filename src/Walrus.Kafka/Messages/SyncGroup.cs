@@ -1,21 +1,16 @@
 namespace Walrus.Kafka;
 
-/// <summary>What a member is to read; the broker does not look into it.</summary>
-/// <param name="MemberId">The member.</param>
-/// <param name="Assignment">The leader's bytes.</param>
+/// <summary>The opaque assignment that the group leader computed for one member.</summary>
 public readonly record struct MemberAssignment(string MemberId, ReadOnlyMemory<byte> Assignment);
 
-/// <summary>SyncGroup (14).</summary>
-/// <param name="Group">The group's name.</param>
-/// <param name="Member">The member that asks.</param>
-/// <param name="ProtocolType">Null when the client does not say.</param>
-/// <param name="Protocol">Null when the client does not say.</param>
-/// <param name="ChecksProtocol">From version 5 on both have to be there.</param>
-/// <param name="Assignments">From the group's leader; empty from the others.</param>
+/// <summary>
+/// The SyncGroup request (API key 14). Only the group leader sends assignments. <c>ChecksProtocol</c> is true from version 5, which
+/// requires the protocol type and name.
+/// </summary>
 public sealed record SyncGroupRequest(
     string Group, MemberReference Member, string? ProtocolType, string? Protocol, bool ChecksProtocol, IReadOnlyList<MemberAssignment> Assignments)
 {
-    /// <summary>Reads the fields.</summary>
+    /// <summary>Decodes the request body.</summary>
     public static SyncGroupRequest Read(ref KafkaReader from)
     {
         string group = from.Text();
@@ -32,14 +27,10 @@ public sealed record SyncGroupRequest(
     }
 }
 
-/// <summary>The answer to SyncGroup.</summary>
-/// <param name="Error">None when there are assignments.</param>
-/// <param name="ProtocolType">Of the group; null beside an error.</param>
-/// <param name="Protocol">Of the group; null beside an error.</param>
-/// <param name="Assignment">What the member is to read.</param>
+/// <summary>The SyncGroup response.</summary>
 public sealed record SyncGroupAnswer(KafkaError Error, string? ProtocolType, string? Protocol, ReadOnlyMemory<byte> Assignment) : IKafkaAnswer
 {
-    /// <summary>An answer without an assignment.</summary>
+    /// <summary>Creates an error response.</summary>
     public static SyncGroupAnswer Failed(KafkaError error) => new(error, null, null, default);
 
     /// <inheritdoc/>

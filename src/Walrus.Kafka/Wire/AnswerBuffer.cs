@@ -4,12 +4,11 @@ using System.Buffers.Binary;
 namespace Walrus.Kafka;
 
 /// <summary>
-/// Answers on their way out: what is written into them, and between that the records of others' memory, which are not copied. Each has its length in front.
-/// Used again for the next ones; one thread at a time.
+/// A reusable buffer of length-prefixed responses. Large record payloads are referenced instead of copied. Not thread-safe.
 /// </summary>
 public sealed class AnswerBuffer : IBufferWriter<byte>
 {
-    /// <summary>Shorter values cost less to copy than to remember.</summary>
+    /// <summary>Smaller payloads are cheaper to copy than to reference.</summary>
     private const int BorrowedBytesMin = 4 * 1024;
 
     private const int KeptBytesMax = 64 * 1024;
@@ -22,16 +21,16 @@ public sealed class AnswerBuffer : IBufferWriter<byte>
     private int _lengthAt;
     private long _lengthBefore;
 
-    /// <summary>All bytes so far.</summary>
+    /// <summary>The total length in bytes, including referenced payloads.</summary>
     public long Length => _length + _borrowedBytes;
 
     /// <summary>The bytes that were copied into this buffer, without the borrowed ones.</summary>
     public int OwnBytes => _length;
 
-    /// <summary>Whether there are bytes of others' memory, which have to leave before that may be used again.</summary>
+    /// <summary>Whether the buffer references external memory, which must stay valid until it has been sent.</summary>
     public bool Borrows => _borrowed.Count > 0;
 
-    /// <summary>An answer begins here, with room for its length.</summary>
+    /// <summary>Starts a response and reserves its length prefix.</summary>
     public void Begin()
     {
         _lengthBefore = Length;
@@ -40,7 +39,7 @@ public sealed class AnswerBuffer : IBufferWriter<byte>
         Advance(sizeof(int));
     }
 
-    /// <summary>The answer that was begun last is whole.</summary>
+    /// <summary>Completes the current response by writing its length prefix.</summary>
     public void End() => BinaryPrimitives.WriteInt32BigEndian(_written.AsSpan(_lengthAt), checked((int)(Length - _lengthBefore - sizeof(int))));
 
     /// <inheritdoc/>
@@ -61,7 +60,7 @@ public sealed class AnswerBuffer : IBufferWriter<byte>
     /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
-    /// <summary>Adds bytes that stay where they are until the answer has left.</summary>
+    /// <summary>Appends a payload, by reference if it is large. The memory must stay valid until the response has been sent.</summary>
     public void Borrow(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length < BorrowedBytesMin)
@@ -74,7 +73,7 @@ public sealed class AnswerBuffer : IBufferWriter<byte>
         _borrowedBytes += bytes.Length;
     }
 
-    /// <summary>Everything, in order, as it lies in memory.</summary>
+    /// <summary>Returns the buffer segments to send, in order.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Pieces()
     {
         int at = 0;
@@ -91,7 +90,7 @@ public sealed class AnswerBuffer : IBufferWriter<byte>
         }
     }
 
-    /// <summary>All has left. Memory for unusually large ones is given up.</summary>
+    /// <summary>Resets the buffer after sending, and releases an oversized array.</summary>
     public void Clear()
     {
         _borrowed.Clear();

@@ -1,87 +1,87 @@
 namespace Walrus.Kafka;
 
-/// <summary>Requests of the Kafka protocol that this broker carries out.</summary>
+/// <summary>The Kafka APIs that this broker supports.</summary>
 public enum ApiKey : short
 {
-    /// <summary>Stores batches.</summary>
+    /// <summary>Appends record batches.</summary>
     Produce = 0,
 
-    /// <summary>Reads batches.</summary>
+    /// <summary>Reads record batches.</summary>
     Fetch = 1,
 
-    /// <summary>Finds offsets: start, end, by time.</summary>
+    /// <summary>Finds the earliest or latest offset, or an offset by timestamp.</summary>
     ListOffsets = 2,
 
-    /// <summary>Tells of nodes, topics and leaders.</summary>
+    /// <summary>Describes brokers, topics and partition leaders.</summary>
     Metadata = 3,
 
-    /// <summary>Stores a group's positions.</summary>
+    /// <summary>Commits a group's offsets.</summary>
     OffsetCommit = 8,
 
-    /// <summary>Reads a group's positions.</summary>
+    /// <summary>Reads a group's committed offsets.</summary>
     OffsetFetch = 9,
 
     /// <summary>Finds the node that coordinates a group.</summary>
     FindCoordinator = 10,
 
-    /// <summary>Enters a group.</summary>
+    /// <summary>Joins a consumer group.</summary>
     JoinGroup = 11,
 
-    /// <summary>Says that a member is alive.</summary>
+    /// <summary>Renews a group member's session.</summary>
     Heartbeat = 12,
 
     /// <summary>Leaves a group.</summary>
     LeaveGroup = 13,
 
-    /// <summary>Hands out a group's assignments.</summary>
+    /// <summary>Distributes a group's partition assignments.</summary>
     SyncGroup = 14,
 
     /// <summary>Describes groups.</summary>
     DescribeGroups = 15,
 
-    /// <summary>Lists the groups that the asked node coordinates.</summary>
+    /// <summary>Lists the groups that a broker coordinates.</summary>
     ListGroups = 16,
 
-    /// <summary>Names the way in which the client wants to log in.</summary>
+    /// <summary>Selects a SASL mechanism.</summary>
     SaslHandshake = 17,
 
-    /// <summary>Lists what the broker speaks.</summary>
+    /// <summary>Lists the supported APIs and versions.</summary>
     ApiVersions = 18,
 
-    /// <summary>Makes topics.</summary>
+    /// <summary>Creates topics.</summary>
     CreateTopics = 19,
 
     /// <summary>Deletes topics.</summary>
     DeleteTopics = 20,
 
-    /// <summary>Gives up a partition's first records.</summary>
+    /// <summary>Deletes the records before an offset.</summary>
     DeleteRecords = 21,
 
-    /// <summary>Gives out a producer id.</summary>
+    /// <summary>Allocates a producer ID.</summary>
     InitProducerId = 22,
 
-    /// <summary>Tells where a leader epoch ended.</summary>
+    /// <summary>Finds the end offset of a leader epoch.</summary>
     OffsetForLeaderEpoch = 23,
 
-    /// <summary>Shows grants.</summary>
+    /// <summary>Lists ACLs.</summary>
     DescribeAcls = 29,
 
-    /// <summary>Grants something.</summary>
+    /// <summary>Creates ACLs.</summary>
     CreateAcls = 30,
 
-    /// <summary>Takes grants back.</summary>
+    /// <summary>Deletes ACLs.</summary>
     DeleteAcls = 31,
 
-    /// <summary>Shows settings.</summary>
+    /// <summary>Describes topic and broker configs.</summary>
     DescribeConfigs = 32,
 
-    /// <summary>Replaces settings.</summary>
+    /// <summary>Replaces all configs of a resource.</summary>
     AlterConfigs = 33,
 
-    /// <summary>Shows how much the copies take on the disk.</summary>
+    /// <summary>Reports the disk usage of replicas.</summary>
     DescribeLogDirs = 35,
 
-    /// <summary>One message of a login.</summary>
+    /// <summary>Carries one SASL authentication message.</summary>
     SaslAuthenticate = 36,
 
     /// <summary>Adds partitions to topics.</summary>
@@ -90,18 +90,18 @@ public enum ApiKey : short
     /// <summary>Deletes groups.</summary>
     DeleteGroups = 42,
 
-    /// <summary>Changes single settings.</summary>
+    /// <summary>Changes individual configs.</summary>
     IncrementalAlterConfigs = 44,
 
-    /// <summary>Deletes a group's positions.</summary>
+    /// <summary>Deletes a group's committed offsets.</summary>
     OffsetDelete = 47,
 
-    /// <summary>Shows how users can log in with passwords.</summary>
+    /// <summary>Describes users' SCRAM credentials.</summary>
     DescribeUserScramCredentials = 50,
 
-    /// <summary>Changes passwords.</summary>
+    /// <summary>Sets or deletes SCRAM credentials.</summary>
     AlterUserScramCredentials = 51,
 
-    /// <summary>Tells of the cluster.</summary>
+    /// <summary>Describes the cluster and its brokers.</summary>
     DescribeCluster = 60,
 }

@@ -1,14 +1,16 @@
 namespace Walrus.Kafka;
 
-/// <summary>Versions of one request.</summary>
-/// <param name="Key">The request.</param>
-/// <param name="Reported">The lowest version that is reported; some clients conclude other things from it than what is served.</param>
-/// <param name="Min">The lowest that is served.</param>
-/// <param name="Max">The highest that is served and reported.</param>
-/// <param name="Flexible">From here on lengths are compact and structs end with tagged fields; above <paramref name="Max"/> for never.</param>
+/// <summary>The supported versions of one API.</summary>
+/// <param name="Key">The API.</param>
+/// <param name="Reported">
+/// The advertised minimum. It can be below <paramref name="Min"/>, because clients use it for feature detection.
+/// </param>
+/// <param name="Min">The lowest supported version.</param>
+/// <param name="Max">The highest supported version.</param>
+/// <param name="Flexible">The first flexible version (KIP-482), with compact lengths and tagged fields.</param>
 public readonly record struct ApiRange(ApiKey Key, short Reported, short Min, short Max, short Flexible)
 {
-    /// <summary>Whether the version is served.</summary>
+    /// <summary>Whether the version is supported.</summary>
     public bool Serves(short version) => version >= Min && version <= Max;
 
     /// <summary>Whether the version has compact lengths and tagged fields.</summary>
@@ -16,7 +18,7 @@ public readonly record struct ApiRange(ApiKey Key, short Reported, short Min, sh
 }
 
 /// <summary>
-/// What this broker speaks. The lowest versions are those of Kafka 4, the highest include what clients send that do not ask before (Kafka 2.8).
+/// The supported API versions. The minimums match Kafka 4. The maximums cover Kafka 2.8 for clients that do not negotiate versions.
 /// </summary>
 public static class ApiVersionTable
 {
@@ -61,10 +63,10 @@ public static class ApiVersionTable
         new(ApiKey.DescribeCluster, 0, 0, 1, 0),
     ];
 
-    /// <summary>All of them, by key.</summary>
+    /// <summary>All supported APIs, sorted by key.</summary>
     public static IReadOnlyList<ApiRange> All => Ranges;
 
-    /// <summary>The versions of one request; null when it is not offered.</summary>
+    /// <summary>Returns an API's version range, or null if the API is not supported.</summary>
     public static ApiRange? Find(short key)
     {
         foreach (ref readonly ApiRange range in Ranges.AsSpan())

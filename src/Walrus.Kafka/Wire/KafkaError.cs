@@ -1,141 +1,141 @@
 namespace Walrus.Kafka;
 
-/// <summary>Errors of the Kafka protocol that this broker answers with. Clients decide by the number what they do next.</summary>
+/// <summary>The Kafka protocol error codes that this broker uses.</summary>
 public enum KafkaError : short
 {
-    /// <summary>The broker met something that it has no number for. Clients give the request up.</summary>
+    /// <summary>UNKNOWN_SERVER_ERROR: an unexpected failure. Clients do not retry.</summary>
     Unknown = -1,
 
     /// <summary>No error.</summary>
     None = 0,
 
-    /// <summary>Below the start or beyond the end: consumers reset by their policy.</summary>
+    /// <summary>The offset is outside the log. Consumers apply <c>auto.offset.reset</c>.</summary>
     OffsetOutOfRange = 1,
 
-    /// <summary>A checksum does not hold.</summary>
+    /// <summary>The batch failed its CRC check.</summary>
     CorruptMessage = 2,
 
-    /// <summary>No such topic or partition. Clients refresh and ask again.</summary>
+    /// <summary>The topic or partition does not exist. Clients refresh their metadata and retry.</summary>
     UnknownTopicOrPartition = 3,
 
     /// <summary>The partition has no leader at the moment.</summary>
     LeaderNotAvailable = 5,
 
-    /// <summary>Another node leads. Clients refresh and ask again.</summary>
+    /// <summary>NOT_LEADER_OR_FOLLOWER: this node cannot serve the partition. Clients refresh their metadata and retry.</summary>
     NotLeader = 6,
 
-    /// <summary>It was not done in time. Clients ask again.</summary>
+    /// <summary>The request timed out, and may or may not have taken effect. Clients retry.</summary>
     RequestTimedOut = 7,
 
-    /// <summary>The batch is larger than the topic takes.</summary>
+    /// <summary>The batch exceeds the topic's <c>max.message.bytes</c>.</summary>
     MessageTooLarge = 10,
 
-    /// <summary>The text beside a committed offset is too long.</summary>
+    /// <summary>The metadata string of an offset commit is too long.</summary>
     OffsetMetadataTooLarge = 12,
 
-    /// <summary>The coordinator reads its state. Clients wait.</summary>
+    /// <summary>COORDINATOR_LOAD_IN_PROGRESS: the coordinator is loading its state. Clients retry.</summary>
     CoordinatorLoading = 14,
 
     /// <summary>There is no coordinator at the moment. Clients look it up again.</summary>
     CoordinatorNotAvailable = 15,
 
-    /// <summary>Another node coordinates. Clients look it up again.</summary>
+    /// <summary>This node is not the group's coordinator. Clients look the coordinator up again.</summary>
     NotCoordinator = 16,
 
-    /// <summary>No such name can be.</summary>
+    /// <summary>The topic name is invalid or reserved.</summary>
     InvalidTopic = 17,
 
-    /// <summary>Too few replicas answer; nothing was stored.</summary>
+    /// <summary>Too few replicas are available. The batch was not written.</summary>
     NotEnoughReplicas = 19,
 
-    /// <summary>The batch is stored, and too few replicas have confirmed it in time.</summary>
+    /// <summary>The batch was written, but too few replicas acknowledged it in time.</summary>
     NotEnoughReplicasAfterAppend = 20,
 
-    /// <summary>Acks other than 0, 1 and -1.</summary>
+    /// <summary>The acks value is not 0, 1 or -1.</summary>
     InvalidRequiredAcks = 21,
 
-    /// <summary>The member speaks of another generation than the present one.</summary>
+    /// <summary>The member's generation ID is not the current one.</summary>
     IllegalGeneration = 22,
 
     /// <summary>The members have no protocol in common.</summary>
     InconsistentGroupProtocol = 23,
 
-    /// <summary>No group has this name.</summary>
+    /// <summary>The group ID is invalid.</summary>
     InvalidGroupId = 24,
 
     /// <summary>The group has no such member.</summary>
     UnknownMemberId = 25,
 
-    /// <summary>The session time is outside of what the broker takes.</summary>
+    /// <summary>The session timeout is outside the allowed range.</summary>
     InvalidSessionTimeout = 26,
 
-    /// <summary>The group is being balanced: join again.</summary>
+    /// <summary>The group is rebalancing, so the member must rejoin.</summary>
     RebalanceInProgress = 27,
 
-    /// <summary>Not allowed for this topic.</summary>
+    /// <summary>The client is not authorized for the topic.</summary>
     TopicAuthorizationFailed = 29,
 
-    /// <summary>Not allowed for this group.</summary>
+    /// <summary>The client is not authorized for the group.</summary>
     GroupAuthorizationFailed = 30,
 
-    /// <summary>Not allowed for the cluster.</summary>
+    /// <summary>The client is not authorized for the cluster operation.</summary>
     ClusterAuthorizationFailed = 31,
 
-    /// <summary>The entry's time cannot be.</summary>
+    /// <summary>A record's timestamp is outside the allowed range.</summary>
     InvalidTimestamp = 32,
 
-    /// <summary>The broker does not offer this mechanism.</summary>
+    /// <summary>The SASL mechanism is not enabled.</summary>
     UnsupportedSaslMechanism = 33,
 
-    /// <summary>A login where none is due.</summary>
+    /// <summary>The request is not valid in the current SASL state.</summary>
     IllegalSaslState = 34,
 
-    /// <summary>The broker does not speak this version.</summary>
+    /// <summary>The API version is not supported.</summary>
     UnsupportedVersion = 35,
 
-    /// <summary>The topic is there already.</summary>
+    /// <summary>The topic already exists.</summary>
     TopicAlreadyExists = 36,
 
-    /// <summary>No such number of partitions can be.</summary>
+    /// <summary>The partition count is invalid.</summary>
     InvalidPartitions = 37,
 
-    /// <summary>No such number of replicas can be.</summary>
+    /// <summary>The replication factor is invalid.</summary>
     InvalidReplicationFactor = 38,
 
-    /// <summary>The nodes that were named for the partitions cannot be.</summary>
+    /// <summary>The manual replica assignment is invalid.</summary>
     InvalidReplicaAssignment = 39,
 
-    /// <summary>A setting that cannot be.</summary>
+    /// <summary>A config name or value is invalid.</summary>
     InvalidConfig = 40,
 
-    /// <summary>The request contradicts itself.</summary>
+    /// <summary>The request is malformed or inconsistent.</summary>
     InvalidRequest = 42,
 
-    /// <summary>The request asks for more than the broker allows.</summary>
+    /// <summary>The request violates a broker limit or policy.</summary>
     PolicyViolation = 44,
 
-    /// <summary>The batch does not follow the producer's last one.</summary>
+    /// <summary>OUT_OF_ORDER_SEQUENCE_NUMBER: the batch's sequence does not follow the producer's previous batch.</summary>
     OutOfOrderSequence = 45,
 
-    /// <summary>A newer instance of the producer has taken over.</summary>
+    /// <summary>The producer was fenced by a newer epoch.</summary>
     InvalidProducerEpoch = 47,
 
-    /// <summary>Not allowed for this transactional id; also: transactions are not offered.</summary>
+    /// <summary>The transactional ID is not authorized. Also returned because transactions are not supported.</summary>
     TransactionalIdAuthorizationFailed = 53,
 
-    /// <summary>There are no access lists.</summary>
+    /// <summary>Authorization is disabled.</summary>
     SecurityDisabled = 54,
 
     /// <summary>The disk failed.</summary>
     StorageError = 56,
 
-    /// <summary>The login was refused.</summary>
+    /// <summary>SASL authentication failed.</summary>
     SaslAuthenticationFailed = 58,
 
-    /// <summary>No such mechanism, or rounds outside of what the broker takes.</summary>
+    /// <summary>The SCRAM credential is invalid, for example in its iteration count.</summary>
     UnacceptableCredential = 93,
 
-    /// <summary>The user has no password.</summary>
+    /// <summary>The user has no such SCRAM credential.</summary>
     ResourceNotFound = 91,
 
     /// <summary>A request names the same resource twice.</summary>
@@ -144,7 +144,7 @@ public enum KafkaError : short
     /// <summary>The group still has members.</summary>
     NonEmptyGroup = 68,
 
-    /// <summary>No such group.</summary>
+    /// <summary>The group does not exist.</summary>
     GroupIdNotFound = 69,
 
     /// <summary>The broker has no such fetch session.</summary>
@@ -159,24 +159,24 @@ public enum KafkaError : short
     /// <summary>The client's version of the request cannot carry this compression.</summary>
     UnsupportedCompression = 76,
 
-    /// <summary>This node's copy is behind. Clients ask again.</summary>
+    /// <summary>The replica has not caught up yet. Clients retry.</summary>
     OffsetNotAvailable = 78,
 
-    /// <summary>Join again, with the member id of this answer.</summary>
+    /// <summary>The client must rejoin with the member ID from this response.</summary>
     MemberIdRequired = 79,
 
-    /// <summary>The group has as many members as it may.</summary>
+    /// <summary>The group has reached its size limit.</summary>
     GroupMaxSizeReached = 81,
 
-    /// <summary>Another instance has taken the static member's place.</summary>
+    /// <summary>Another consumer with the same <c>group.instance.id</c> has fenced this static member.</summary>
     FencedInstanceId = 82,
 
-    /// <summary>The group reads this topic.</summary>
+    /// <summary>The offsets cannot be deleted while the group subscribes to the topic.</summary>
     GroupSubscribedToTopic = 86,
 
-    /// <summary>The broker refuses this record.</summary>
+    /// <summary>A record failed validation.</summary>
     InvalidRecord = 87,
 
-    /// <summary>No topic has this id. Clients refresh.</summary>
+    /// <summary>The topic ID is unknown. Clients refresh their metadata.</summary>
     UnknownTopicId = 100,
 }

@@ -1,11 +1,11 @@
 namespace Walrus.Kafka;
 
-/// <summary>Which names Kafka allows for topics.</summary>
+/// <summary>Kafka's rules for topic names.</summary>
 public static class KafkaNames
 {
     private const int CharsMax = 249;
 
-    /// <summary>1 to 249 letters, digits, <c>.</c>, <c>_</c> and <c>-</c>; neither <c>.</c> nor <c>..</c></summary>
+    /// <summary>Whether the name has 1 to 249 ASCII letters, digits, dots, underscores or hyphens, and is not "." or "..".</summary>
     public static bool IsValid(string name) =>
         name.Length is > 0 and <= CharsMax && name is not "." and not ".." && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-');
 
@@ -16,6 +16,8 @@ public static class KafkaNames
     /// <summary>The error message for an attempt to create a topic with a reserved name.</summary>
     public static string ReservedReason(string name) => $"'{name}' is reserved for an internal topic of Kafka; choose another name";
 
-    /// <summary>Whether metrics of two topics would have one name: Kafka makes no topic that would differ from another in <c>.</c> and <c>_</c> only.</summary>
+    /// <summary>
+    /// Whether two names differ only in dots and underscores. Kafka rejects such topics, because their metric names would collide.
+    /// </summary>
     public static bool Collide(string one, string other) => one.Replace('.', '_') == other.Replace('.', '_');
 }

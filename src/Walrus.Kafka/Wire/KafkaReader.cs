@@ -7,12 +7,11 @@ namespace Walrus.Kafka;
 public delegate T ReadItem<out T>(ref KafkaReader from);
 
 /// <summary>
-/// Reads the fields of a request in one version of its layout (docs/formats/kafka-messages.txt). Never throws: the first thing that cannot be sets
-/// <see cref="IsBroken"/>, and from then on everything reads as zero. A request has up to <see cref="KafkaLimits.RequestItemsMax"/> items in all its arrays,
-/// and never more than it has bytes.
+/// Decodes Kafka protocol fields without throwing. Malformed input sets <see cref="IsBroken"/>, after which all reads return defaults.
+/// Array lengths are checked against the remaining bytes and <see cref="KafkaLimits.RequestItemsMax"/> before allocating.
 /// </summary>
-/// <param name="bytes">What is behind the request's header. Payloads are slices of it.</param>
-/// <param name="version">The version of the request.</param>
+/// <param name="bytes">The message body. Decoded byte fields are slices of it.</param>
+/// <param name="version">The API version.</param>
 /// <param name="isFlexible">Whether that version has compact lengths and tagged fields.</param>
 public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool isFlexible)
 {
@@ -23,30 +22,30 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
     /// <summary>The version of the request.</summary>
     public readonly short Version => version;
 
-    /// <summary>True once something could not be read, or a caller found a value that cannot be.</summary>
+    /// <summary>Whether the input is malformed.</summary>
     public bool IsBroken { get; private set; }
 
     /// <summary>Bytes that have not been read.</summary>
     public readonly int Remaining => _span.Length - _at;
 
-    /// <summary>The caller found something that cannot be.</summary>
+    /// <summary>Marks the input as malformed.</summary>
     public void Break()
     {
         IsBroken = true;
         _at = _span.Length;
     }
 
-    /// <summary>One byte, 0 or anything else.</summary>
+    /// <summary>Reads a Boolean. Any nonzero byte is true.</summary>
     public bool Bool() => Int8() != 0;
 
-    /// <summary>A signed byte.</summary>
+    /// <summary>Reads a signed byte.</summary>
     public sbyte Int8()
     {
         ReadOnlySpan<byte> field = Take(sizeof(sbyte));
         return field.IsEmpty ? (sbyte)0 : (sbyte)field[0];
     }
 
-    /// <summary>A big-endian number.</summary>
+    /// <summary>Reads a big-endian integer.</summary>
     public short Int16()
     {
         ReadOnlySpan<byte> field = Take(sizeof(short));
@@ -67,7 +66,7 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
         return field.IsEmpty ? 0 : BinaryPrimitives.ReadInt64BigEndian(field);
     }
 
-    /// <summary>16 bytes in the order in which the id is printed.</summary>
+    /// <summary>Reads a 16-byte, big-endian UUID.</summary>
     public Guid Uuid()
     {
         const int UuidBytes = 16;
@@ -75,7 +74,7 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
         return field.IsEmpty ? Guid.Empty : new Guid(field, bigEndian: true);
     }
 
-    /// <summary>A text that has to be there; null breaks.</summary>
+    /// <summary>Reads a string. A null marks the input as malformed.</summary>
     public string Text()
     {
         string? text = NullableText();
@@ -87,7 +86,7 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
         return text ?? "";
     }
 
-    /// <summary>A text, or null. What is no UTF-8 reads with replacement characters, as in Kafka.</summary>
+    /// <summary>Reads a nullable string. As in Kafka, invalid UTF-8 becomes replacement characters.</summary>
     public string? NullableText()
     {
         int length = isFlexible ? CompactLength() : Int16();
@@ -100,7 +99,7 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
         return length < 0 ? null : Encoding.UTF8.GetString(Take(length));
     }
 
-    /// <summary>Bytes that have to be there; null breaks.</summary>
+    /// <summary>Reads a byte field. A null marks the input as malformed.</summary>
     public ReadOnlyMemory<byte> Bytes()
     {
         ReadOnlyMemory<byte>? value = NullableBytes();
@@ -112,7 +111,7 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
         return value ?? default;
     }
 
-    /// <summary>Bytes, or null: a slice of the request.</summary>
+    /// <summary>Reads a nullable byte field as a slice of the input.</summary>
     public ReadOnlyMemory<byte>? NullableBytes()
     {
         int length = isFlexible ? CompactLength() : Int32();
@@ -126,10 +125,10 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
         return IsBroken ? null : bytes.Slice(start, length);
     }
 
-    /// <summary>An array of structs; null reads as empty. Each item ends with its tagged fields.</summary>
+    /// <summary>Reads an array of structs and skips their tagged fields. A null array becomes empty.</summary>
     public T[] Structs<T>(ReadItem<T> read) => NullableStructs(read) ?? [];
 
-    /// <summary>An array of structs, or null.</summary>
+    /// <summary>Reads a nullable array of structs.</summary>
     public T[]? NullableStructs<T>(ReadItem<T> read)
     {
         int count = Count();
@@ -148,10 +147,10 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
         return IsBroken ? [] : items;
     }
 
-    /// <summary>An array of plain values; null reads as empty.</summary>
+    /// <summary>Reads an array of primitive values. A null array becomes empty.</summary>
     public T[] Values<T>(ReadItem<T> read) => NullableValues(read) ?? [];
 
-    /// <summary>An array of plain values, or null.</summary>
+    /// <summary>Reads a nullable array of primitive values.</summary>
     public T[]? NullableValues<T>(ReadItem<T> read)
     {
         int count = Count();
@@ -169,7 +168,7 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
         return IsBroken ? [] : items;
     }
 
-    /// <summary>What a struct ends with in flexible versions: tagged fields, all of which are passed over.</summary>
+    /// <summary>Skips the tagged fields at the end of a struct, in flexible versions.</summary>
     public void EndStruct()
     {
         if (!isFlexible)
@@ -185,7 +184,7 @@ public ref struct KafkaReader(ReadOnlyMemory<byte> bytes, short version, bool is
         }
     }
 
-    /// <summary>How many items follow, -1 for null.</summary>
+    /// <summary>Reads and validates an array length. Returns -1 for null.</summary>
     private int Count()
     {
         int count = isFlexible ? CompactLength() : Int32();

@@ -7,32 +7,29 @@ namespace Walrus.Kafka;
 /// <summary>Writes one item of an array.</summary>
 public delegate void WriteItem<in T>(KafkaWriter to, T item);
 
-/// <summary>Writes the fields of an answer in one version of its layout (docs/formats/kafka-messages.txt).</summary>
-/// <param name="into">Where the bytes go.</param>
-/// <param name="version">The version of the request that is answered.</param>
-/// <param name="isFlexible">Whether that version has compact lengths and tagged fields.</param>
+/// <summary>Encodes Kafka protocol fields for one API version. Flexible versions use compact lengths and tagged fields.</summary>
 public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, bool isFlexible)
 {
     private const int VarintBytesMax = 5;
     private const int UuidBytes = 16;
 
-    /// <summary>The version of the request that is answered.</summary>
+    /// <summary>The API version that is being written.</summary>
     public short Version => version;
 
-    /// <summary>Bytes that are written already.</summary>
+    /// <summary>Writes bytes that are already encoded, without a length prefix.</summary>
     public void Raw(ReadOnlySpan<byte> bytes) => into.Write(bytes);
 
-    /// <summary>One byte, 0 or 1.</summary>
+    /// <summary>Writes a Boolean as one byte.</summary>
     public void Bool(bool value) => Int8(value ? (sbyte)1 : (sbyte)0);
 
-    /// <summary>A signed byte.</summary>
+    /// <summary>Writes a signed byte.</summary>
     public void Int8(sbyte value)
     {
         into.GetSpan(sizeof(sbyte))[0] = (byte)value;
         into.Advance(sizeof(sbyte));
     }
 
-    /// <summary>A big-endian number.</summary>
+    /// <summary>Writes a big-endian integer.</summary>
     public void Int16(short value)
     {
         BinaryPrimitives.WriteInt16BigEndian(into.GetSpan(sizeof(short)), value);
@@ -53,17 +50,17 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         into.Advance(sizeof(long));
     }
 
-    /// <summary>The error of an answer, or of one of its parts.</summary>
+    /// <summary>Writes an error code.</summary>
     public void Error(KafkaError error) => Int16((short)error);
 
-    /// <summary>16 bytes in the order in which the id is printed.</summary>
+    /// <summary>Writes a 16-byte, big-endian UUID.</summary>
     public void Uuid(Guid value)
     {
         value.TryWriteBytes(into.GetSpan(UuidBytes), bigEndian: true, out _);
         into.Advance(UuidBytes);
     }
 
-    /// <summary>A text, or null.</summary>
+    /// <summary>Writes a nullable UTF-8 string.</summary>
     public void Text(string? value)
     {
         int length = value is null ? -1 : Encoding.UTF8.GetByteCount(value);
@@ -82,14 +79,16 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         }
     }
 
-    /// <summary>Length and bytes.</summary>
+    /// <summary>Writes a length-prefixed byte field.</summary>
     public void Bytes(ReadOnlySpan<byte> value)
     {
         BytesLength(value.Length);
         into.Write(value);
     }
 
-    /// <summary>Length and bytes, which are not copied where the answer can borrow them (<see cref="AnswerBuffer"/>).</summary>
+    /// <summary>
+    /// Writes a length-prefixed byte field. An <see cref="AnswerBuffer"/> may reference the memory instead of copying it.
+    /// </summary>
     public void Lent(ReadOnlyMemory<byte> value)
     {
         BytesLength(value.Length);
@@ -115,7 +114,7 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         }
     }
 
-    /// <summary>An array of structs, or null. Each item ends with its tagged fields, of which there are none.</summary>
+    /// <summary>Writes a nullable array of structs that have no tagged fields.</summary>
     public void Structs<T>(IReadOnlyCollection<T>? items, WriteItem<T> write)
     {
         Count(items?.Count ?? -1);
@@ -126,7 +125,7 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         }
     }
 
-    /// <summary>An array of structs whose items end with tagged fields of their own, which <paramref name="write"/> writes.</summary>
+    /// <summary>Writes an array of structs. <paramref name="write"/> must also write each item's tagged fields.</summary>
     public void TaggedStructs<T>(IReadOnlyCollection<T> items, WriteItem<T> write)
     {
         Count(items.Count);
@@ -136,7 +135,7 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         }
     }
 
-    /// <summary>An array of plain values, or null.</summary>
+    /// <summary>Writes a nullable array of primitive values.</summary>
     public void Values<T>(IReadOnlyCollection<T>? items, WriteItem<T> write)
     {
         Count(items?.Count ?? -1);
@@ -146,7 +145,7 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         }
     }
 
-    /// <summary>The length of an array whose items the caller writes; -1 for null.</summary>
+    /// <summary>Writes an array length, or -1 for null. The caller writes the items.</summary>
     public void Count(int count)
     {
         if (isFlexible)
@@ -159,10 +158,10 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         }
     }
 
-    /// <summary>What a struct without tagged fields ends with in flexible versions.</summary>
+    /// <summary>Ends a struct with an empty tag buffer, in flexible versions.</summary>
     public void EndStruct() => Tags(0);
 
-    /// <summary>How many tagged fields follow. Nothing in versions that have none.</summary>
+    /// <summary>Writes the number of tagged fields that follow, in flexible versions.</summary>
     public void Tags(int count)
     {
         if (isFlexible)
@@ -171,9 +170,7 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         }
     }
 
-    /// <summary>The head of a tagged field. Tags ascend.</summary>
-    /// <param name="tag">The field's number.</param>
-    /// <param name="size">Bytes of the field, which follow.</param>
+    /// <summary>Writes a tagged field's number and size in bytes. Tags must be written in ascending order.</summary>
     public void Tag(int tag, int size)
     {
         UnsignedVarint((uint)tag);

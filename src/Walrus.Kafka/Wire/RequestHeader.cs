@@ -1,19 +1,14 @@
 namespace Walrus.Kafka;
 
-/// <summary>What stands before the fields of every request.</summary>
-/// <param name="Range">The request and the versions that are served.</param>
-/// <param name="Version">The version of this one.</param>
-/// <param name="Correlation">Comes back with the answer.</param>
-/// <param name="ClientId">What the client calls itself; null when it does not.</param>
+/// <summary>The header of a Kafka request: the API, its version, the correlation ID and the client ID.</summary>
 public readonly record struct RequestHeader(ApiRange Range, short Version, int Correlation, string? ClientId)
 {
-    /// <summary>That of a login's message that came without one, as the oldest clients send it.</summary>
+    /// <summary>The synthetic header for a raw SASL token, which clients send after SaslHandshake v0.</summary>
     public static RequestHeader OfBareToken { get; } = new(ApiVersionTable.Find((short)ApiKey.SaslAuthenticate)!.Value, 0, 0, null);
 
     /// <summary>
-    /// Reads the header of a frame's body and leaves <paramref name="fields"/> at the fields. Fails for a request or a version that is not served, and for
-    /// bytes that are no header: the connection has to end then, as Kafka's does. Only ApiVersions is read in unknown versions, because its answer tells the
-    /// client which ones there are.
+    /// Decodes the header and positions <paramref name="fields"/> at the body. Returns false for a malformed header or an unsupported API
+    /// version; the caller must then close the connection. ApiVersions is accepted in any version, so that the client can negotiate.
     /// </summary>
     public static bool TryRead(ReadOnlyMemory<byte> body, out RequestHeader header, out KafkaReader fields)
     {
@@ -21,7 +16,7 @@ public readonly record struct RequestHeader(ApiRange Range, short Version, int C
         short key = from.Int16();
         short version = from.Int16();
         int correlation = from.Int32();
-        string? client = from.NullableText(); // Never compact, in no version.
+        string? client = from.NullableText(); // The client ID is never a compact string.
         header = default;
         fields = default;
         if (from.IsBroken || ApiVersionTable.Find(key) is not { } range || !(range.Serves(version) || range.Key == ApiKey.ApiVersions))
@@ -39,19 +34,19 @@ public readonly record struct RequestHeader(ApiRange Range, short Version, int C
         return !fields.IsBroken;
     }
 
-    /// <summary>Writes this header, as a client does; the fields follow.</summary>
+    /// <summary>Encodes the request header.</summary>
     public void Write(System.Buffers.IBufferWriter<byte> into)
     {
         KafkaWriter to = new(into, Version, isFlexible: false);
         to.Int16((short)Range.Key);
         to.Int16(Version);
         to.Int32(Correlation);
-        to.Text(ClientId); // Never compact, in no version.
+        to.Text(ClientId); // The client ID is never a compact string.
         new KafkaWriter(into, Version, Range.IsFlexible(Version)).EndStruct();
     }
 
     /// <summary>
-    /// Writes the head of the answer. The answer to ApiVersions has none of the newer kind: the client does not know yet what is spoken here.
+    /// Encodes the response header. ApiVersions always uses header version 0, because versions have not been negotiated yet.
     /// </summary>
     public void WriteAnswerHead(System.Buffers.IBufferWriter<byte> into)
     {

@@ -2,7 +2,9 @@ using Walrus.Storage;
 
 namespace Walrus.Node.Options;
 
-/// <summary>What <c>--journal-backend</c> says; null is <c>auto</c>. A type of its own because the command line's parser knows no null results.</summary>
+/// <summary>
+/// The value of <c>--journal-backend</c>, where null means <c>auto</c>. It is wrapped because the parser does not support null results.
+/// </summary>
 internal readonly record struct BackendChoice(JournalBackend? Backend)
 {
     /// <summary>Reads a backend's name, or <c>auto</c>.</summary>
@@ -19,7 +21,7 @@ internal readonly record struct BackendChoice(JournalBackend? Backend)
         return choice.Backend is not null || text == "auto";
     }
 
-    /// <summary>As it is typed.</summary>
+    /// <summary>Returns the command-line spelling.</summary>
     public override string ToString() => Backend switch
     {
         null => "auto",

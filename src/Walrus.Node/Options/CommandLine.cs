@@ -6,17 +6,17 @@ using Walrus.Cluster;
 
 namespace Walrus.Node.Options;
 
-/// <summary>Turns arguments and environment into options: a pure function, so that every rule of it is a row of a table test.</summary>
+/// <summary>Parses command-line arguments and environment variables into node options.</summary>
 internal static class CommandLine
 {
-    /// <summary>Reads <paramref name="args"/> over <paramref name="environment"/>: flags win.</summary>
+    /// <summary>Parses the configuration. Flags take precedence over environment variables.</summary>
     public static OptionsOutcome Parse(IReadOnlyList<string> args, IReadOnlyDictionary<string, string> environment, string version)
     {
         Flags flags = new();
         RootCommand root = new("walrus: a durable log broker. One process, one data directory.");
         foreach (Option builtIn in root.Options.Where(option => option is VersionOption).ToArray())
         {
-            // The built-in one prints the version of the entry assembly, which is not ours when hosted by something else.
+            // The built-in option prints the entry assembly's version, which is wrong in a test host.
             root.Options.Remove(builtIn);
         }
 
@@ -31,7 +31,7 @@ internal static class CommandLine
             StringWriter text = new();
             parsed.InvocationConfiguration.Output = text;
             help.Invoke(parsed);
-            return new OptionsOutcome.Print(text.ToString().TrimEnd());
+            return new OptionsOutcome.Print(flags.All.Aggregate(text.ToString().TrimEnd(), SpellDefault));
         }
 
         if (parsed.Errors.Count > 0)
@@ -56,7 +56,7 @@ internal static class CommandLine
             });
     }
 
-    /// <summary>What two flags say together that one cannot; null when all is well.</summary>
+    /// <summary>Returns an error for an invalid combination of flags, otherwise null.</summary>
     private static string? Contradiction(ParseResult parsed, Flags flags)
     {
         int tls = new[] { flags.PeerCertificate, flags.PeerKey, flags.PeerAuthorities }.Count(flag => parsed.GetValue(flag) is not null);
@@ -86,9 +86,9 @@ internal static class CommandLine
             ? new PeerTlsFiles(certificate, parsed.GetValue(flags.PeerKey)!, parsed.GetValue(flags.PeerAuthorities)!)
             : parsed.GetValue(flags.CertificatesDirectory) is { } forNodes ? PeerTlsFiles.In(forNodes) : null,
         ClientTls = parsed.GetValue(flags.CertificatesDirectory) is { } forClients ? PeerTlsFiles.In(forClients) : null,
-        ClientTlsTakesPlain = parsed.GetValue(flags.ClientTlsTakesPlain) == OnOff.On,
+        ClientTlsTakesPlain = parsed.GetValue(flags.ClientTlsMode) == TlsMode.Accept,
         ClientCertificates = parsed.GetValue(flags.ClientCertificateRules),
-        PeerTlsTakesPlain = parsed.GetValue(flags.PeerTlsTakesPlain) == OnOff.On,
+        PeerTlsTakesPlain = parsed.GetValue(flags.PeerTlsMode) == TlsMode.Accept,
         Tokens = parsed.GetValue(flags.TokenIssuer) is { } issuer
             ? new TokenOptions(issuer, parsed.GetValue(flags.TokenAudience)!, parsed.GetValue(flags.TokenUserClaim)!, parsed.GetValue(flags.TokenKeys))
             : null,
@@ -107,6 +107,20 @@ internal static class CommandLine
         LogFile = parsed.GetValue(flags.LogFile),
         LogFormat = parsed.GetValue(flags.LogFormat),
     };
+
+    /// <summary>The help prints defaults with ToString(). This rewrites them in the syntax that the flag accepts.</summary>
+    private static string SpellDefault(string help, Option flag)
+    {
+        object? value = flag.HasDefaultValue ? flag.GetDefaultValue() : null;
+        string? spelling = value switch
+        {
+            Enum choice => choice.ToString().ToLowerInvariant(),
+            TimeSpan time when time.Ticks % TimeSpan.TicksPerDay == 0 => $"{time.Days}d",
+            TimeSpan time => $"{(long)time.TotalSeconds}s",
+            _ => null,
+        };
+        return spelling is null ? help : help.Replace($" {value}]", $" {spelling}]", StringComparison.Ordinal);
+    }
 
     private static string OneLine(string message) => message.ReplaceLineEndings(" ").Trim();
 }

@@ -6,8 +6,8 @@ using Walrus.Storage;
 namespace Walrus.Node.Options;
 
 /// <summary>
-/// Applies the environment to options. A number that cannot be read falls back to its default with a warning: a service
-/// must not stay down because of a variable that some unit file left behind. Flags are stricter (see <see cref="CommandLine"/>).
+/// Applies environment variables to the options. Unlike an invalid flag, an invalid variable only logs a warning, so that a leftover in a
+/// unit file cannot prevent startup.
 /// </summary>
 internal static class EnvironmentSettings
 {
@@ -46,7 +46,7 @@ internal static class EnvironmentSettings
             levels = RustLog.Apply(levels, rustLog, warnings);
         }
 
-        // The .NET settings are the more exact ones, so they win.
+        // The .NET logging variables take precedence over RUST_LOG.
         foreach ((string key, string value) in environment.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
             if (!key.StartsWith(LogLevelPrefix, StringComparison.OrdinalIgnoreCase) || key.Length == LogLevelPrefix.Length)
@@ -82,7 +82,8 @@ internal static class EnvironmentSettings
     }
 
     /// <summary>
-    /// Null when it is not set, and, with a warning, when it cannot be read: that is as good as not set. A number below its bound is raised to it.
+    /// Parses an integer variable. Returns null if it is unset or invalid, and raises a value below the minimum. Both problems add a
+    /// warning.
     /// </summary>
     private static long? Number(IReadOnlyDictionary<string, string> environment, string name, long min, long max, List<string> warnings)
     {
@@ -101,11 +102,11 @@ internal static class EnvironmentSettings
             return Math.Max(number, min);
         }
 
-        warnings.Add($"{name}: '{text}' is not a whole number of {min} to {max} and is ignored.");
+        warnings.Add($"{name}: '{text}' is not a whole number from {min} to {max} and is ignored.");
         return null;
     }
 
-    /// <summary>Any value turns io_uring off; one that is no switch gets a warning all the same.</summary>
+    /// <summary>Any value other than 0 or false disables io_uring. An unrecognized value also adds a warning.</summary>
     private static bool DisablesIoUring(IReadOnlyDictionary<string, string> environment, List<string> warnings)
     {
         const string Name = "WALRUS_DISABLE_IO_URING";

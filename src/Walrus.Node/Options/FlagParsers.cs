@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Node.Options;
 
-/// <summary>How the values of flags are read. All refuse what they do not fully understand.</summary>
+/// <summary>Strict parsers for flag values.</summary>
 internal static class FlagParsers
 {
     public const int PortMax = 65_535;

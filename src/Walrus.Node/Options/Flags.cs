@@ -7,78 +7,84 @@ using Walrus.Storage;
 
 namespace Walrus.Node.Options;
 
-/// <summary>What a switch says. Not a <see cref="bool"/>, for which the command line's parser takes no other words than <c>true</c> and <c>false</c>.</summary>
+/// <summary>The value of an on/off flag. A <see cref="bool"/> option would accept only <c>true</c> and <c>false</c>.</summary>
 internal enum OnOff
 {
-    /// <summary><c>off</c></summary>
     Off,
-
-    /// <summary><c>on</c></summary>
     On,
 }
 
-/// <summary>The flags of <c>walrus</c>, each with its default, its rule and its help line.</summary>
+/// <summary>Whether a port with TLS also accepts plaintext connections.</summary>
+internal enum TlsMode
+{
+    Require,
+    Accept,
+}
+
+/// <summary>
+/// The command-line flags with their defaults, validation and help texts. The configuration reference is generated from them.
+/// </summary>
 internal sealed class Flags
 {
     private delegate bool TryParse<T>(string text, out T value);
 
-    public Option<long> NodeId { get; } = Flag("--node-id", "N", "This node's number, from 1.", 1L, "a whole number from 1", TryNodeId);
+    public Option<long> NodeId { get; } = Flag("--node-id", "N", "Node ID, 1 or greater and unique in the cluster. It cannot change after the first start.", 1L, "a whole number from 1", TryNodeId);
 
-    public Option<string?> DataDirectory { get; } = OptionalPath("--data-dir", "The directory of the store (default ./data, or WALRUS_DATA_DIR).");
+    public Option<string?> DataDirectory { get; } = OptionalPath("--data-dir", "Data directory (default: WALRUS_DATA_DIR, or ./data).");
 
-    public Option<int> RaftPort { get; } = Port("--raft-port", "The port for other nodes; 0 takes a free one.", 6000);
+    public Option<int> RaftPort { get; } = Port("--raft-port", "Port for connections from other nodes. 0 selects a free port.", 6000);
 
-    public Option<string> RaftHost { get; } = Host("--raft-host", "The address for other nodes.", "127.0.0.1");
+    public Option<string> RaftHost { get; } = Host("--raft-host", "Bind address for connections from other nodes.", "127.0.0.1");
 
     public Option<string?> RaftAdvertiseHost { get; } =
-        Flag<string?>("--raft-advertise-host", "HOST", "The address that other nodes are told (default: --raft-host).", null, HostRule, FlagParsers.TryHost!);
+        Flag<string?>("--raft-advertise-host", "HOST", "Host that other nodes use to reach this node (default: --raft-host).", null, HostRule, FlagParsers.TryHost!);
 
     public Option<string?> NodeName { get; } = Flag<string?>(
-        "--node-name", "NAME", "How people call this node (default: node-N).", null,
+        "--node-name", "NAME", "Display name of this node (default: node-N).", null,
         $"1 to {Limits.NodeNameCharsMax} printable characters without spaces", TryNodeName);
 
     public Option<string?> ClientAdvertiseHost { get; } =
-        Flag<string?>("--client-advertise-host", "HOST", "The address for clients that other nodes are told (default: --client-host).", null, HostRule, FlagParsers.TryHost!);
+        Flag<string?>("--client-advertise-host", "HOST", "Host advertised to clients (default: --client-host).", null, HostRule, FlagParsers.TryHost!);
 
     public Option<PeerAddress?> ClientAdvertise { get; } = Flag<PeerAddress?>(
-        "--client-advertise", "HOST:PORT", "The address that clients are told, where a port is forwarded (default: --client-advertise-host and --client-port).", null, AddressRule, TryAddress);
+        "--client-advertise", "HOST:PORT", "Host and port advertised to clients, for use with port forwarding (default: --client-advertise-host and --client-port).", null, AddressRule, TryAddress);
 
     public ListenerFlags Listeners { get; } = new();
 
-    public Option<OnOff> Kafka { get; } = Switch("--kafka", "Whether the port for clients speaks Kafka, too.");
+    public Option<OnOff> Kafka { get; } = Switch("--kafka", "Enables the Kafka protocol on the client ports.");
 
-    public Option<OnOff> KafkaCreateTopics { get; } = Switch("--kafka-create-topics", "Whether a topic is made when a Kafka producer asks for one that is not there.");
+    public Option<OnOff> KafkaCreateTopics { get; } = Switch("--kafka-create-topics", "Creates missing topics automatically for Kafka clients, like auto.create.topics.enable.");
 
     public Option<long> KafkaPartitions { get; } = Number(
-        "--kafka-partitions", "N", "Partitions of a topic that a Kafka client makes without saying how many.", 1, 1, Limits.TopicPartitionsMax);
+        "--kafka-partitions", "N", "Default partition count for topics that Kafka clients create, like num.partitions.", 1, 1, Limits.TopicPartitionsMax);
 
     public Option<int?> KafkaPort { get; } = Flag<int?>(
-        "--kafka-port", "PORT", "One more port for clients, such as 9092; 0 takes a free one (default: none).", null, $"a port from 0 to {FlagParsers.PortMax}", TryOptionalPort);
+        "--kafka-port", "PORT", "Additional client port, such as 9092. 0 selects a free port (default: none).", null, $"a port from 0 to {FlagParsers.PortMax}", TryOptionalPort);
 
     public Option<long> ReplicationFactor { get; } = Number(
-        "--replication-factor", "N", "Copies of each segment, in a cluster that this node founds; fewer while there are fewer nodes.",
+        "--replication-factor", "N", "Default replication factor, capped by the number of nodes. Used only when bootstrapping a cluster.",
         Limits.ReplicationFactorDefault, 1, Limits.ReplicationFactorMax);
 
     public Option<AckPolicy> Acks { get; } = Flag(
-        "--acks", "none|leader|quorum", "When an entry is acknowledged, in a cluster that this node founds.", AckPolicy.Quorum, "none, leader or quorum", TryAcks);
+        "--acks", "none|leader|quorum", "Default acknowledgement policy of topics. Used only when bootstrapping a cluster.", AckPolicy.Quorum, "none, leader or quorum", TryAcks);
 
-    public Option<string?> PeerCertificate { get; } = OptionalPath("--peer-cert", "This node's certificate for TLS between nodes (PEM); with --peer-key and --peer-ca.");
+    public Option<string?> PeerCertificate { get; } = OptionalPath("--peer-cert", "PEM certificate for mutual TLS between nodes. Requires --peer-key and --peer-ca.");
 
-    public Option<string?> PeerKey { get; } = OptionalPath("--peer-key", "Its private key (PEM).");
+    public Option<string?> PeerKey { get; } = OptionalPath("--peer-key", "PEM private key for --peer-cert.");
 
-    public Option<string?> PeerAuthorities { get; } = OptionalPath("--peer-ca", "The authorities whose certificates other nodes must have (PEM).");
+    public Option<string?> PeerAuthorities { get; } = OptionalPath("--peer-ca", "PEM file with the CA certificates that verify other nodes.");
 
     public Option<string?> CertificatesDirectory { get; } = OptionalPath(
-        "--certs-dir", "A folder with ca.crt, node.crt and node.key, as walrus-cli certs makes it: all ports speak TLS.");
+        "--certs-dir", "Enables TLS on all ports with ca.crt, node.crt and node.key from this directory. walrus-cli certs creates them.");
 
-    public Option<OnOff> ClientTlsTakesPlain { get; } = TakesPlain("--client-tls", "Whether clients may come without TLS, too: accept, while a cluster changes over; require.");
+    public Option<TlsMode> ClientTlsMode { get; } = TlsModeFlag("--client-tls", "When TLS is configured, require rejects plaintext clients. accept allows them, for a migration to TLS.");
 
     public Option<ClientCertificateOptions?> ClientCertificateRules { get; } = Flag<ClientCertificateOptions?>(
         "--client-cert-rules", "RULES",
         "Maps client certificates to users, like Kafka's ssl.principal.mapping.rules (default: every subject maps to its common name).",
         null, "NONE, or a list of DEFAULT and rules such as RULE:CN=([^,]+),O=Acme/$1/", ClientCertificateOptions.TryParse);
 
-    public Option<OnOff> PeerTlsTakesPlain { get; } = TakesPlain("--peer-tls", "The same for other nodes.");
+    public Option<TlsMode> PeerTlsMode { get; } = TlsModeFlag("--peer-tls", "When peer TLS is configured, require rejects plaintext nodes. accept allows them, for a migration to TLS.");
 
     public Option<string?> AdminPasswordFile { get; } = OptionalPath(
         "--admin-password-file",
@@ -86,92 +92,92 @@ internal sealed class Flags
             + "A joining node authenticates with it.");
 
     public Option<string?> AdminUser { get; } = Flag<string?>(
-        "--admin-user", "NAME", "The administrator to whom that password belongs.", "admin", "a user name", TryNotEmpty);
+        "--admin-user", "NAME", "Name of the administrator for --admin-password-file.", "admin", "a user name", TryNotEmpty);
 
     public Option<Uri?> TokenIssuer { get; } = Flag<Uri?>(
-        "--token-issuer", "URL", "Clients may log in with tokens (JWT) of the service at this address, whose OpenID Connect document names its keys.",
-        null, "an address such as https://login.example; only one on this machine may do without https", TryIssuer);
+        "--token-issuer", "URL", "Enables OAuth bearer tokens (JWT) from this issuer. Signing keys are found by OpenID Connect discovery.",
+        null, "an address such as https://login.example; http is allowed only for localhost", TryIssuer);
 
-    public Option<string?> TokenAudience { get; } = Flag<string?>("--token-audience", "NAME", "The audience that a token must name.", "walrus", "a name", TryNotEmpty);
+    public Option<string?> TokenAudience { get; } = Flag<string?>("--token-audience", "NAME", "Required audience (aud claim) of bearer tokens.", "walrus", "a name", TryNotEmpty);
 
-    public Option<string?> TokenUserClaim { get; } = Flag<string?>("--token-user-claim", "CLAIM", "The part of a token that names the user.", "sub", "the name of a claim", TryNotEmpty);
+    public Option<string?> TokenUserClaim { get; } = Flag<string?>("--token-user-claim", "CLAIM", "Bearer token claim that contains the user name.", "sub", "the name of a claim", TryNotEmpty);
 
-    public Option<string?> TokenKeys { get; } = OptionalPath("--token-keys", "A JSON Web Key Set with the issuer's keys, for a node that cannot reach it.");
+    public Option<string?> TokenKeys { get; } = OptionalPath("--token-keys", "JSON Web Key Set file with the signing keys of --token-issuer. Replaces discovery.");
 
-    public Option<bool> RecoverAccess { get; } = new("--recover-access") { Description = "Clients of this machine may do everything until the next start: to make an administrator when no password is known." };
+    public Option<bool> RecoverAccess { get; } = new("--recover-access") { Description = "Gives native and HTTP clients on localhost full access for this run. Use it to replace a lost administrator password." };
 
-    public Option<int> ClientPort { get; } = Port("--client-port", "The port for clients; 0 takes a free one.", 8080, "--port");
+    public Option<int> ClientPort { get; } = Port("--client-port", "Port for native and Kafka clients. 0 selects a free port.", 8080, "--port");
 
-    public Option<string> ClientHost { get; } = Host("--client-host", "The address for clients.", "127.0.0.1");
+    public Option<string> ClientHost { get; } = Host("--client-host", "Bind address for client connections.", "127.0.0.1");
 
-    public Option<int> HttpPort { get; } = Port("--http-port", "The port for the web console, /healthz, /readyz and /metrics; 0 takes a free one.", 8081);
+    public Option<int> HttpPort { get; } = Port("--http-port", "Port for the web console, /healthz, /readyz and /metrics. 0 selects a free port.", 8081);
 
-    public Option<string> HttpHost { get; } = Host("--http-host", "The address for health, metrics and the console.", "127.0.0.1");
+    public Option<string> HttpHost { get; } = Host("--http-host", "Bind address for the web console, health checks and metrics.", "127.0.0.1");
 
     public Option<ConsoleMode?> Console { get; } = Flag<ConsoleMode?>(
-        "--console", "on|read-only|off", "Whether the port for health and metrics serves the web console. Given, it is served to other machines also while access is open (default on, for this machine).",
+        "--console", "on|read-only|off", "Web console mode (default: on). Without authentication, remote hosts are served only if this flag is set explicitly.",
         null, "on, read-only or off", TryConsole);
 
-    public Option<bool> NoHttp { get; } = new("--no-http") { Description = "No listener for health, metrics and the console." };
+    public Option<bool> NoHttp { get; } = new("--no-http") { Description = "Disables the HTTP listener for the web console, health checks and metrics." };
 
     public Option<FsyncSchedule> Fsync { get; } = Flag(
-        "--fsync", "each|none|INTERVAL", "When appends become durable: each, none, or an interval such as 200ms.",
+        "--fsync", "each|none|INTERVAL", "When writes are flushed to disk: each (before every acknowledgement), none, or an interval such as 200ms.",
         FsyncSchedule.SyncEach, "each, none, or an interval from 1ms to 3600s such as 200ms", FsyncSchedule.TryParse);
 
     public Option<long> FrameBytesMax { get; } = Number(
-        "--max-frame-bytes", "BYTES", "The longest client frame.", Limits.FrameBytesDefault, Limits.FrameBytesMin, Limits.FrameBytesMax);
+        "--max-frame-bytes", "BYTES", "Maximum size of a native request or a Kafka record batch. A topic's max.message.bytes can raise it.", Limits.FrameBytesDefault, Limits.FrameBytesMin, Limits.FrameBytesMax);
 
     public Option<long> ConnectionsMax { get; } = Number(
-        "--max-connections", "N", "Client connections at once.", Limits.ConnectionsDefault, 1, Limits.ConnectionsMax);
+        "--max-connections", "N", "Maximum number of concurrent client connections.", Limits.ConnectionsDefault, 1, Limits.ConnectionsMax);
 
     public Option<long> ClientMemoryBytes { get; } = Number(
-        "--client-memory-bytes", "BYTES", "Memory for the requests and responses of all clients. 0 is an eighth of the heap limit.", 0, 0, 1L << 40);
+        "--client-memory-bytes", "BYTES", "Memory budget for all client requests and responses. 0 means an eighth of the heap limit.", 0, 0, 1L << 40);
 
     public Option<TimeSpan> FrameIdle { get; } = Flag(
-        "--idle-frame-timeout", "TIME", "Closes a connection that stands still in the middle of a frame for so long.",
+        "--idle-frame-timeout", "TIME", "Closes a connection that stalls for this long in the middle of a request.",
         Limits.FrameIdleDefault, "a time from 100ms to 60m such as 30s", TryFrameIdle);
 
     public Option<long> JournalFileBytes { get; } = Flag(
-        "--journal-file-bytes", "BYTES", "Bytes of one journal file, a multiple of 4096.", Limits.JournalFileBytesDefault,
+        "--journal-file-bytes", "BYTES", "Size of each journal (write-ahead log) file. Must be a multiple of 4096.", Limits.JournalFileBytesDefault,
         $"a multiple of 4096 from {Limits.JournalFileBytesMin} to {Limits.JournalFileBytesMax}", TryJournalFileBytes);
 
     public Option<long> JournalFiles { get; } = Number(
-        "--journal-files", "N", "Files in the journal ring.", Limits.JournalFilesDefault, Limits.JournalFilesMin, Limits.JournalFilesMax);
+        "--journal-files", "N", "Maximum number of journal (write-ahead log) files.", Limits.JournalFilesDefault, Limits.JournalFilesMin, Limits.JournalFilesMax);
 
     public Option<BackendChoice> JournalBackend { get; } = Flag(
         "--journal-backend", "auto|mapped|mapped-reads|positioned|io-uring",
-        "How the journal is written and read; auto takes what is best for --fsync here.",
+        "I/O backend of the journal. auto selects the best one for --fsync on this system.",
         default, "auto, mapped, mapped-reads, positioned or io-uring", (string text, out BackendChoice choice) => BackendChoice.TryParse(text, out choice));
 
     public Option<PackCompression?> PackCompression { get; } = Flag<PackCompression?>(
-        "--pack-compression", "none|auto|CODEC[:LEVEL]", "What compresses packs: none, auto, or zstd, lz4, gzip or brotli (default none, or WALRUS_PACK_COMPRESSION).",
+        "--pack-compression", "none|auto|CODEC[:LEVEL]", "Compression of long-term data files: none, auto, zstd, lz4, gzip or brotli (default: WALRUS_PACK_COMPRESSION, or none).",
         null, PackCompressionRule, Storage.PackCompression.TryParse!);
 
-    public Option<string?> LogFile { get; } = OptionalPath("--log-file", "Writes every log line to this file as well (appends).");
+    public Option<string?> LogFile { get; } = OptionalPath("--log-file", "Appends the log to this file, in addition to stderr.");
 
     public Option<LogFormat> LogFormat { get; } = Flag(
-        "--log-format", "text|json", "The form of the log lines on stderr.", Broker.Configuration.LogFormat.Text, "text or json", TryLogFormat);
+        "--log-format", "text|json", "Format of the log output.", Broker.Configuration.LogFormat.Text, "text or json", TryLogFormat);
 
     public Option<PeerAddress?> Join { get; } = Flag<PeerAddress?>(
-        "--join", "HOST:PORT", "The address for nodes of a member: joins its cluster at the first start.", null, AddressRule, TryAddress);
+        "--join", "HOST:PORT", "Peer address (--raft-port) of an existing node. This node joins its cluster at the first start.", null, AddressRule, TryAddress);
 
     public Option<PeerAddress[]> InitialPeers { get; } = new("--initial-peer")
     {
         HelpName = "HOST:PORT",
-        Description = "A first member; give the same list on each of them. The first founds the cluster, the others join.",
+        Description = "Peer address of an initial node. Repeat for each, in the same order on all nodes. The first one bootstraps the cluster.",
         CustomParser = ParseAddresses,
     };
 
     public Option<long> ScrubRate { get; } = Number(
-        "--scrub-rate", "BYTES", "Bytes a second of sealed segments that are read against their checksums in the background; 0 turns it off.",
+        "--scrub-rate", "BYTES", "Rate of background checksum verification of sealed segments, in bytes per second. 0 disables it.",
         Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
 
     public Option<TimeSpan> ScrubEvery { get; } = Flag(
-        "--scrub-every", "TIME", "Time from one round over all of them to the next.", Limits.ScrubEveryDefault, "a time from 100ms to 366d such as 12h", TryScrubEvery);
+        "--scrub-every", "TIME", "Interval between background checksum verification passes.", Limits.ScrubEveryDefault, "a time from 100ms to 366d such as 12h", TryScrubEvery);
 
-    public Option<bool> Version { get; } = new("--version") { Description = "Prints the version and ends." };
+    public Option<bool> Version { get; } = new("--version") { Description = "Prints the version and exits." };
 
-    /// <summary>What <see cref="Storage.PackCompression.TryParse"/> takes.</summary>
+    /// <summary>Describes the syntax that <see cref="Storage.PackCompression.TryParse"/> accepts.</summary>
     internal const string PackCompressionRule = "none, auto, or zstd (1 to 19), lz4 (0 to 12), gzip (1 to 9) or brotli (0 to 11), such as zstd or zstd:3";
 
     private const string AddressRule = "an address such as 10.0.0.1:6000";
@@ -184,7 +190,7 @@ internal sealed class Flags
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort, RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, Join, InitialPeers,
         Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,
         ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
-        ClientTlsTakesPlain, ClientCertificateRules, PeerTlsTakesPlain, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
+        ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
         TokenKeys, RecoverAccess, Version,
     ];
 
@@ -199,10 +205,9 @@ internal sealed class Flags
         return text is "on" or "off";
     }
 
-    /// <summary>Not of the type bool, whose flags take no other words than true and false.</summary>
-    private static Option<OnOff> TakesPlain(string name, string description) => Flag(name, "accept|require", description, OnOff.Off, "accept or require", static (string text, out OnOff takesPlain) =>
+    private static Option<TlsMode> TlsModeFlag(string name, string description) => Flag(name, "accept|require", description, TlsMode.Require, "accept or require", static (string text, out TlsMode mode) =>
     {
-        takesPlain = text == "accept" ? OnOff.On : OnOff.Off;
+        mode = text == "accept" ? TlsMode.Accept : TlsMode.Require;
         return text is "accept" or "require";
     });
 
@@ -292,7 +297,7 @@ internal sealed class Flags
         name, value, description, fallback, $"a whole number from {min} to {max}",
         (string text, out long number) => FlagParsers.TryNumber(text, min, max, out number));
 
-    /// <summary>A flag with a value. Given several times, the last one holds, so that a container's entry point can be extended.</summary>
+    /// <summary>Defines a flag with a value. The last occurrence wins, so that arguments can override a container's entry point.</summary>
     private static Option<T> Flag<T>(string name, string value, string description, T fallback, string rule, TryParse<T> parse, params string[] aliases) => new(name, aliases)
     {
         Arity = ArgumentArity.OneOrMore,

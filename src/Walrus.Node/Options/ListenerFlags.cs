@@ -20,7 +20,7 @@ internal sealed class ListenerFlags
     public Option<string[]> Advertised { get; } = new("--advertised-listener")
     {
         HelpName = "NAME://HOST:PORT",
-        Description = "The address advertised to Kafka clients of that listener (default: its own). The name kafka refers to --kafka-port.",
+        Description = "Address advertised for the --listener of this name (default: its bind address). The name kafka refers to --kafka-port.",
     };
 
     /// <summary>Adds the listeners to <paramref name="options"/>, or returns a usage error.</summary>

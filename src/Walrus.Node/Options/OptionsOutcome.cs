@@ -2,7 +2,7 @@ using Walrus.Broker.Configuration;
 
 namespace Walrus.Node.Options;
 
-/// <summary>What came of reading the command line: run, print a text and leave, or a usage error.</summary>
+/// <summary>The result of parsing the command line.</summary>
 internal abstract record OptionsOutcome
 {
     private OptionsOutcome()

@@ -5,7 +5,8 @@ namespace Walrus.Node.Options;
 
 /// <summary>
 /// Reads <c>RUST_LOG</c> as Rust's env_logger writes it (https://docs.rs/env_logger, "Enabling logging"): directives separated by commas,
-/// each <c>level</c>, <c>target=level</c> or <c>target</c> (everything of it), then optionally <c>/</c> and a text filter, which is ignored.
+/// each <c>level</c>, <c>target=level</c> or <c>target</c> (everything of it), then optionally <c>/</c> and a text filter, which is
+/// ignored.
 /// </summary>
 internal static class RustLog
 {

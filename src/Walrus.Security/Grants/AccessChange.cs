@@ -10,7 +10,7 @@ public abstract record AccessChange
     }
 }
 
-/// <summary>A user is there from now on as given, whole.</summary>
+/// <summary>Creates a user, or replaces it completely.</summary>
 public sealed record SetUser(User User) : AccessChange;
 
 /// <summary>Deletes a user and all its grants. Superseded by <see cref="RevokeUser"/> from format level 2.</summary>
@@ -19,41 +19,41 @@ public sealed record DropUser(string Name) : AccessChange;
 /// <summary>Deletes a user and its allow grants, and revokes the name. Deny grants remain. Needs format level 2.</summary>
 public sealed record RevokeUser(string Name) : AccessChange;
 
-/// <summary>A grant holds from now on.</summary>
+/// <summary>Adds a grant.</summary>
 public sealed record AddGrant(Grant Grant) : AccessChange;
 
-/// <summary>A grant holds no longer.</summary>
+/// <summary>Removes a grant.</summary>
 public sealed record DropGrant(Grant Grant) : AccessChange;
 
-/// <summary>Other clients are served from now on.</summary>
+/// <summary>Sets whether clients must authenticate.</summary>
 public sealed record SetMode(AccessMode Mode) : AccessChange;
 
-/// <summary>Why changes were not made.</summary>
+/// <summary>The reason why access changes were rejected.</summary>
 public enum AccessRefusal
 {
-    /// <summary>They were made.</summary>
+    /// <summary>The changes were applied.</summary>
     None = 0,
 
-    /// <summary>A name, a key or a bound is outside its range.</summary>
+    /// <summary>A name, credential or quota is invalid.</summary>
     Invalid = 1,
 
-    /// <summary>The table has been changed meanwhile: look again.</summary>
+    /// <summary>The table was changed concurrently. Read it again and retry.</summary>
     Changed = 2,
 
-    /// <summary>Without an administrator no client could change anything any more.</summary>
+    /// <summary>Authentication would be required, but no administrator would remain.</summary>
     NoAdministrator = 3,
 
     /// <summary>There are <see cref="Limits.UsersMax"/> users or <see cref="Limits.GrantsMax"/> grants already.</summary>
     TooMany = 4,
 }
 
-/// <summary>Changes tables, all or nothing.</summary>
+/// <summary>Applies changes to an access table atomically.</summary>
 public static class AccessChanges
 {
-    /// <summary>The table after <paramref name="changes"/>; the same object when they change nothing, or are refused.</summary>
-    /// <param name="table">The table.</param>
-    /// <param name="expected">The version that the changes were made for.</param>
-    /// <param name="changes">In order.</param>
+    /// <summary>
+    /// Applies the changes in order if the table's version is <paramref name="expected"/>. Returns the same instance if they are rejected
+    /// or have no effect.
+    /// </summary>
     public static (AccessTable Table, AccessRefusal Refusal) Apply(AccessTable table, long expected, ImmutableArray<AccessChange> changes)
     {
         if (changes.Length is 0 or > Limits.AccessChangesMax || !changes.All(IsValid))

@@ -3,9 +3,8 @@ using System.Net;
 namespace Walrus.Security;
 
 /// <summary>
-/// Decides what a user may do, by Kafka's rules: an administrator everything; a grant that denies wins over all that allow; without a match the answer is no.
-/// Read, write, delete and alter include describe, and alter-configs includes describe-configs. Immutable; a decision looks a name up as it is and once for
-/// each of its beginnings that grants name.
+/// Evaluates grants with Kafka's ACL semantics. Administrators may do everything, a deny overrides any allow, and the default is to deny.
+/// Read, Write, Delete and Alter imply Describe, and AlterConfigs implies DescribeConfigs. Immutable.
 /// </summary>
 public sealed class AccessRules
 {
@@ -30,7 +29,7 @@ public sealed class AccessRules
             .ToDictionary(static host => host, NormalizeHost, StringComparer.Ordinal);
     }
 
-    /// <summary>Whether <paramref name="user"/>, from the address <paramref name="host"/>, may do that.</summary>
+    /// <summary>Whether the user, connecting from <paramref name="host"/>, may perform the operation on the named resource.</summary>
     public bool Allows(string user, string host, Operation operation, ResourceKind resource, string name) =>
         Allows(user, subject: null, host, operation, resource, name);
 
@@ -61,7 +60,7 @@ public sealed class AccessRules
         return isAllowed;
     }
 
-    /// <summary>Whether the user may do that to anything of the kind: how a tool finds out whether it is worth asking.</summary>
+    /// <summary>Whether the user may perform the operation on at least one resource of this type.</summary>
     public bool AllowsAny(string user, string host, Operation operation, ResourceKind resource) =>
         AllowsAny(user, subject: null, host, operation, resource);
 

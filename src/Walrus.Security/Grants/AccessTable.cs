@@ -2,17 +2,17 @@ using System.Collections.Immutable;
 
 namespace Walrus.Security;
 
-/// <summary>Which clients are served.</summary>
+/// <summary>Specifies whether clients must authenticate.</summary>
 public enum AccessMode : byte
 {
-    /// <summary>All. One that logs in is held to its grants.</summary>
+    /// <summary>Anonymous clients have full access. An authenticated client is still limited to its grants.</summary>
     Open = 0,
 
-    /// <summary>Only those that log in, within their grants.</summary>
+    /// <summary>Clients must authenticate and are limited to their grants.</summary>
     Required = 1,
 }
 
-/// <summary>The users and grants of a cluster. Never changes; a change makes another one.</summary>
+/// <summary>An immutable snapshot of a cluster's users and grants (ACLs).</summary>
 public sealed record AccessTable
 {
     /// <summary>How many deleted names a table remembers. Beyond that the oldest is forgotten, so a deletion never fails.</summary>
@@ -32,32 +32,32 @@ public sealed record AccessTable
         _rules = new Lazy<AccessRules>(() => new AccessRules(this));
     }
 
-    /// <summary>Open, without users and grants: how every cluster begins that is given no administrator.</summary>
+    /// <summary>The initial table: open access, with no users or grants.</summary>
     public static AccessTable Empty { get; } = new();
 
-    /// <summary>Which clients are served.</summary>
+    /// <summary>Whether clients must authenticate.</summary>
     public AccessMode Mode { get; init; }
 
-    /// <summary>Counts the changes.</summary>
+    /// <summary>The version, which each change increments.</summary>
     public long Version { get; init; }
 
     /// <summary>The users by name.</summary>
     public ImmutableSortedDictionary<string, User> Users { get; init; } = ImmutableSortedDictionary.Create<string, User>(StringComparer.Ordinal);
 
-    /// <summary>The grants, each once.</summary>
+    /// <summary>The set of all grants.</summary>
     public ImmutableSortedSet<Grant> Grants { get; init; } = [];
 
     /// <summary>For each deleted name, the version that last deleted it. An entry remains when the name is created again.</summary>
     public ImmutableSortedDictionary<string, long> Revocations { get; init; } =
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 
-    /// <summary>Decides by this table.</summary>
+    /// <summary>The authorization rules for this table, built on first use.</summary>
     public AccessRules Rules => _rules.Value;
 
     /// <summary>True when there is an administrator.</summary>
     public bool HasAdministrator => Users.Values.Any(user => user.IsAdministrator);
 
-    /// <summary>The stored keys of a user; null when there are none.</summary>
+    /// <summary>Returns a user's credential for a SCRAM mechanism, or null.</summary>
     public ScramCredential? FindCredential(string user, ScramMechanism mechanism) => Users.GetValueOrDefault(user)?.Find(mechanism);
 
     /// <summary>Whether the name was deleted and not created again. Its certificates and tokens are then rejected.</summary>

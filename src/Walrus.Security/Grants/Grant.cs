@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Walrus.Security;
 
-/// <summary>What a grant is about. The numbers are Kafka's.</summary>
+/// <summary>The resource type of a grant. The values match Kafka's wire codes.</summary>
 public enum ResourceKind : byte
 {
-    /// <summary>None.</summary>
+    /// <summary>No resource type. Not valid in a grant.</summary>
     None = 0,
 
     /// <summary>Topics, by name.</summary>
@@ -17,80 +17,80 @@ public enum ResourceKind : byte
     /// <summary>The cluster; its name is always <see cref="Grant.ClusterName"/>.</summary>
     Cluster = 4,
 
-    /// <summary>Transactional ids, by name. Kept and shown: there are no transactions yet.</summary>
+    /// <summary>Transactional IDs, by name. Accepted for compatibility, although transactions are not supported.</summary>
     TransactionalId = 5,
 }
 
-/// <summary>How a grant names what it is about. The numbers are Kafka's.</summary>
+/// <summary>How a grant matches resource names. The values match Kafka's wire codes.</summary>
 public enum NamePattern : byte
 {
-    /// <summary>None.</summary>
+    /// <summary>No pattern type. Not valid in a grant.</summary>
     None = 0,
 
-    /// <summary>That name; all names when it is <see cref="Grant.Any"/>.</summary>
+    /// <summary>Matches the exact name, or every name if it is <see cref="Grant.Any"/>.</summary>
     Literal = 3,
 
-    /// <summary>Every name that begins so.</summary>
+    /// <summary>Matches every name that starts with the grant's name.</summary>
     Prefix = 4,
 }
 
-/// <summary>What may be done. The numbers are Kafka's.</summary>
+/// <summary>The operation that a grant allows or denies. The values match Kafka's wire codes.</summary>
 public enum Operation : byte
 {
-    /// <summary>None.</summary>
+    /// <summary>No operation. Not valid in a grant.</summary>
     None = 0,
 
-    /// <summary>Everything.</summary>
+    /// <summary>All operations.</summary>
     All = 2,
 
-    /// <summary>Read entries; join a group.</summary>
+    /// <summary>Read records, or join a consumer group.</summary>
     Read = 3,
 
-    /// <summary>Append entries.</summary>
+    /// <summary>Produce records.</summary>
     Write = 4,
 
-    /// <summary>Make topics.</summary>
+    /// <summary>Create topics.</summary>
     Create = 5,
 
     /// <summary>Delete a topic or its entries, or a group.</summary>
     Delete = 6,
 
-    /// <summary>Change what it is: its partitions; of the cluster: its nodes, users and grants.</summary>
+    /// <summary>Add partitions to a topic, or change the cluster's nodes, users and grants.</summary>
     Alter = 7,
 
-    /// <summary>See that it is there, and how it stands.</summary>
+    /// <summary>List the resource and view its state.</summary>
     Describe = 8,
 
-    /// <summary>What only nodes do among themselves. Kept and shown.</summary>
+    /// <summary>Kafka's inter-broker operation. Stored for compatibility only.</summary>
     ClusterAction = 9,
 
-    /// <summary>See its settings.</summary>
+    /// <summary>View the resource's configuration.</summary>
     DescribeConfigs = 10,
 
-    /// <summary>Change its settings.</summary>
+    /// <summary>Change the resource's configuration.</summary>
     AlterConfigs = 11,
 
-    /// <summary>Append as an idempotent producer. Who may write may do so. Kept and shown.</summary>
+    /// <summary>Use an idempotent producer. Write permission on any topic also allows this.</summary>
     IdempotentWrite = 12,
 }
 
-/// <summary>One rule: a user may do something to what has a name, or may not. It is Kafka's tuple, so that Kafka's tools read and write it.</summary>
-/// <param name="User">The user's name, or <see cref="Any"/>.</param>
-/// <param name="Host">The client's address as text, or <see cref="Any"/>.</param>
-/// <param name="Resource">What it is about.</param>
-/// <param name="Name">Its name, or the beginning of it.</param>
-/// <param name="Pattern">Which of the two.</param>
-/// <param name="Operation">What may be done.</param>
-/// <param name="IsDenied">True when it may not: that wins over every grant that allows it.</param>
+/// <summary>An ACL entry, with the same fields as in Kafka.</summary>
+/// <param name="User">The user name, or <see cref="Any"/>.</param>
+/// <param name="Host">The client's IP address, or <see cref="Any"/>.</param>
+/// <param name="Resource">The resource type.</param>
+/// <param name="Name">The resource name or prefix.</param>
+/// <param name="Pattern">Whether the name is literal or a prefix.</param>
+/// <param name="Operation">The operation.</param>
+/// <param name="IsDenied">True for a deny rule, which overrides every allow rule.</param>
 public readonly record struct Grant(string User, string Host, ResourceKind Resource, string Name, NamePattern Pattern, Operation Operation, bool IsDenied) : IComparable<Grant>
 {
-    /// <summary>Stands for every user, host or name.</summary>
+    /// <summary>The wildcard that matches every user, host or resource name.</summary>
     public const string Any = "*";
 
-    /// <summary>The only name of the cluster.</summary>
+    /// <summary>The fixed name of the cluster resource.</summary>
     public const string ClusterName = "kafka-cluster";
 
-    /// <summary>True when all of it may be stored.</summary>
+    /// <summary>Whether all fields are valid.</summary>
     public bool IsValid =>
         IsText(User) && IsText(Host) && IsText(Name)
         && Resource is ResourceKind.Topic or ResourceKind.Group or ResourceKind.Cluster or ResourceKind.TransactionalId
@@ -110,7 +110,7 @@ public readonly record struct Grant(string User, string Host, ResourceKind Resou
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(Grant left, Grant right) => left.CompareTo(right) >= 0;
 
-    /// <summary>The order in which tables keep them.</summary>
+    /// <summary>Orders grants by resource, then by user, host and operation.</summary>
     public int CompareTo(Grant other)
     {
         int order = ((byte)Resource).CompareTo((byte)other.Resource);
@@ -122,7 +122,7 @@ public readonly record struct Grant(string User, string Host, ResourceKind Resou
         return order != 0 ? order : IsDenied.CompareTo(other.IsDenied);
     }
 
-    /// <summary>True for what may be the name of a user, a host or a resource: any text without control characters.</summary>
+    /// <summary>Whether a user, host or resource name is non-empty, within the length limit and free of control characters.</summary>
     internal static bool IsText(string? text) =>
         !string.IsNullOrEmpty(text) && text.Length <= Limits.UserNameBytesMax && Encoding.UTF8.GetByteCount(text) <= Limits.UserNameBytesMax && !text.Any(char.IsControl);
 }

@@ -11,7 +11,7 @@ public readonly record struct LoginTerms(long TableVersion, bool WasStored)
     /// <summary>When the token or cookie expires; null for other logins.</summary>
     public DateTimeOffset? Expires { get; init; }
 
-    /// <summary>True when the login rests on a password.</summary>
+    /// <summary>Whether the client authenticated with a password.</summary>
     public bool UsedPassword { get; init; }
 
     /// <summary>The terms of a login that was checked against <paramref name="table"/>.</summary>

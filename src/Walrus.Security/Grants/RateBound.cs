@@ -1,20 +1,16 @@
 namespace Walrus.Security;
 
 /// <summary>
-/// Holds a user to so many bytes a second on average: what comes too early is taken, and has to be waited for afterwards. A second's worth may come at once.
-/// Pure: time is passed in. Its owner guards it.
+/// A byte-rate limiter that allows a burst of one second. Excess bytes are accepted and delay later requests. Not thread-safe.
 /// </summary>
 public sealed class RateBound
 {
     private TimeSpan _free;
 
-    /// <summary>Counts <paramref name="bytes"/> that have come at <paramref name="now"/>; returns how long nothing more is to be taken.</summary>
-    /// <param name="bytes">How many.</param>
-    /// <param name="bytesPerSecond">The bound that holds now.</param>
-    /// <param name="now">Any clock that only goes forward.</param>
+    /// <summary>Records bytes at the monotonic time <paramref name="now"/>, and returns how long the next request must wait.</summary>
     public TimeSpan Take(long bytes, long bytesPerSecond, TimeSpan now)
     {
-        // All that was taken is done with at this moment; what was not used for more than a second is gone.
+        // _free is the time at which the recorded bytes are paid off. Unused quota accumulates for at most one second.
         TimeSpan earliest = now - TimeSpan.FromSeconds(1);
         _free = (_free < earliest ? earliest : _free) + TimeSpan.FromSeconds((double)bytes / bytesPerSecond);
         return _free > now ? _free - now : TimeSpan.Zero;

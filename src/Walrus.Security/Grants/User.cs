@@ -12,10 +12,10 @@ public sealed record User(string Name)
     /// <summary>True for administrators, who may do everything.</summary>
     public bool IsAdministrator { get; init; }
 
-    /// <summary>Bytes a second that all its connections to one node together may send; null for no bound.</summary>
+    /// <summary>The user's produce quota per node, in bytes per second. Null means unlimited.</summary>
     public long? SentBytesMax { get; init; }
 
-    /// <summary>Bytes a second that they may be sent; null for no bound.</summary>
+    /// <summary>The user's fetch quota per node, in bytes per second. Null means unlimited.</summary>
     public long? ReceivedBytesMax { get; init; }
 
     /// <summary>The credential that was set last. Passwords sent in clear text are checked against it.</summary>
@@ -27,7 +27,7 @@ public sealed record User(string Name)
     /// </summary>
     internal long LoginsValidFrom { get; init; }
 
-    /// <summary>True when all of it may be stored.</summary>
+    /// <summary>Whether the name, credentials and quotas are valid.</summary>
     public bool IsValid =>
         Grant.IsText(Name) && Name != Grant.Any && !Name.Contains(':', StringComparison.Ordinal)
         && Credentials.All(credential => credential.IsValid)
@@ -35,7 +35,7 @@ public sealed record User(string Name)
         && SentBytesMax is null or (> 0 and <= Limits.MetadataNumberMax)
         && ReceivedBytesMax is null or (> 0 and <= Limits.MetadataNumberMax);
 
-    /// <summary>The keys for a mechanism; null when there are none.</summary>
+    /// <summary>Returns the credential for a SCRAM mechanism, or null.</summary>
     public ScramCredential? Find(ScramMechanism mechanism) => Credentials.FirstOrDefault(credential => credential.Mechanism == mechanism);
 
     /// <summary>Replaces the credential of one mechanism and makes it the newest.</summary>

@@ -1,34 +1,34 @@
 namespace Walrus.Security;
 
-/// <summary>How a login stands.</summary>
+/// <summary>The state of a SASL exchange.</summary>
 public enum LoginState
 {
-    /// <summary>The other side is to say more.</summary>
+    /// <summary>The exchange needs another client message.</summary>
     GoesOn = 0,
 
-    /// <summary>It is known who the client is.</summary>
+    /// <summary>The client is authenticated.</summary>
     Done = 1,
 
-    /// <summary>It has failed, and nothing more is taken.</summary>
+    /// <summary>Authentication failed, and the exchange is over.</summary>
     Failed = 2,
 }
 
-/// <summary>What one message of a login led to.</summary>
-/// <param name="State">How it stands now.</param>
-/// <param name="Token">What the other side is told; empty for nothing.</param>
-/// <param name="User">Once done: the name that was proved.</param>
+/// <summary>The result of one SASL step.</summary>
+/// <param name="State">The new state of the exchange.</param>
+/// <param name="Token">The bytes to send to the client, possibly empty.</param>
+/// <param name="User">The authenticated user, once the exchange is complete.</param>
 public readonly record struct LoginStep(LoginState State, byte[] Token, string? User = null)
 {
-    /// <summary>Wrong name or password, or a message that cannot be: the client is not told which.</summary>
+    /// <summary>A failed step. It does not reveal whether the user name, the password or the message was wrong.</summary>
     public static LoginStep Failed { get; } = new(LoginState.Failed, []);
 }
 
-/// <summary>The server's side of a login. Pure: one message in, one out.</summary>
+/// <summary>The server side of a SASL exchange.</summary>
 public interface ILoginExchange
 {
-    /// <summary>Takes the client's next message.</summary>
+    /// <summary>Processes the client's next message.</summary>
     LoginStep Next(ReadOnlySpan<byte> message);
 }
 
-/// <summary>The stored keys of a user for a mechanism; null when there are none.</summary>
+/// <summary>Returns a user's stored credential for a SCRAM mechanism, or null.</summary>
 public delegate ScramCredential? CredentialLookup(string user, ScramMechanism mechanism);

@@ -1,8 +1,8 @@
 namespace Walrus.Security;
 
-/// <summary>The server's side of PLAIN (RFC 4616): name and password in one message, checked against the stored keys. Only for connections with TLS.</summary>
-/// <param name="find">The stored keys.</param>
-/// <param name="decoy">Keys that no password has: an unknown name takes as long as a wrong password.</param>
+/// <summary>The server side of SASL PLAIN (RFC 4616). Use it only on secure connections.</summary>
+/// <param name="find">Looks up stored credentials.</param>
+/// <param name="decoy">Checked for unknown users, so that timing does not reveal which users exist.</param>
 public sealed class PlainServer(CredentialLookup find, ScramCredential decoy) : ILoginExchange
 {
     private bool _isOver;
@@ -24,7 +24,7 @@ public sealed class PlainServer(CredentialLookup find, ScramCredential decoy) : 
             ? (user, password)
             : null;
 
-    /// <summary>Whether it is the user's password.</summary>
+    /// <summary>Verifies a user's password.</summary>
     public bool IsRight(string user, string password)
     {
         ScramCredential? credential = find(user, ScramMechanism.Sha256) ?? find(user, ScramMechanism.Sha512);

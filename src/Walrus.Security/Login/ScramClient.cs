@@ -3,20 +3,18 @@ using System.Security.Cryptography;
 
 namespace Walrus.Security;
 
-/// <summary>The client's side of SCRAM: proves the password without sending it, and lets the server prove that it knows it, too.</summary>
-/// <param name="mechanism">Which hash.</param>
-/// <param name="user">The name.</param>
-/// <param name="password">The password.</param>
-/// <param name="nonce">Random text without commas, new for each login.</param>
+/// <summary>
+/// The client side of SCRAM (RFC 5802). <paramref name="nonce"/> must be random, contain no commas and be new for each login.
+/// </summary>
 public sealed class ScramClient(ScramMechanism mechanism, string user, string password, string nonce)
 {
     private string _begun = $"n={ScramText.Escape(user)},r={nonce}";
     private byte[] _expected = [];
 
-    /// <summary>The first message.</summary>
+    /// <summary>The client-first message.</summary>
     public byte[] First => ScramText.Bytes(ScramText.NoBinding + _begun);
 
-    /// <summary>The second message, after the server's first; null when that cannot be.</summary>
+    /// <summary>Returns the client-final message with the proof, or null if the server-first message is invalid.</summary>
     public byte[]? Prove(ReadOnlySpan<byte> answer)
     {
         string text = ScramText.Read(answer) ?? "";
@@ -44,7 +42,7 @@ public sealed class ScramClient(ScramMechanism mechanism, string user, string pa
         return ScramText.Bytes($"{last},p={Convert.ToBase64String(proof)}");
     }
 
-    /// <summary>Whether the server's last message shows that it knows the password: a stranger that took its place does not.</summary>
+    /// <summary>Verifies the signature in the server-final message, which authenticates the server.</summary>
     public bool Trusts(ReadOnlySpan<byte> answer) =>
         ScramText.Base64(ScramText.Value((ScramText.Read(answer) ?? "").Split(','), 0, 'v')) is { } signature && _expected.Length > 0 && CryptographicOperations.FixedTimeEquals(signature, _expected);
 }

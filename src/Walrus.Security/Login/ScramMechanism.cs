@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 
 namespace Walrus.Security;
 
-/// <summary>A way to prove a password without sending it. The numbers are Kafka's.</summary>
+/// <summary>A SCRAM mechanism. The values match Kafka's wire codes.</summary>
 public enum ScramMechanism : byte
 {
-    /// <summary>None.</summary>
+    /// <summary>An unknown or unsupported mechanism.</summary>
     None = 0,
 
     /// <summary>SCRAM-SHA-256.</summary>
@@ -18,13 +18,13 @@ public enum ScramMechanism : byte
 /// <summary>The hash functions of the mechanisms.</summary>
 public static class ScramMechanisms
 {
-    /// <summary>The names that clients ask for, the strongest first.</summary>
+    /// <summary>The supported mechanisms, strongest first.</summary>
     public static IReadOnlyList<ScramMechanism> All { get; } = [ScramMechanism.Sha512, ScramMechanism.Sha256];
 
-    /// <summary>The name in SASL.</summary>
+    /// <summary>Returns the SASL mechanism name.</summary>
     public static string NameOf(this ScramMechanism mechanism) => mechanism == ScramMechanism.Sha512 ? "SCRAM-SHA-512" : "SCRAM-SHA-256";
 
-    /// <summary>The mechanism of that name; none for any other.</summary>
+    /// <summary>Finds a mechanism by its SASL name. Returns None for an unknown name.</summary>
     public static ScramMechanism Find(string name) => name switch
     {
         "SCRAM-SHA-256" => ScramMechanism.Sha256,
@@ -32,7 +32,7 @@ public static class ScramMechanisms
         _ => ScramMechanism.None,
     };
 
-    /// <summary>Bytes of a hash.</summary>
+    /// <summary>Returns the hash length in bytes.</summary>
     internal static int BytesOf(this ScramMechanism mechanism) => mechanism == ScramMechanism.Sha512 ? SHA512.HashSizeInBytes : SHA256.HashSizeInBytes;
 
     internal static byte[] Hash(this ScramMechanism mechanism, ReadOnlySpan<byte> data) => mechanism == ScramMechanism.Sha512 ? SHA512.HashData(data) : SHA256.HashData(data);
@@ -40,7 +40,7 @@ public static class ScramMechanisms
     internal static byte[] Sign(this ScramMechanism mechanism, ReadOnlySpan<byte> key, ReadOnlySpan<byte> data) =>
         mechanism == ScramMechanism.Sha512 ? HMACSHA512.HashData(key, data) : HMACSHA256.HashData(key, data);
 
-    /// <summary>The password as the other keys are made of it. The slow part, on purpose.</summary>
+    /// <summary>Computes SCRAM's SaltedPassword with PBKDF2, which is deliberately slow.</summary>
     internal static byte[] Stretch(this ScramMechanism mechanism, string password, ReadOnlySpan<byte> salt, int iterations) => Rfc2898DeriveBytes.Pbkdf2(
         password, salt, iterations, mechanism == ScramMechanism.Sha512 ? HashAlgorithmName.SHA512 : HashAlgorithmName.SHA256, mechanism.BytesOf());
 }

@@ -2,11 +2,11 @@ using System.Security.Cryptography;
 
 namespace Walrus.Security;
 
-/// <summary>The server's side of SCRAM. Names that there are none of are answered like others, so that a client cannot find out which there are.</summary>
-/// <param name="mechanism">Which hash.</param>
-/// <param name="find">The stored keys.</param>
+/// <summary>The server side of SCRAM (RFC 5802). An unknown user gets a plausible challenge, which prevents user enumeration.</summary>
+/// <param name="mechanism">The SCRAM mechanism.</param>
+/// <param name="find">Looks up stored credentials.</param>
 /// <param name="nonce">Random text without commas, new for each login.</param>
-/// <param name="secret">Bytes that clients do not know: what an unknown name's salt is made of, the same each time.</param>
+/// <param name="secret">The key from which a stable fake salt is derived for unknown users.</param>
 public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find, string nonce, byte[] secret) : ILoginExchange
 {
     private string _user = "";
@@ -27,7 +27,7 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
 
     private LoginStep Begin(string message)
     {
-        // Before the second comma stands whether the login is bound to a channel (it never is here) and in which other name the client wants to act (in none).
+        // The GS2 header. Channel binding is not supported, and an authorization identity must equal the user name.
         string[] parts = message.Split(',', 3);
         if (parts.Length < 3 || parts[0] is not ("n" or "y") || (parts[1].Length > 0 && !parts[1].StartsWith("a=", StringComparison.Ordinal)))
         {
@@ -38,7 +38,7 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
         if (ScramText.Value(attributes, 0, 'n') is not { } name || ScramText.Unescape(name) is not { } user || ScramText.Value(attributes, 1, 'r') is not { } theirs
             || (parts[1].Length > 0 && ScramText.Unescape(parts[1][2..]) != user) || attributes.Length > 2)
         {
-            return LoginStep.Failed; // More attributes are extensions, such as tokens instead of passwords.
+            return LoginStep.Failed; // Extensions, such as delegation tokens, are not supported.
         }
 
         _user = user;
@@ -53,7 +53,8 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
     }
 
     /// <summary>
-    /// Clients with librdkafka of some versions send their own part twice. Ours is what makes each login new, and the proof covers the text as it was sent.
+    /// Tolerates librdkafka versions that repeat the client nonce. This is safe: the server nonce prevents replay, and the proof covers the
+    /// text as sent.
     /// </summary>
     private bool IsNonce(string? text) => text is not null && text.StartsWith(_theirs, StringComparison.Ordinal) && text.EndsWith(_nonce, StringComparison.Ordinal);
 

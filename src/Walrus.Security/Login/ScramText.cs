@@ -5,14 +5,14 @@ namespace Walrus.Security;
 /// <summary>The messages of SCRAM (RFC 5802): attributes with a letter each, separated by commas.</summary>
 internal static class ScramText
 {
-    /// <summary>What a client says first when it binds the login to no channel.</summary>
+    /// <summary>The GS2 header of a client that does not use channel binding.</summary>
     public const string NoBinding = "n,,";
 
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     public static byte[] Bytes(string text) => Strict.GetBytes(text);
 
-    /// <summary>The text of a message; null when it is longer than any may be, or no UTF-8.</summary>
+    /// <summary>Decodes a message. Returns null if it is too long or not valid UTF-8.</summary>
     public static string? Read(ReadOnlySpan<byte> message)
     {
         if (message.Length > Limits.LoginBytesMax)
@@ -40,10 +40,10 @@ internal static class ScramText
         return text is not null && Convert.TryFromBase64String(text, bytes, out int length) ? bytes[..length] : null;
     }
 
-    /// <summary>A name may hold a comma and an equals sign, which mean something here.</summary>
+    /// <summary>Escapes commas and equals signs in a user name.</summary>
     public static string Escape(string name) => name.Replace("=", "=3D", StringComparison.Ordinal).Replace(",", "=2C", StringComparison.Ordinal);
 
-    /// <summary>The other way; null for an equals sign that begins neither.</summary>
+    /// <summary>Unescapes a user name. Returns null for an invalid escape sequence.</summary>
     public static string? Unescape(string name)
     {
         string plain = name.Replace("=2C", ",", StringComparison.Ordinal).Replace("=3D", "\0", StringComparison.Ordinal);

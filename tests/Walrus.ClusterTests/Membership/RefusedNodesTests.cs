@@ -58,7 +58,7 @@ public sealed class RefusedNodesTests
 
         refused.ExitCode.ShouldBe(1);
         refused.Errors.ShouldContain("node id 2 belongs to another data directory");
-        await cluster[1].FindLogAsync(line => line.Contains("was not taken in", StringComparison.Ordinal) && line.Contains("node id 2 belongs to another data directory", StringComparison.Ordinal));
+        await cluster[1].FindLogAsync(line => line.Contains("Rejected the join request", StringComparison.Ordinal) && line.Contains("node id 2 belongs to another data directory", StringComparison.Ordinal));
         await GoesOnAsync(cluster);
     }
 
@@ -112,7 +112,7 @@ public sealed class RefusedNodesTests
         refused.ExitCode.ShouldBe(1);
         refused.Errors.ShouldContain("no-such-host.invalid");
         refused.Errors.ShouldContain("set --raft-advertise-host");
-        await cluster[1].FindLogAsync(line => line.Contains("was not taken in", StringComparison.Ordinal) && line.Contains("no-such-host.invalid", StringComparison.Ordinal));
+        await cluster[1].FindLogAsync(line => line.Contains("Rejected the join request", StringComparison.Ordinal) && line.Contains("no-such-host.invalid", StringComparison.Ordinal));
         await GoesOnAsync(cluster);
     }
 
@@ -122,7 +122,7 @@ public sealed class RefusedNodesTests
     {
         await using TestCluster cluster = await StartAsync(1);
 
-        await NodeStarts.ComplainsAsync(cluster.StrangerOf(member: 1, node: 2) with { Join = "no-such-host.invalid:6000" }, "no-such-host.invalid", "did not help");
+        await NodeStarts.ComplainsAsync(cluster.StrangerOf(member: 1, node: 2) with { Join = "no-such-host.invalid:6000" }, "no-such-host.invalid", "join or discovery request");
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class RefusedNodesTests
         Finished end = await NodeStarts.RefusedAsync(stranger with { Join = cluster.ClientAddress(1) });
 
         end.ExitCode.ShouldBe(1);
-        end.Errors.ShouldContain($"{cluster.ClientAddress(1)} is no address for nodes (the other side does not speak the peer protocol");
+        end.Errors.ShouldContain($"{cluster.ClientAddress(1)} is not a peer address (the other side does not speak the peer protocol");
         await GoesOnAsync(cluster);
     }
 

@@ -85,7 +85,7 @@ public sealed class RejoiningTests
             await using (ChildProcess interrupted = NodeProcess.Launch(cluster.SettingsOf(3)))
             {
                 // At another moment of its return each time: registered, taken in, or before either.
-                string moment = round switch { 0 => "takes its place as incarnation", 1 => "was taken into cluster", _ => "Walrus.Consensus.Runtime" };
+                string moment = round switch { 0 => "replaces it as incarnation", 1 => "joined cluster", _ => "Walrus.Consensus.Runtime" };
                 _ = await interrupted.Errors.FindAsync(line => line.Contains(moment, StringComparison.Ordinal));
             }
 
@@ -108,7 +108,7 @@ public sealed class RejoiningTests
         cluster.DeleteDirectory(1);
         cluster.DeleteDirectory(2);
 
-        await NodeStarts.ComplainsAsync(cluster.SettingsOf(1), "has no leader", "a node that joins has to wait");
+        await NodeStarts.ComplainsAsync(cluster.SettingsOf(1), "has no leader", "start them before joining");
     }
 
     private static async Task<TestCluster> StartAsync()

@@ -55,7 +55,7 @@ public sealed class RepairedStoreTests
 
         string line = await Refusal.OfAsync(repaired);
 
-        line.ShouldContain("no other node has it");
+        line.ShouldContain("no other node has a replica");
         line.ShouldContain($"`walrus-cli export __seg.NUMBER FILE --data-dir {repaired.DataDirectory}`");
         await using ChildProcess export = Cli(store, "export", "__seg.3", "--data-dir", repaired.DataDirectory);
         (await export.FinishAsync()).Output.Split('\n').ShouldBe(Enumerable.Range(0, DamagedStore.Entries).Select(DamagedStore.Payload));

@@ -19,10 +19,10 @@ public sealed class EvictionMonitorTests
         EvictionMonitor dismissal = new(new NodeLife(new NodeId(1), new Incarnation(5)));
 
         dismissal.Refused(new NodeId(3), PeerLane.Urgent, refusal, isOurs: true, "it is old");
-        dismissal.Told.IsCompleted.ShouldBeFalse();
+        dismissal.Evicted.IsCompleted.ShouldBeFalse();
 
         dismissal.Refused(new NodeId(3), PeerLane.Urgent, refusal, isOurs: false, "you are old");
-        dismissal.Told.IsCompleted.ShouldBeTrue();
+        dismissal.Evicted.IsCompleted.ShouldBeTrue();
     }
 
     /// <summary>Without its vote the others might never have a leader again; that it has none counts only when it is committed.</summary>
@@ -35,10 +35,10 @@ public sealed class EvictionMonitorTests
 
         dismissal.Reconcile(state, Standing(MemberSet.OfVoters(new NodeId(1), new NodeId(2)), committed: 8));
         dismissal.Reconcile(state, Standing(MemberSet.TryCreate([new NodeId(2)], [new NodeId(1)])!, committed: 7));
-        dismissal.Told.IsCompleted.ShouldBeFalse();
+        dismissal.Evicted.IsCompleted.ShouldBeFalse();
 
         dismissal.Reconcile(state, Standing(MemberSet.TryCreate([new NodeId(2)], [new NodeId(1)])!, committed: 8));
-        dismissal.Told.IsCompleted.ShouldBeTrue();
+        dismissal.Evicted.IsCompleted.ShouldBeTrue();
     }
 
     private static RaftStatus Standing(MemberSet members, long committed) => new(

@@ -59,7 +59,7 @@ public sealed class JoinClientTests : IAsyncLifetime
 
         NodeStartException refused = await Should.ThrowAsync<NodeStartException>(() => NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None).WaitAsync(Patience));
 
-        refused.Message.ShouldContain($"127.0.0.1:{node.Host.Client.Port} is no address for nodes");
+        refused.Message.ShouldContain($"127.0.0.1:{node.Host.Client.Port} is not a peer address");
         refused.Message.ShouldContain("--raft-port");
     }
 

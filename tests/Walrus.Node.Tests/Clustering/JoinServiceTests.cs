@@ -58,7 +58,7 @@ public sealed class JoinServiceTests
         JoinResponse answer = await RegisterAsync(isLive: true, replaces);
 
         answer.ComeAs.ShouldBeNull();
-        answer.Refusal.ShouldNotBeNull().ShouldContain("whose node answers at 127.0.0.1:6002");
+        answer.Refusal.ShouldNotBeNull().ShouldContain("whose node is running at 127.0.0.1:6002");
         (answer.MayPass, answer.IsIdInUse).ShouldBe((true, true), "it may have ended a moment ago");
     }
 

@@ -23,7 +23,7 @@ public sealed class RemovedVoterTests
         await second.RestartAsync().WaitAsync(Wait.Bound);
 
         NodeStartException end = await Should.ThrowAsync<NodeStartException>(() => restarting.WaitAsync(Wait.Bound));
-        end.Message.ShouldNotContain("The cluster refuses node", Case.Sensitive, "it was not told to go, but turned away at the door");
+        end.Message.ShouldNotContain("The cluster rejected node", Case.Sensitive, "it was not told to go, but turned away at the door");
     }
 
     /// <summary>It went on leading, and a removed node that starts again at another address cannot be found by those that are to follow it: its registration is refused.</summary>

@@ -16,7 +16,7 @@ public sealed class FormatUpgradeCheckTests
             1 => One,
             2 => FormatLevel.First,
             _ => null,
-        }).ShouldBe("node 2 (n2) runs a build that knows level 0: install a newer release there; node 3 (n3) does not answer, so its level is not known: start it, or remove it");
+        }).ShouldBe("node 2 (n2) runs a build that knows level 0: install a newer release there; node 3 (n3) is unreachable, so its supported level is unknown: start it, or remove it");
         FormatUpgradeCheck.FindObstacle(state, One, static _ => One).ShouldBeNull();
     }
 

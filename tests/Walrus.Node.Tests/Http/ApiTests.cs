@@ -144,6 +144,14 @@ public sealed class ApiTests : IDisposable
     }
 
     [Fact]
+    public async Task Entry_WithoutAKey_IsStoredWithANullKey()
+    {
+        await using NodeFixture node = await NodeFixture.StartAsync();
+        await SendAsync(node, HttpMethod.Post, "topics/logs/entries", new JsonObject { ["value"] = "v" });
+        (await GetAsync(node, "topics/logs/entries"))["entries"]![0]!["key"].ShouldBeNull();
+    }
+
+    [Fact]
     public async Task Console_ThatIsOff_IsNotThere()
     {
         await using NodeFixture node = await NodeFixture.StartAsync(new NodeOptions { Console = ConsoleMode.Off });

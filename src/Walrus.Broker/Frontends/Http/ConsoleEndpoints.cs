@@ -17,11 +17,11 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Http;
 
-/// <summary>The web console and the API behind it: lets requests in, or not, and hands them on.</summary>
+/// <summary>Serves the web console and its API, and applies authentication, size limits and flow control.</summary>
 internal sealed class ConsoleEndpoints(
-    ClusterNodeHandle cluster, Lazy<SecurityContext> door, Lazy<HttpLogin> login, Lazy<BrokerServices> services, ClusterMonitor watch, NodeOptions options, IHostApplicationLifetime lifetime, TimeProvider time)
+    ClusterNodeHandle cluster, Lazy<SecurityContext> security, Lazy<HttpLogin> login, Lazy<BrokerServices> services, ClusterMonitor monitor, NodeOptions options, IHostApplicationLifetime lifetime, TimeProvider time)
 {
-    /// <summary>Nothing comes from elsewhere, no text becomes a script, and no other page shows this one within it.</summary>
+    /// <summary>The Content-Security-Policy: same-origin resources only, no inline scripts and no framing.</summary>
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
@@ -29,11 +29,11 @@ internal sealed class ConsoleEndpoints(
     private readonly FrozenSet<string> _names = NamesOf(options).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
     private readonly Lazy<ApiHandler> _api = new(() =>
     {
-        ClusterNode part = cluster.Part!;
-        return new ApiHandler(part, door.Value, services.Value, watch, options, time);
+        ClusterNode runtime = cluster.Part!;
+        return new ApiHandler(runtime, security.Value, services.Value, monitor, options, time);
     });
 
-    /// <summary>Answers a request; false when there is nothing at its path.</summary>
+    /// <summary>Handles a request. Returns false if the path does not belong to the console.</summary>
     public async Task<bool> TryHandleAsync(HttpContext context)
     {
         string path = context.Request.Path.Value ?? "";
@@ -51,11 +51,11 @@ internal sealed class ConsoleEndpoints(
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         if (isApi && (cluster.Part is null || lifetime.ApplicationStopping.IsCancellationRequested))
         {
-            await WriteAsync(context, ApiResponse.Error(503, "this node starts or stops"));
+            await WriteAsync(context, ApiResponse.Error(503, "this node is starting or stopping; retry later"));
             return true;
         }
 
-        ConsoleRequest visit = new()
+        ConsoleRequest request = new()
         {
             IsLocal = IsLocal(context.Connection),
             IsFree = cluster.Part?.View.State.Access.Mode != AccessMode.Required || options.RecoversAccess,
@@ -65,7 +65,7 @@ internal sealed class ConsoleEndpoints(
             FetchSite = context.Request.Headers["Sec-Fetch-Site"].ToString(),
             ContentType = context.Request.ContentType,
         };
-        if (ConsoleRules.Refuse(visit, _names, options.IsConsoleSet) is var (status, reason))
+        if (ConsoleRules.Refuse(request, _names, options.IsConsoleSet) is var (status, reason))
         {
             await WriteAsync(context, ApiResponse.Error(status, reason));
             return true;
@@ -74,11 +74,11 @@ internal sealed class ConsoleEndpoints(
         return isApi ? await AskAsync(context) : await _files.TryServeAsync(context, path);
     }
 
-    /// <summary>From an address of this machine: the loopback, or the one that was asked.</summary>
+    /// <summary>Whether the client connects from the loopback or from the listener's own address.</summary>
     private static bool IsLocal(ConnectionInfo connection) =>
         connection.RemoteIpAddress is { } address && (IPAddress.IsLoopback(address) || address.Equals(connection.LocalIpAddress));
 
-    /// <summary>The names by which others find this node.</summary>
+    /// <summary>The host names that are valid for this node in a Host header.</summary>
     private static IEnumerable<string> NamesOf(NodeOptions options) =>
         new[] { Dns.GetHostName(), options.Http?.Host, options.Client.Host, options.ClientAdvertisedHost, options.ClientAdvertised?.Host, options.RaftAdvertisedHost }.OfType<string>();
 
@@ -90,17 +90,18 @@ internal sealed class ConsoleEndpoints(
         TopicName topic = default;
         bool hasRecords = path is ["topics", var name, "entries"] && TopicName.TryParse(name, out topic);
         int limit = hasRecords && !isGet ? services.Value.MessageSizes.Of(topic) : options.FrameBytesMax;
-        int bytesMax = door.Value.Gate.RequestBytesMax(session, (int)(limit * 4L / 3) + Limits.FrameBytesMin); // Records are in base64.
+        // Records are in base64.
+        int bytesMax = security.Value.Authorizer.RequestBytesMax(session, (int)(limit * 4L / 3) + Limits.FrameBytesMin);
         long expected = Math.Min(context.Request.ContentLength ?? bytesMax, bytesMax);
-        FlowControl flow = door.Value.Flow;
+        FlowControl flow = security.Value.Flow;
         using MemoryLease? lease = await (hasRecords && isGet
             ? flow.AdmitReadAsync(session, Limits.SegmentPieceBytesMax, context.RequestAborted)
             : flow.AdmitRequestAsync(session, isGet ? 0 : expected, hasRecords, context.RequestAborted));
         if ((isGet ? [] : await ReadBodyAsync(context, bytesMax)) is not { } body)
         {
-            await WriteAsync(context, door.Value.Gate.NeedsLogin(session)
+            await WriteAsync(context, security.Value.Authorizer.NeedsLogin(session)
                 ? ApiResponse.Error(401, Protocol.AccessErrors.LogIn)
-                : ApiResponse.Error(413, $"the body is too long: this node takes {limit} bytes (--max-frame-bytes, or the topic's max.message.bytes)"));
+                : ApiResponse.Error(413, $"the request body is too large: the limit is {limit} bytes (--max-frame-bytes, or the topic's max.message.bytes)"));
             return true;
         }
 
@@ -128,13 +129,13 @@ internal sealed class ConsoleEndpoints(
                 return true;
         }
 
-        ApiResponse answer = await _api.Value.HandleAsync(call);
+        ApiResponse response = await _api.Value.HandleAsync(call);
         if (hasRecords)
         {
-            _ = flow.Quotas.Record(session, isGet ? QuotaKind.Fetch : QuotaKind.Produce, isGet ? answer.Body.Length : body.Length);
+            _ = flow.Quotas.Record(session, isGet ? QuotaKind.Fetch : QuotaKind.Produce, isGet ? response.Body.Length : body.Length);
         }
 
-        await WriteAsync(context, answer);
+        await WriteAsync(context, response);
         return true;
     }
 
@@ -143,7 +144,7 @@ internal sealed class ConsoleEndpoints(
         try
         {
             LoginDocument claim = call.Read(ApiJson.Plain.LoginDocument);
-            return !call.Session.IsSecure ? ApiResponse.Error(403, "Passwords are taken over TLS only, or from this machine: start the node with --certs-dir (docs/security.md)")
+            return !call.Session.IsSecure ? ApiResponse.Error(403, "Passwords are accepted only over TLS or from localhost: start the node with --certs-dir (docs/security.md)")
                 : await login.Value.TryEnterAsync(context, claim.User, claim.Password) ? ApiResponse.Done
                 : ApiResponse.Error(401, "wrong name or password");
         }
@@ -175,12 +176,12 @@ internal sealed class ConsoleEndpoints(
         return body.ToArray();
     }
 
-    private static Task WriteAsync(HttpContext context, ApiResponse answer)
+    private static Task WriteAsync(HttpContext context, ApiResponse response)
     {
-        context.Response.StatusCode = answer.Status;
+        context.Response.StatusCode = response.Status;
         context.Response.ContentType = "application/json; charset=utf-8";
-        context.Response.ContentLength = answer.Body.Length;
+        context.Response.ContentLength = response.Body.Length;
         context.Response.Headers.CacheControl = "no-store";
-        return HttpMethods.IsHead(context.Request.Method) ? Task.CompletedTask : context.Response.Body.WriteAsync(answer.Body, context.RequestAborted).AsTask();
+        return HttpMethods.IsHead(context.Request.Method) ? Task.CompletedTask : context.Response.Body.WriteAsync(response.Body, context.RequestAborted).AsTask();
     }
 }

@@ -6,17 +6,18 @@ using Walrus.Broker.Telemetry;
 
 namespace Walrus.Broker.Frontends.Http;
 
-/// <summary>The HTTP side of a node: <c>/healthz</c>, <c>/readyz</c> and <c>/metrics</c>, GET and HEAD only, and everything of the console.</summary>
+/// <summary>
+/// The HTTP entry point. Serves <c>/healthz</c>, <c>/readyz</c> and <c>/metrics</c>, and passes other paths to the console.
+/// </summary>
 internal sealed class HttpEndpoints(
-    LifecycleState standing, ClusterNodeHandle cluster, PrometheusExporter exporter, Lazy<HttpLogin> login, ConsoleEndpoints console)
+    LifecycleState lifecycle, ClusterNodeHandle cluster, PrometheusExporter exporter, Lazy<HttpLogin> login, ConsoleEndpoints console)
 {
     private const string PlainText = "text/plain; charset=utf-8";
     private const string PrometheusText = "text/plain; version=0.0.4; charset=utf-8";
 
-    /// <summary>Answers one request.</summary>
     public Task HandleAsync(HttpContext context)
     {
-        NodeHealth health = standing.Health;
+        NodeHealth health = lifecycle.Health;
         string path = context.Request.Path.Value ?? string.Empty;
         if (path is not ("/healthz" or "/readyz" or "/metrics"))
         {
@@ -56,7 +57,7 @@ internal sealed class HttpEndpoints(
         if (cluster.Part is null)
         {
             // Users and grants are not loaded yet, so no request can be authorized.
-            await WriteHealthAsync(context, isGood: false, standing.Health.Reason);
+            await WriteHealthAsync(context, isGood: false, lifecycle.Health.Reason);
             return;
         }
 

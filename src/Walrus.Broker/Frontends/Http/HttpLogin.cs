@@ -8,7 +8,7 @@ using Walrus.Security;
 namespace Walrus.Broker.Frontends.Http;
 
 /// <summary>Extracts the credentials of an HTTP request. They are accepted only over TLS or the loopback.</summary>
-internal sealed class HttpLogin(SecurityContext door, SubjectRules? certificateRules, TimeProvider time)
+internal sealed class HttpLogin(SecurityContext security, SubjectRules? certificateRules, TimeProvider time)
 {
     private const string Basic = "Basic ";
     private const string CookieName = "walrus";
@@ -17,14 +17,14 @@ internal sealed class HttpLogin(SecurityContext door, SubjectRules? certificateR
     public async ValueTask<bool> MayDescribeAsync(HttpContext context)
     {
         ClientSession session = await SessionOfAsync(context);
-        if (door.Gate.ShowsCluster(session))
+        if (security.Authorizer.ShowsCluster(session))
         {
             return true;
         }
 
-        door.Audit.Refused(session, "read the metrics");
+        security.Audit.Refused(session, "read the metrics");
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
-        if (door.Gate.NeedsLogin(session))
+        if (security.Authorizer.NeedsLogin(session))
         {
             context.Response.StatusCode = StatusCodes.Status401Unauthorized;
             context.Response.Headers.WWWAuthenticate = "Basic realm=\"walrus\"";
@@ -42,7 +42,7 @@ internal sealed class HttpLogin(SecurityContext door, SubjectRules? certificateR
             return session;
         }
 
-        AccessTable table = door.Gate.Table;
+        AccessTable table = security.Authorizer.Table;
         string? cookie = context.Request.Cookies[CookieName];
         if (LoginCookie.Read(cookie, time.GetUtcNow(), name => KeyOf(table, name)) is var (user, expires))
         {
@@ -51,7 +51,7 @@ internal sealed class HttpLogin(SecurityContext door, SubjectRules? certificateR
         else if (table.Mode == AccessMode.Required && context.Connection.ClientCertificate is { } certificate)
         {
             // While access is open, a scraper that presents a certificate stays anonymous and needs no grant.
-            door.Desk.LogIn(session, certificate, certificateRules);
+            security.Authenticator.LogIn(session, certificate, certificateRules);
         }
 
         return session;
@@ -60,8 +60,9 @@ internal sealed class HttpLogin(SecurityContext door, SubjectRules? certificateR
     /// <summary>Logs a user in to the console and sets the cookie. False for a wrong name or password.</summary>
     public async ValueTask<bool> TryEnterAsync(HttpContext context, string user, string password)
     {
-        ImmutableArray<byte>? keyBefore = KeyOf(door.Gate.Table, user); // An old password must not get a cookie under the new key.
-        if (!await door.Desk.LogInAsync(Anonymous(context), "the console", user, password) || keyBefore is not { } key)
+        // An old password must not get a cookie under the new key.
+        ImmutableArray<byte>? keyBefore = KeyOf(security.Authorizer.Table, user);
+        if (!await security.Authenticator.LogInAsync(Anonymous(context), "the console", user, password) || keyBefore is not { } key)
         {
             return false;
         }
@@ -80,10 +81,10 @@ internal sealed class HttpLogin(SecurityContext door, SubjectRules? certificateR
         }
 
         ScramCredential? credential = Credential();
-        return () => door.Gate.NeedsLogin(session) || Credential() != credential;
+        return () => security.Authorizer.NeedsLogin(session) || Credential() != credential;
 
         ScramCredential? Credential() =>
-            session.Terms.UsedPassword ? door.Gate.Table.Users.GetValueOrDefault(user)?.NewestCredential : null;
+            session.Terms.UsedPassword ? security.Authorizer.Table.Users.GetValueOrDefault(user)?.NewestCredential : null;
     }
 
     /// <summary>Deletes the console's cookie.</summary>
@@ -102,7 +103,7 @@ internal sealed class HttpLogin(SecurityContext door, SubjectRules? certificateR
     {
         if (BearerText.OfHeader(header) is { } token)
         {
-            return door.Desk.LogInAsync(session, "HTTP Bearer", token);
+            return security.Authenticator.LogInAsync(session, "HTTP Bearer", token);
         }
 
         if (!header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) || header.Length > Limits.LoginBytesMax)
@@ -115,6 +116,6 @@ internal sealed class HttpLogin(SecurityContext door, SubjectRules? certificateR
             ? Encoding.UTF8.GetString(bytes, 0, size)
             : "";
         string[] parts = pair.Split(':', 2);
-        return door.Desk.LogInAsync(session, "HTTP Basic", parts[0], parts.ElementAtOrDefault(1) ?? "");
+        return security.Authenticator.LogInAsync(session, "HTTP Basic", parts[0], parts.ElementAtOrDefault(1) ?? "");
     }
 }

@@ -18,7 +18,8 @@ internal static class AdminErrors
         MetadataRefusal.InvalidPartitionCount => KafkaError.InvalidPartitions,
         MetadataRefusal.TooManyTopics or MetadataRefusal.TooManySegments => KafkaError.PolicyViolation,
         MetadataRefusal.InvalidConfiguration => KafkaError.InvalidConfig,
-        MetadataRefusal.ConfigurationChanged or MetadataRefusal.UnknownNode or MetadataRefusal.NodeNotActive or MetadataRefusal.StaleIncarnation => KafkaError.RequestTimedOut, // Goes when it is asked again.
+        // These conflicts are transient, so the client should retry.
+        MetadataRefusal.ConfigurationChanged or MetadataRefusal.UnknownNode or MetadataRefusal.NodeNotActive or MetadataRefusal.StaleIncarnation => KafkaError.RequestTimedOut,
         _ => KafkaError.InvalidRequest,
     };
 }

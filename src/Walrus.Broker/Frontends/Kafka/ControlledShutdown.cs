@@ -6,22 +6,21 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka;
 
 /// <summary>
-/// Sends Kafka's clients elsewhere before a node that stops closes their connections, as Kafka's controlled shutdown does. Clients that lose a connection ask
-/// for leaders at once, so those must have changed by then. And kafkajs looks for another coordinator only when the old one tells it to: without that it gives
-/// up its place in the group after some seconds. Thread-safe.
+/// Redirects Kafka clients before a stopping node closes their connections. Leadership must move first, because disconnected clients
+/// refresh their metadata immediately. Group members must receive NOT_COORDINATOR, because kafkajs does not otherwise look for a new
+/// coordinator. Thread-safe.
 /// </summary>
-/// <param name="view">Tells whether there are other nodes.</param>
-/// <param name="handOver">Hands what this node leads to other nodes.</param>
-/// <param name="time">The clock.</param>
 internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver, TimeProvider time)
 {
-    /// <summary>How long members are waited for: clients send a heartbeat every 3 s, kafkajs without entries every 5 s.</summary>
+    /// <summary>
+    /// How long to wait for the next heartbeat of group members. Most clients send one every 3 s, an idle kafkajs every 5 s.
+    /// </summary>
     private static readonly TimeSpan MembersWaitMax = TimeSpan.FromSeconds(6);
 
-    /// <summary>Time between two hand-overs meanwhile: each begins new segments, and about one heartbeat comes in it.</summary>
+    /// <summary>The interval between repeated leadership transfers. Each transfer starts new segments.</summary>
     private static readonly TimeSpan HandOverPause = TimeSpan.FromSeconds(2);
 
-    /// <summary>The open connections; true for one by which a member of a group reaches its coordinator.</summary>
+    /// <summary>The open connections. The value is true if a group member uses the connection to reach its coordinator.</summary>
     private readonly ConcurrentDictionary<ClientSession, bool> _connections = new();
     private volatile bool _hasBegun;
 
@@ -29,15 +28,13 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
 
     private bool HasMembers => _connections.Values.Contains(true);
 
-    /// <summary>A connection has begun.</summary>
     public void Opened(ClientSession session) => _connections[session] = false;
 
-    /// <summary>A connection has ended.</summary>
     public void Closed(ClientSession session) => _connections.TryRemove(session, out _);
 
     /// <summary>
-    /// What makes a member look for another coordinator; null before the departure, and for other requests. It is said also while this node does coordinate the
-    /// group: the others may hand groups back to it, and a member that joined here then would be left behind.
+    /// During shutdown, returns NOT_COORDINATOR for group membership requests; otherwise null. This applies even if this node is the
+    /// coordinator, because leadership can move back to it before it stops.
     /// </summary>
     public IKafkaAnswer? FindRefusal(object request) => !_hasBegun ? null : request switch
     {
@@ -47,24 +44,22 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
         _ => null,
     };
 
-    /// <summary>Notes by an answer whether its connection is that of a member.</summary>
-    public void Answered(ClientSession session, ApiKey key, IKafkaAnswer? answer)
+    /// <summary>Tracks from a response whether its connection belongs to a group member.</summary>
+    public void Answered(ClientSession session, ApiKey key, IKafkaAnswer? response)
     {
         if (key is ApiKey.SyncGroup or ApiKey.Heartbeat or ApiKey.LeaveGroup)
         {
-            _connections[session] = key != ApiKey.LeaveGroup && answer is not (HeartbeatAnswer { Error: KafkaError.NotCoordinator } or SyncGroupAnswer { Error: KafkaError.NotCoordinator });
+            _connections[session] = key != ApiKey.LeaveGroup && response is not (HeartbeatAnswer { Error: KafkaError.NotCoordinator } or SyncGroupAnswer { Error: KafkaError.NotCoordinator });
         }
     }
 
-    /// <summary>
-    /// Completes when clients have other nodes to go to. At once without Kafka's clients, and without other nodes. The node serves as usual meanwhile.
-    /// </summary>
+    /// <summary>Completes when the clients have been redirected, or immediately if there are no Kafka clients or no other nodes.</summary>
     public async Task RunAsync()
     {
         _hasBegun = true;
         for (long began = time.GetTimestamp(); !_connections.IsEmpty && HasOthers;)
         {
-            // Again and again: as long as this node answers, the others give it its share of segments back.
+            // The transfer is repeated because the other nodes keep assigning segments to a live node.
             await handOver();
             if (!HasMembers || time.GetElapsedTime(began) >= MembersWaitMax)
             {

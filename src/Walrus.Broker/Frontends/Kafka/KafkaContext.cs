@@ -7,13 +7,12 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka;
 
-/// <summary>What handlers of Kafka's requests work with.</summary>
+/// <summary>The dependencies of the Kafka request handlers.</summary>
 internal sealed record KafkaContext(
     IClusterView View, LogServices Services, IDataPlane Data, TimeProvider Time, KafkaOptions Options)
 {
     public TopicLookup Topics => Services.Lookup;
 
-    /// <summary>Kafka's names for what topics want.</summary>
     public TopicConfigs Configs => new(View.State.Configuration.TopicDefaults, Options.BatchBytesMax);
 
     /// <summary>Finds a topic by name or ID. This node catches up before it reports a topic or partition as unknown.</summary>
@@ -41,26 +40,26 @@ internal sealed record KafkaContext(
         TopicMetadata? FindLocally() => reference.Name is null ? FindById(reference.Id) : Topics.Find(name);
     }
 
-    /// <summary>The topic of that id as known here; null when there is none.</summary>
+    /// <summary>Finds a topic by ID in the local metadata.</summary>
     public TopicMetadata? FindById(Guid id) => Topics.Find(id);
 }
 
-/// <summary>What operators decide about Kafka's clients.</summary>
+/// <summary>The configuration of the Kafka front end.</summary>
 internal sealed record KafkaOptions
 {
-    /// <summary>Topics are made when a producer asks for one that is not there.</summary>
+    /// <summary>Kafka's <c>auto.create.topics.enable</c>.</summary>
     public bool CreatesTopics { get; init; } = true;
 
-    /// <summary>Partitions of a topic that a client makes without saying how many.</summary>
+    /// <summary>Kafka's <c>num.partitions</c>.</summary>
     public int Partitions { get; init; } = 1;
 
-    /// <summary>Bytes of the largest batch that a topic takes, with the 12 of its offset and length: Kafka counts them.</summary>
+    /// <summary>Kafka's <c>message.max.bytes</c>, which includes the 12 bytes of a batch's offset and length fields.</summary>
     public int BatchBytesMax { get; init; } = Limits.FrameBytesDefault + 12;
 
-    /// <summary>How long a group without members waits for more than the first one.</summary>
+    /// <summary>Kafka's <c>group.initial.rebalance.delay.ms</c>.</summary>
     public TimeSpan FirstRebalanceDelay { get; init; } = KafkaLimits.FirstRebalanceDelay;
 
-    /// <summary>The directory of the store, as DescribeLogDirs names it.</summary>
+    /// <summary>The data directory that DescribeLogDirs reports.</summary>
     public string Directory { get; init; } = "";
 
     /// <summary>This node's listeners. Null advertises each node's default client address.</summary>

@@ -2,22 +2,19 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka;
 
-/// <summary>Stands for an ApiVersions request in a version that is not served: its fields cannot be known.</summary>
+/// <summary>A placeholder for an ApiVersions request whose version is unsupported, so that its body cannot be decoded.</summary>
 internal sealed class UnsupportedApiVersions
 {
-    /// <summary>The only one.</summary>
     public static UnsupportedApiVersions Instance { get; } = new();
 }
 
-/// <summary>Finds the handler of a request.</summary>
+/// <summary>Routes a request to its handler by API key, and handles ApiVersions itself.</summary>
 internal sealed class KafkaDispatcher
 {
     private readonly Dictionary<ApiKey, IKafkaHandler> _handlers = [];
 
-    /// <summary>A dispatcher over handlers of all requests that are offered, but for ApiVersions, which it answers itself.</summary>
-    /// <param name="handlers">One for each request.</param>
-    /// <param name="before">What is carried out before a request comes here.</param>
-    /// <exception cref="ArgumentException">A request has two handlers, or none: what is listed is carried out.</exception>
+    /// <summary><paramref name="before"/> lists the APIs that are handled before dispatch and need no handler.</summary>
+    /// <exception cref="ArgumentException">An advertised API has no handler, or more than one.</exception>
     public KafkaDispatcher(IEnumerable<IKafkaHandler> handlers, IReadOnlyList<ApiKey> before)
     {
         foreach (IKafkaHandler handler in handlers)
@@ -30,7 +27,7 @@ internal sealed class KafkaDispatcher
 
         if (ApiVersionTable.All.FirstOrDefault(range => range.Key != ApiKey.ApiVersions && !before.Contains(range.Key) && !_handlers.ContainsKey(range.Key)) is { Max: > 0 } lacking)
         {
-            throw new ArgumentException($"{lacking.Key} is offered, and nothing carries it out.", nameof(handlers));
+            throw new ArgumentException($"{lacking.Key} is advertised but has no handler.", nameof(handlers));
         }
     }
 

@@ -11,18 +11,18 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka;
 
-/// <summary>The Kafka requests of a node.</summary>
+/// <summary>Builds the Kafka request pipeline.</summary>
 internal static class KafkaRequests
 {
-    /// <summary>A handler for each that is offered, behind their gate.</summary>
-    public static KafkaAuthorizer Create(ClusterNode node, BrokerServices services, KafkaOptions options, SecurityContext door, ControlledShutdown departure, TimeProvider time)
+    /// <summary>Creates the handlers of all supported APIs, wrapped in the authorizer.</summary>
+    public static KafkaAuthorizer Create(ClusterNode node, BrokerServices services, KafkaOptions options, SecurityContext security, ControlledShutdown shutdown, TimeProvider time)
     {
         KafkaContext context = new(node.View, services.Log, node.Data, time, options);
-        return new KafkaAuthorizer(CreateDispatcher(context, departure), context, door, services.Access);
+        return new KafkaAuthorizer(CreateDispatcher(context, shutdown), context, security, services.Access);
     }
 
     /// <summary>The handlers, without authorization. They also serve the requests that other nodes relay.</summary>
-    public static KafkaDispatcher CreateDispatcher(KafkaContext context, ControlledShutdown departure)
+    public static KafkaDispatcher CreateDispatcher(KafkaContext context, ControlledShutdown shutdown)
     {
         Brokers brokers = new(context);
         TopicCreation creation = new(context);
@@ -45,6 +45,6 @@ internal static class KafkaRequests
         context.Data.KafkaRelay.Serve(new RelayTarget(dispatcher, context.Time));
         return dispatcher;
 
-        RelayingHandler Relaying(IKafkaHandler here) => new(here, context, departure);
+        RelayingHandler Relaying(IKafkaHandler here) => new(here, context, shutdown);
     }
 }

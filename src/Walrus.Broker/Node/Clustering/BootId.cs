@@ -1,9 +1,9 @@
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>Names the present run of the operating system.</summary>
+/// <summary>Identifies the current boot of the operating system.</summary>
 internal static class BootId
 {
-    /// <summary>Linux' random boot id (proc(5), /proc/sys/kernel/random/boot_id); empty where there is none, which counts as a new run at each start.</summary>
+    /// <summary>Returns the Linux boot ID. Returns an empty string if there is none; every start is then treated as a reboot.</summary>
     public static string Read()
     {
         try

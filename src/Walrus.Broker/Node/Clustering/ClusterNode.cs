@@ -15,8 +15,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Node.Clustering;
 
 /// <summary>
-/// A node's part in its cluster, from entering to leaving: the metadata group, the links to the others, its copies of segments, and the loops that act on the
-/// metadata. A single node is a cluster of one and has all of it.
+/// The runtime of a cluster member: the metadata Raft group, peer connections, the data plane and the background loops. A standalone broker
+/// is a cluster of one node.
 /// </summary>
 internal sealed partial class ClusterNode : IAsyncDisposable
 {
@@ -26,7 +26,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private readonly MetadataFeed _feed = new();
     private readonly RaftClient _raft;
     private readonly RolloverMonitor _rollover;
-    private readonly EvictionMonitor _dismissal;
+    private readonly EvictionMonitor _eviction;
     private readonly FullDisks _disks;
     private NodeRecordUpdater? _records;
     private RaftHost? _group;
@@ -39,7 +39,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _log = parts.Logging.CreateLogger<ClusterNode>();
         _loops = new TaskSupervisor(parts.Logging.CreateLogger<TaskSupervisor>());
         Liveness = new PeerLiveness();
-        _dismissal = new EvictionMonitor(own);
+        _eviction = new EvictionMonitor(own);
         _disks = new FullDisks(parts.Engine, own.Node, parts.Time);
         View = new ClusterView(own, _feed, Liveness, _disks.IsFull) { MajorityCheck = () => _group is null || Isolation is null };
         (parts.Logging as NameResolvingLoggerFactory)?.Follow(View);
@@ -57,22 +57,22 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         };
     }
 
-    /// <summary>What this node knows of the cluster.</summary>
+    /// <summary>This node's view of the cluster metadata and of peer liveness.</summary>
     public ClusterView View { get; }
 
-    /// <summary>Changes what the cluster has agreed on.</summary>
+    /// <summary>Proposes metadata changes through Raft.</summary>
     public IMetadataProposer Proposer { get; }
 
-    /// <summary>Which nodes answer.</summary>
+    /// <summary>Tracks which peers are reachable.</summary>
     public PeerLiveness Liveness { get; }
 
-    /// <summary>Segments, cursors, and the ways to those of others.</summary>
+    /// <summary>The local replicas and coordinators, and the routing to remote ones.</summary>
     public DataPlane Data { get; }
 
-    /// <summary>How the nodes stand, for people.</summary>
+    /// <summary>Collects node statistics for the console.</summary>
     public NodeStatsService Figures { get; }
 
-    /// <summary>What has happened in the cluster since this node takes part.</summary>
+    /// <summary>The cluster events that this node has observed since it started.</summary>
     public Timeline Timeline { get; }
 
     public PeerPortWarning PeerPortWarning { get; }
@@ -81,19 +81,19 @@ internal sealed partial class ClusterNode : IAsyncDisposable
 
     public Advertisement Advertised => _parts.Advertised;
 
-    /// <summary>This node's part in the metadata group.</summary>
+    /// <summary>This node's member of the metadata Raft group.</summary>
     public RaftHost Group => _group!;
 
-    /// <summary>Says that this node, with those that answer it, is no majority, so that nothing is acknowledged here; null while it is one.</summary>
+    /// <summary>Explains why this node cannot reach a majority. Null while it can.</summary>
     public string? Isolation => GroupMembers.DescribeIsolation(Group.Status.Members, View.IsLive);
 
     /// <summary>Whether there is no other node that could take over.</summary>
     public bool IsAlone => View.State.Nodes.Values.All(node => node.Id == View.Own.Node || node.Status == NodeStatus.Removed);
 
-    /// <summary>How many members do not answer this node.</summary>
+    /// <summary>The number of members that this node cannot reach.</summary>
     public long SilentNodes => View.State.Nodes.Values.LongCount(node => node.Status is NodeStatus.Alive or NodeStatus.Draining && !View.IsLive(node.Id));
 
-    /// <summary>What this node lacks; null while it cannot tell.</summary>
+    /// <summary>The report on this node's missing and corrupt replicas. Null if it is not available yet.</summary>
     public CopyReport? Copies
     {
         get
@@ -103,11 +103,11 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Completes when the node cannot take part any more, with the cause; with null when it was stopped.</summary>
+    /// <summary>Completes with the cause of a fatal failure, or with null after a normal stop.</summary>
     public Task<Exception?> Ended { get; private set; } = Task.FromResult<Exception?>(null);
 
-    /// <summary>Enters the cluster; the node takes part when this returns. Waits for a leader for as long as it takes.</summary>
-    /// <exception cref="NodeStartException">The node may not take part; the message says why.</exception>
+    /// <summary>Starts the node and registers it with the cluster. Waits indefinitely for a metadata leader.</summary>
+    /// <exception cref="NodeStartException">The cluster rejects the node.</exception>
     /// <exception cref="Storage.StorageException">The store cannot be read or written.</exception>
     public static async Task<ClusterNode> StartAsync(NodeDependencies parts, CancellationToken cancellationToken)
     {
@@ -126,19 +126,19 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <summary>What a node's build reads and writes; null while it does not answer.</summary>
+    /// <summary>Returns the newest format level that a node supports, or null if the node is unreachable.</summary>
     public FormatLevel? LevelOf(NodeId node) => node == View.Own.Node ? FormatLevel.Newest : View.IsLive(node) ? _network?.LevelOf(node) : null;
 
-    /// <summary>Applies here everything that was answered anywhere before. False when this node's part in the metadata has ended.</summary>
+    /// <summary>Waits until this node has applied all committed metadata changes (Raft ReadIndex). Returns false if that fails.</summary>
     public async ValueTask<bool> CatchUpAsync(CancellationToken cancellationToken) =>
         (await _raft.ReadIndexAsync(cancellationToken)).End == RaftEnd.Done;
 
-    /// <summary>Has another node lead a partition that this one leads.</summary>
+    /// <summary>Transfers the leadership of one partition to another node.</summary>
     public Task HandOverAsync(PartitionId partition, CancellationToken cancellationToken) => _rollover.HandOverAsync(cancellationToken, partition);
 
     /// <summary>
-    /// Before a graceful stop: hands what this node leads to others that answer, segments first, then the metadata group. Bounded; what does not come to its
-    /// end is left to failover, as is all of it when this node can neither write nor propose: it is to be gone soon.
+    /// Transfers segment leadership, then Raft leadership, before a graceful stop. Failover covers anything that is not transferred within
+    /// the timeout, or everything if the store or Raft has failed.
     /// </summary>
     public async Task HandOverAsync()
     {
@@ -163,7 +163,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops everything that the part is made of, in the reverse order; requests in flight end as unknown.</summary>
+    /// <summary>Stops the components in reverse start order. In-flight requests complete with an unknown outcome.</summary>
     public async ValueTask DisposeAsync()
     {
         await _loops.DisposeAsync();
@@ -205,13 +205,13 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _parts.Links.Start();
         if (plan.IsAlone)
         {
-            await CheckMemoryAsync(cancellationToken);
+            await CheckMetadataLossAsync(cancellationToken);
         }
 
         MembershipReconciler members = new(Group, View, _parts.Logging.CreateLogger<MembershipReconciler>());
         Reconciler reconciler = new(
             View,
-            [state => _dismissal.Reconcile(state, Group.Status), directory.Reconcile, Data.Reconcile, _records.Reconcile, _rollover.Reconcile, members.Reconcile],
+            [state => _eviction.Reconcile(state, Group.Status), directory.Reconcile, Data.Reconcile, _records.Reconcile, _rollover.Reconcile, members.Reconcile],
             _parts.Time,
             _parts.Logging.CreateLogger<Reconciler>());
         Liveness.Changed += (_, _) => Data.Trigger();
@@ -219,8 +219,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _disks.Changed += (_, _) => _rollover.Trigger();
         Group.RoleChanged += (_, _) => Data.Trigger();
         RunLoops(reconciler, members);
-        _loops.Run("distributing the cluster secret", secret.RunAsync);
-        _loops.Run("finding members that have moved", IdentityResolver.Search(_parts, plan, _network, () => !Group.Status.Leader.IsNone).RunAsync);
+        _loops.Run("cluster secret distribution", secret.RunAsync);
+        _loops.Run("peer discovery", IdentityResolver.Search(_parts, plan, _network, () => !Group.Status.Leader.IsNone).RunAsync);
         Ended = EndAsync();
         await EnterAsync(plan.Record, _records.BecomeMemberAsync, cancellationToken);
         Timeline.Begin(View);
@@ -228,41 +228,38 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// A repaired store may lack what the broker knew of its topics. In a cluster the others know it; one that is alone would give the numbers of forgotten
-    /// topics and segments, whose entries are still here, to new ones. Before anything is done by what it knows.
+    /// Verifies that a standalone node has not lost metadata, as a repaired store can. With no peer to restore it, the node would reuse the
+    /// IDs of topics and segments whose records still exist. Must run before reconciliation starts.
     /// </summary>
-    /// <exception cref="NodeStartException">Something is forgotten.</exception>
-    private async Task CheckMemoryAsync(CancellationToken cancellationToken)
+    /// <exception cref="NodeStartException">Metadata was lost.</exception>
+    private async Task CheckMetadataLossAsync(CancellationToken cancellationToken)
     {
         string? forgotten = Group.Status.Loss;
         if (forgotten is null && await CatchUpAsync(cancellationToken) && Data.Segments.FindUnknown(View.State) is { } segment)
         {
-            forgotten = $"There are entries of segment {segment}, of which it knows nothing.";
+            forgotten = $"The store has records of segment {segment}, which is missing from the metadata.";
         }
 
         if (forgotten is not null)
         {
             throw new NodeStartException(
-                $"What this broker knew of its topics was damaged, and no other node has it. {forgotten} No broker can start from {_parts.Directory}, but the entries are there: `walrus-cli inspect {_parts.Directory}` lists "
-                + $"the topics by number, and `walrus-cli export __seg.NUMBER FILE --data-dir {_parts.Directory}` writes what one has. Start with an empty directory, and import that.");
+                $"This broker's topic metadata is corrupt, and no other node has a replica. {forgotten} No broker can start from {_parts.Directory}, but the records can be salvaged: `walrus-cli inspect {_parts.Directory}` lists "
+                + $"the topics by number, and `walrus-cli export __seg.NUMBER FILE --data-dir {_parts.Directory}` exports one topic. Then start with an empty directory and import the files.");
         }
     }
 
-    /// <summary>
-    /// A store that has failed ends the part like the rest: the links would go on, and with them the leases and the leadership of the metadata group, for which
-    /// nothing is written while nothing happens.
-    /// </summary>
+    /// <summary>Waits for a fatal condition. A storage failure counts, because an idle node would otherwise keep its leadership.</summary>
     private async Task<Exception?> EndAsync()
     {
         Task<StorageException> store = _parts.Engine.Failed;
-        _ = await Task.WhenAny((Task)Group.Stopped, _loops.Failed, _dismissal.Told, store);
+        _ = await Task.WhenAny((Task)Group.Stopped, _loops.Failed, _eviction.Evicted, store);
         return store.IsCompleted ? await store
-            : _dismissal.Told.IsCompleted ? await _dismissal.Told
+            : _eviction.Evicted.IsCompleted ? await _eviction.Evicted
             : _loops.Failed.IsCompleted ? await _loops.Failed
             : await Group.Stopped;
     }
 
-    /// <summary>Waits for a leader as long as it takes, but not any longer than this node has business here.</summary>
+    /// <summary>Registers the node, and aborts the wait if the node fails or is evicted.</summary>
     private async Task EnterAsync(NodeRecord record, Func<Task> becomeMember, CancellationToken cancellationToken)
     {
         using CancellationTokenSource given = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -271,7 +268,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         {
             await given.CancelAsync();
             await entering.ContinueWith(static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-            throw cause is NodeStartException ? cause : new NodeStartException($"This node cannot take part: {cause.Message}", cause);
+            throw cause is NodeStartException ? cause : new NodeStartException($"This node cannot join the cluster: {cause.Message}", cause);
         }
 
         await entering;
@@ -285,7 +282,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _disks.RegisterWith(services);
         Figures.RegisterWith(services);
         Data.RegisterWith(services);
-        services.Observe(Liveness).Observe(_dismissal).OnGuestRequest(
+        services.Observe(Liveness).Observe(_eviction).OnGuestRequest(
             ClusterChannels.Joining,
             JoinClient.Kind,
             new JoinService(
@@ -296,7 +293,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
                 _parts.Time,
                 _parts.Logging));
         PeerIdentity identity = new(new ClusterId(plan.Record.Cluster), View.Own.Node, View.Own.Incarnation, _parts.Advertised.Peer);
-        return _parts.Links.Open(identity, services, Chance());
+        return _parts.Links.Open(identity, services, CreateJitter());
     }
 
     private RaftHostOptions GroupOptions(StartPlan plan) => new()
@@ -304,26 +301,26 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Raft = new RaftOptions { Id = RaftMember.Of(View.Own.Node, plan.Record.StoreNumber), HeartbeatTicks = Limits.NodeHeartbeatTicks, IsBarrier = static command => CommandLevels.IsBarrier(command.Span) },
         Start = plan.RaftStart,
         InitialMembers = plan.Record.Phase == NodePhase.Founding ? MemberSet.OfVoters(View.Own.Node) : MemberSet.Empty,
-        Jitter = Chance().Next,
+        Jitter = CreateJitter().Next,
         Time = _parts.Time,
         Logging = _parts.Logging,
     };
 
-    /// <summary>Chance that differs between nodes and starts.</summary>
-    private static Random Chance() => new(RandomNumberGenerator.GetInt32(int.MaxValue));
+    /// <summary>Creates a jitter source whose seed differs between nodes and starts.</summary>
+    private static Random CreateJitter() => new(RandomNumberGenerator.GetInt32(int.MaxValue));
 
     private void RunLoops(Reconciler reconciler, MembershipReconciler members)
     {
-        _loops.Run("following the metadata", reconciler.RunAsync);
-        _loops.Run("raising the store to the cluster's level", new StoreFormatUpgrader(View, _parts.Engine).RunAsync);
+        _loops.Run("metadata reconciliation", reconciler.RunAsync);
+        _loops.Run("the store format upgrade", new StoreFormatUpgrader(View, _parts.Engine).RunAsync);
         _loops.Run("the rollover monitor", _rollover.RunAsync);
-        _loops.Run("telling others that the disk is full", _disks.RunAsync);
-        _loops.Run("the care of the metadata group", members.RunAsync);
+        _loops.Run("disk-full reporting", _disks.RunAsync);
+        _loops.Run("Raft membership reconciliation", members.RunAsync);
         ListenerPublisher listeners = new(View, Proposer, Advertised.Listeners, _parts.Logging.CreateLogger<ListenerPublisher>());
         _loops.Run("publishing the listeners", listeners.RunAsync);
         Data.RunIn(_loops);
     }
 
-    [LoggerMessage(1340, LogLevel.Warning, "What this node leads was not handed over within {Max}: the others take it when this node is gone")]
+    [LoggerMessage(1340, LogLevel.Warning, "Leadership transfer did not finish within {Max}; the remaining partitions will fail over after this node stops")]
     private partial void LogHandOverTookTooLong(TimeSpan max);
 }

@@ -2,52 +2,51 @@ using Walrus.Broker.Configuration;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>The node's part in its cluster from the outside: others wait for it, and it may not be there yet or any more.</summary>
+/// <summary>Gives components that are created early access to the <see cref="ClusterNode"/>, which exists only after startup.</summary>
 internal sealed class ClusterNodeHandle
 {
     private readonly TaskCompletionSource<ClusterNode> _entered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ClusterNode? _part;
 
-    /// <summary>Completes when the node takes part; is cancelled when it never will.</summary>
+    /// <summary>Completes when the node has joined its cluster. Cancelled if startup fails.</summary>
     public Task<ClusterNode> Entered => _entered.Task;
 
-    /// <summary>The part, or null before the node takes part. Not null any more afterwards, left or not.</summary>
+    /// <summary>The node, or null until it has joined. Remains set after shutdown.</summary>
     public ClusterNode? Part => _part;
 
-    /// <summary>Why the node does not take part any more though it was not told to stop; null while all is well.</summary>
+    /// <summary>The message of the node's fatal failure, if there was one.</summary>
     public string? Failure => _part is { Ended: { IsCompleted: true, Result: { } cause } } ? cause.Message : null;
 
-    /// <summary>Enters the cluster.</summary>
-    /// <exception cref="NodeStartException">The node may not take part; the message says why.</exception>
-    /// <exception cref="Storage.StorageException">The store cannot be read or written.</exception>
-    /// <exception cref="OperationCanceledException">The node is asked to stop before it takes part.</exception>
+    /// <inheritdoc cref="ClusterNode.StartAsync"/>
     public async Task EnterAsync(NodeDependencies parts, CancellationToken cancellationToken)
     {
         try
         {
-            ClusterNode part = await ClusterNode.StartAsync(parts, cancellationToken);
-            _part = part;
-            _ = _entered.TrySetResult(part);
+            ClusterNode runtime = await ClusterNode.StartAsync(parts, cancellationToken);
+            _part = runtime;
+            _ = _entered.TrySetResult(runtime);
         }
         finally
         {
-            _ = _entered.TrySetCanceled(CancellationToken.None); // Nothing, when it has been entered.
+            _ = _entered.TrySetCanceled(CancellationToken.None); // Has no effect after a successful start.
         }
     }
 
-    /// <summary>Ends what consumers wait for, until <paramref name="cancellationToken"/> is cancelled.</summary>
+    /// <summary>Keeps completing consumers' long polls until cancelled.</summary>
     public Task EndWaitsAsync(CancellationToken cancellationToken) => _part?.Data.Groups.EndWaitsAsync(cancellationToken) ?? Task.CompletedTask;
 
-    /// <summary>Hands over what the node leads. To be followed by <see cref="LeaveAsync"/> at once: to the others the node takes part until then.</summary>
+    /// <summary>
+    /// Transfers leadership. Call <see cref="LeaveAsync"/> right afterwards, or peers will assign new segments to this node.
+    /// </summary>
     public Task HandOverAsync() => _part?.HandOverAsync() ?? Task.CompletedTask;
 
-    /// <summary>Leaves: nothing of the part runs any more when this returns.</summary>
+    /// <summary>Stops the node and waits for its background tasks.</summary>
     public async ValueTask LeaveAsync()
     {
         _ = _entered.TrySetCanceled();
-        if (_part is { } part)
+        if (_part is { } runtime)
         {
-            await part.DisposeAsync();
+            await runtime.DisposeAsync();
         }
     }
 }

@@ -6,24 +6,20 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>
-/// What carries entries: this node's copies of segments, the ways to those of others, the shared cursors, and what keeps copies whole. Only puts them together.
-/// </summary>
+/// <summary>Wires together the components that store, replicate, route and read records, and the consumer group coordinators.</summary>
 internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 {
     private readonly CursorHost _cursorHost;
     private readonly SegmentPeers _peers;
-    private readonly SegmentMaintenance _care;
+    private readonly SegmentMaintenance _maintenance;
     private readonly ProducerHost _producers;
     private readonly PeerCalls _calls = new();
     private ClusterMetadata? _seen;
 
-    /// <summary>Puts the parts together; nothing runs yet.</summary>
-    /// <param name="parts">What it is made on.</param>
-    /// <param name="view">What is known of the cluster.</param>
-    /// <param name="proposer">Changes what the cluster has agreed on.</param>
-    /// <param name="replacesStore">Whether the store took the place of one that was lost.</param>
-    /// <param name="leads">Whether this node leads the metadata group: then it seals what dead nodes left.</param>
+    /// <summary>
+    /// Creates the components without starting them. <paramref name="replacesStore"/> is true if this store replaces a lost one.
+    /// <paramref name="leads"/> reports whether this node is the metadata leader.
+    /// </summary>
     public DataPlane(NodeDependencies parts, IClusterView view, IMetadataProposer proposer, bool replacesStore, Func<bool> leads)
     {
         Segments = new SegmentHost(parts.Engine, view.Own, new SegmentHostOptions
@@ -41,7 +37,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         Reader = new PartitionReader(view, _peers, Segments, _peers.Log, parts.Time);
         Ends = new CommittedEnds(view, _peers, parts.Time);
         Contents = new SegmentContents(view, _peers, parts.Time);
-        _care = new SegmentMaintenance(parts, view, proposer, (Segments, _peers), leads);
+        _maintenance = new SegmentMaintenance(parts, view, proposer, (Segments, _peers), leads);
         _cursorHost = new CursorHost(view, Segments, Reader, proposer, parts.Time, parts.Logging, Ends);
         Cursors = new SharedCursors(view, _cursorHost, _calls, parts.Time, parts.Logging);
         Groups = new ConsumerGroups(view, _cursorHost, _calls, parts.Time, parts.Logging);
@@ -53,54 +49,53 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             parts.Options.FirstRebalanceDelay);
     }
 
-    /// <summary>This node's copies.</summary>
+    /// <summary>The local segment replicas.</summary>
     public SegmentHost Segments { get; }
 
-    /// <summary>Appends, routed to the segment's leader.</summary>
+    /// <summary>Routes appends to the partition leader.</summary>
     public PartitionRouter Router { get; }
 
-    /// <summary>Reads, from any node with a copy.</summary>
+    /// <summary>Reads from a local or remote replica.</summary>
     public PartitionReader Reader { get; }
 
-    /// <summary>How much is committed, wherever it is.</summary>
+    /// <summary>Queries the high watermarks of partitions.</summary>
     public CommittedEnds Ends { get; }
 
-    /// <summary>What segments hold that are about to be sealed.</summary>
+    /// <summary>Queries the statistics of segments that are about to be sealed.</summary>
     public SegmentContents Contents { get; }
 
-    /// <summary>Cursors, routed to their owner.</summary>
+    /// <summary>Routes shared cursor requests to their coordinator.</summary>
     public SharedCursors Cursors { get; }
 
-    /// <summary>What a node lacks, and how far it is with fetching it; null when it does not answer in time.</summary>
+    /// <summary>Queries a node's missing replicas and repair progress. Returns null on timeout.</summary>
     public ValueTask<CopyReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) => _peers.ReportAsync(node, cancellationToken);
 
-    /// <summary>Consumer groups, routed to their owner.</summary>
+    /// <summary>Routes native consumer group requests to their coordinator.</summary>
     public ConsumerGroups Groups { get; }
 
-    /// <summary>The consumer groups that this node owns.</summary>
+    /// <summary>The native consumer groups that this node coordinates.</summary>
     public IEnumerable<GroupStanding> OwnedGroups => _cursorHost.Groups;
 
-    /// <summary>Groups of Kafka's clients that this node coordinates.</summary>
+    /// <summary>The Kafka consumer groups that this node coordinates.</summary>
     public GroupHost KafkaGroups { get; }
 
-    /// <summary>The way to groups that others coordinate.</summary>
+    /// <summary>Forwards Kafka group requests to remote coordinators.</summary>
     public GroupRelay KafkaRelay { get; }
 
-    /// <summary>What other nodes ask of it.</summary>
     public void RegisterWith(PeerServices services)
     {
         Segments.RegisterWith(services);
         Router.RegisterWith(services);
         _producers.RegisterWith(services);
         _peers.RegisterWith(services);
-        _care.RegisterWith(services);
+        _maintenance.RegisterWith(services);
         Cursors.RegisterWith(services);
         Groups.RegisterWith(services);
         KafkaRelay.RegisterWith(services);
         KafkaGroups.RegisterWith(services);
     }
 
-    /// <summary>From here on others are reached by <paramref name="network"/>, which has not started.</summary>
+    /// <summary>Starts the components. Must be called before <paramref name="network"/> starts.</summary>
     public async Task StartAsync(PeerNetwork network, CancellationToken cancellationToken)
     {
         _producers.Load();
@@ -109,7 +104,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         _peers.Join(network);
     }
 
-    /// <summary>Follows the metadata: leases first, then what rests on them. One caller at a time.</summary>
+    /// <summary>Applies new metadata, to segments first because the coordinators depend on them. Not thread-safe.</summary>
     public void Reconcile(ClusterMetadata state)
     {
         Segments.Reconcile(state);
@@ -119,19 +114,19 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         if (!ReferenceEquals(_seen, state))
         {
             _seen = state;
-            _care.Trigger();
+            _maintenance.Trigger();
         }
     }
 
-    /// <summary>Keeps copies whole, and seals what dead nodes left while this node leads the metadata group, by loops in <paramref name="loops"/>.</summary>
-    public void RunIn(TaskSupervisor loops) => _care.RunIn(loops);
+    /// <summary>Starts the segment maintenance loops.</summary>
+    public void RunIn(TaskSupervisor loops) => _maintenance.RunIn(loops);
 
-    /// <summary>A node has come or gone, or the leader of the metadata group has changed: there may be something to seal.</summary>
-    public void Trigger() => _care.Trigger();
+    /// <summary>Triggers a failover check after peer liveness or the metadata leader has changed.</summary>
+    public void Trigger() => _maintenance.Trigger();
 
     public async ValueTask DisposeAsync()
     {
-        _care.Dispose();
+        _maintenance.Dispose();
         _peers.StopWaiting();
         _peers.Dispose();
         await Groups.DisposeAsync();

@@ -9,16 +9,12 @@ using Walrus.Peers;
 namespace Walrus.Broker.Node.Clustering;
 
 /// <summary>
-/// Finds out the node's identity for this start and where the others are, before anything else starts: reads and writes the node's record, and asks members
-/// where the record does not say enough.
+/// Determines the node's identity and its peers at startup, from the stored node record and, if necessary, from other members.
 /// </summary>
 internal static class IdentityResolver
 {
-    /// <summary>
-    /// The record of this life, durably saved, with the cluster's id in it; the peers in it are where to begin. A node that joins is registered when this
-    /// returns.
-    /// </summary>
-    /// <exception cref="NodeStartException">The store belongs to another node or cluster, or no member takes this node in.</exception>
+    /// <summary>Returns the start plan after durably saving this incarnation's node record. A joining node is registered by then.</summary>
+    /// <exception cref="NodeStartException">The store belongs to another node or cluster, or no member accepts this node.</exception>
     public static async Task<StartPlan> EnterAsync(NodeDependencies parts, NodeRecordStore store, CancellationToken cancellationToken)
     {
         StartPlan plan = StartPlan.Decide(store.Load(), parts.Options, parts.Advertised.Peer, Guid.NewGuid, parts.Directory);
@@ -47,34 +43,32 @@ internal static class IdentityResolver
         return plan with { Record = record };
     }
 
-    /// <summary>
-    /// Each step is remembered before the next is taken, so that a node that is killed at any moment goes on: as what it comes, then that it was taken in.
-    /// </summary>
+    /// <summary>Joins a cluster. Each step is persisted before the next, so a join can resume after a crash.</summary>
     private static async Task<NodeRecord> JoinAsync(NodeDependencies parts, NodeRecordStore store, StartPlan plan, CancellationToken cancellationToken)
     {
-        // Taken in at an earlier start that did not come to its end, perhaps: then the members of that time can be asked as well.
+        // An interrupted earlier join may have recorded further members to contact.
         ImmutableArray<PeerAddress> ask = [.. plan.Ask, .. plan.Record.Peers.Select(peer => new PeerAddress(peer.Host, peer.Port))];
         if (ask.IsEmpty)
         {
-            throw new NodeStartException($"--join: the store in {parts.Directory} belongs to a node that was to join a cluster and never did; say which member to ask.");
+            throw new NodeStartException($"--join: the store in {parts.Directory} belongs to a node that has not finished joining a cluster; specify a member's peer address.");
         }
 
         JoinClient client = Client(parts, plan with { Ask = ask });
         NodeRecord record = plan.Record;
-        JoinResponse answer = await client.JoinAsync(Registration(parts, record), cancellationToken);
-        while (answer.ComeAs is { } incarnation)
+        JoinResponse response = await client.JoinAsync(Registration(parts, record), cancellationToken);
+        while (response.ComeAs is { } incarnation)
         {
             record = record with { Starts = Math.Max(incarnation, record.Starts), Replaces = true };
             await store.SaveAsync(record, cancellationToken);
-            answer = await client.JoinAsync(Registration(parts, record), cancellationToken);
+            response = await client.JoinAsync(Registration(parts, record), cancellationToken);
         }
 
         return record with
         {
-            Cluster = answer.Cluster,
-            StoreNumber = answer.StoreNumber,
-            Secret = answer.Secret,
-            Peers = [.. answer.Members.Where(peer => peer.Node != record.Node)],
+            Cluster = response.Cluster,
+            StoreNumber = response.StoreNumber,
+            Secret = response.Secret,
+            Peers = [.. response.Members.Where(peer => peer.Node != record.Node)],
         };
     }
 
@@ -107,7 +101,9 @@ internal static class IdentityResolver
         return plan.Record with { Peers = [.. peers.Values] };
     }
 
-    /// <summary>What goes on asking while there is no leader; silent, for the first asking has said in the log what there was to say.</summary>
+    /// <summary>
+    /// Creates the loop that rediscovers peers while there is no leader. It does not log, because the first discovery already has.
+    /// </summary>
     public static MemberSearch Search(NodeDependencies parts, StartPlan plan, PeerNetwork network, Func<bool> hasLeader) => new(
         Client(parts with { Logging = NullLoggerFactory.Instance }, plan),
         (new ClusterId(plan.Record.Cluster), new NodeId(plan.Record.Node)),
@@ -115,7 +111,6 @@ internal static class IdentityResolver
         hasLeader,
         parts.Time);
 
-    /// <summary>How people call the node.</summary>
     public static string NameOf(NodeDependencies parts) => parts.Options.NodeName ?? $"node-{parts.Options.NodeId}";
 
     private static JoinClient Client(NodeDependencies parts, StartPlan plan) =>

@@ -7,15 +7,12 @@ using Walrus.Consensus.Runtime;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>
-/// Loggers whose lines call topics and nodes by name from <see cref="Follow"/> on. The parts of a node log ids; what these are called is the metadata's to say,
-/// and is said here once for all of them. The other loggers stay whose they are.
-/// </summary>
+/// <summary>Wraps loggers to replace topic and node IDs in log fields with their names from the metadata.</summary>
 internal sealed class NameResolvingLoggerFactory(ILoggerFactory inner) : ILoggerFactory
 {
     private volatile IClusterView? _view;
 
-    /// <summary>Takes the names from here.</summary>
+    /// <summary>Sets the metadata source. Until then, IDs are logged unchanged.</summary>
     public void Follow(IClusterView view) => _view = view;
 
     public ILogger CreateLogger(string categoryName) => new NamingLogger(inner.CreateLogger(categoryName), this);
@@ -24,7 +21,7 @@ internal sealed class NameResolvingLoggerFactory(ILoggerFactory inner) : ILogger
 
     public void Dispose()
     {
-        // The loggers within belong to the host.
+        // The host owns the inner factory.
     }
 
     private sealed class NamingLogger(ILogger inner, NameResolvingLoggerFactory names) : ILogger
@@ -47,7 +44,7 @@ internal sealed class NameResolvingLoggerFactory(ILoggerFactory inner) : ILogger
         }
     }
 
-    /// <summary>The fields of a line, some of which have become names, and the line made of them.</summary>
+    /// <summary>The structured fields of a log entry, with IDs replaced by names.</summary>
     private sealed class NamedFields : IReadOnlyList<KeyValuePair<string, object?>>
     {
         private const string Template = "{OriginalFormat}";
@@ -60,13 +57,13 @@ internal sealed class NameResolvingLoggerFactory(ILoggerFactory inner) : ILogger
 
         public KeyValuePair<string, object?> this[int index] => _fields[index];
 
-        /// <summary>Null when none of them has a name.</summary>
+        /// <summary>Returns null if no field has a name in the metadata.</summary>
         public static NamedFields? Of(ClusterMetadata state, IReadOnlyList<KeyValuePair<string, object?>> fields)
         {
             KeyValuePair<string, object?>[]? named = null;
             for (int i = 0; i < fields.Count; i++)
             {
-                // The metadata group knows nodes with their stores.
+                // A Raft member ID encodes both the node ID and the store number.
                 if (state.FindName(fields[i].Value is NodeId member ? RaftMember.NodeOf(member) : fields[i].Value) is { } name)
                 {
                     named ??= [.. fields];
@@ -94,7 +91,7 @@ internal sealed class NameResolvingLoggerFactory(ILoggerFactory inner) : ILogger
             return line.Append(rest).ToString();
         }
 
-        /// <summary>What stands for a place of the template: <c>Name</c> or <c>Name:format</c>.</summary>
+        /// <summary>Formats one template placeholder: <c>Name</c> or <c>Name:format</c>.</summary>
         private string Fill(ReadOnlySpan<char> place)
         {
             int colon = place.IndexOf(':');

@@ -7,21 +7,16 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>
-/// What a node has to say to its cluster before it takes part in this life: its identity and address, and that it has caught up; and, where it founds the
-/// cluster, what there is to begin with. Every step finds itself done when it was done before.
-/// </summary>
+/// <summary>Registers and activates this node at startup. The first node also bootstraps the cluster. Every step is idempotent.</summary>
 internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterView view, IMetadataProposer proposer, Task settled, ILogger<NodeRegistration> log)
 {
     private static readonly TopicName FirstTopic = new("logs");
 
-    /// <summary>Completes when the node takes part. Waits for a leader for as long as it takes.</summary>
-    /// <param name="record">What the node begins with.</param>
-    /// <param name="becomeMember">Remembers durably that the node is a member (<see cref="NodeRecordUpdater.BecomeMemberAsync"/>).</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="NodeStartException">
-    /// The cluster refuses the node; the message says why. A removed one waits until it is cancelled: <see cref="EvictionMonitor"/> knows when it may go.
-    /// </exception>
+    /// <summary>
+    /// Completes when the node is active, waiting indefinitely for a leader. <paramref name="becomeMember"/> persists the membership. A
+    /// removed node waits until <see cref="EvictionMonitor"/> causes cancellation.
+    /// </summary>
+    /// <exception cref="NodeStartException">The cluster rejects the node.</exception>
     /// <exception cref="Storage.StorageException">The store cannot be written.</exception>
     public async Task EnterAsync(NodeRecord record, Func<Task> becomeMember, CancellationToken cancellationToken)
     {
@@ -47,13 +42,13 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
 
         if (record.StoreNumber > 0)
         {
-            await settled.WaitAsync(cancellationToken); // Nothing new is given to a node that does not know yet for what it must not vouch.
+            await settled.WaitAsync(cancellationToken); // A replacement store must learn which replicas it lost before it gets new ones.
         }
 
         if (record.Phase == NodePhase.Joining)
         {
-            // Before it is active, for then it is given a vote: if it had to be taken in again, the members that take it in might need that vote to have a
-            // leader.
+            // Persist the membership before activation grants a vote. Otherwise a restart would join again, which needs a leader, whose
+            // election might need this node's vote.
             await FollowAsync(cancellationToken);
             await becomeMember();
         }
@@ -73,7 +68,7 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
         LogEntered(view.Own, cluster);
     }
 
-    /// <summary>Waits until this node has applied its own registration: from then on it has a part of the log, which a member must have.</summary>
+    /// <summary>Waits until this node has applied its own registration, so that its Raft log is not empty.</summary>
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
         while (view.State is var state && state.FindNode(view.Own.Node)?.Life != view.Own)
@@ -130,19 +125,19 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
 
             if (outcome.Result is { Refusal: MetadataRefusal.NodeRemoved } removed && removed.Node.Node == view.Own.Node)
             {
-                // Without its vote the others may be no majority. It votes while it waits here, and is dismissed when they can do without it.
+                // The others may need this node's vote for a majority, so it keeps running until it is evicted.
                 LogRemoved(view.Own.Node);
                 await Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, cancellationToken);
             }
 
             if (outcome.Result is { } refused)
             {
-                throw new NodeStartException($"The cluster refuses node {view.Own.Node}: {Advice(refused)}");
+                throw new NodeStartException($"The cluster rejected node {view.Own.Node}: {Advice(refused)}");
             }
 
             if (outcome.Fate == ProposalFate.Rejected)
             {
-                throw new NodeStartException("The metadata group of this node has stopped; the log says why.");
+                throw new NodeStartException("The metadata group of this node has stopped; see the log for the cause.");
             }
         }
     }
@@ -150,15 +145,15 @@ internal sealed partial class NodeRegistration(NodeDependencies parts, IClusterV
     private string Advice(MetadataResult refused) => refused.Refusal switch
     {
         MetadataRefusal.StaleIncarnation => $"{RefusalTexts.Describe(refused)}, and this is incarnation {view.Own.Incarnation}. The data directory {parts.Directory} is an old copy, or a copy of it runs "
-            + "elsewhere. It must not come back: when no other one runs, delete the directory, and start again with --join and a member's address; the node gets back what it held.",
-        MetadataRefusal.NodeIdTaken => $"{RefusalTexts.Describe(refused)}. If {parts.Directory} was made by walrus-cli repair of the node's own directory: in a cluster the others have what it held. Start "
+            + "elsewhere. If no other instance is running, delete the directory and restart with --join and a member's address; the replicas are restored from the other nodes.",
+        MetadataRefusal.NodeIdTaken => $"{RefusalTexts.Describe(refused)}. If {parts.Directory} was created by walrus-cli repair, it is not needed: the other nodes have replicas of the data. Start "
             + "with an empty directory instead, and with --join and a member's address.",
         _ => $"{RefusalTexts.Describe(refused)}.",
     };
 
-    [LoggerMessage(1320, LogLevel.Information, "Node {Life} takes part in cluster {Cluster}")]
+    [LoggerMessage(1320, LogLevel.Information, "Node {Life} is active in cluster {Cluster}")]
     private partial void LogEntered(NodeLife life, ClusterId cluster);
 
-    [LoggerMessage(1321, LogLevel.Warning, "Node {Node} was removed from the cluster. It serves no clients, and ends by itself when the others can decide without its vote")]
+    [LoggerMessage(1321, LogLevel.Warning, "Node {Node} was removed from the cluster. It serves no clients, and will exit when the quorum no longer needs its vote")]
     private partial void LogRemoved(NodeId node);
 }

@@ -2,43 +2,39 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>How a node stands, as it tells the others. Numbers lie flat in lists, because there may be thousands.</summary>
+/// <summary>
+/// The statistics that a node reports to its peers. Per-partition values are flattened into lists to keep the JSON small.
+/// </summary>
 internal sealed record NodeStats
 {
-    /// <summary>For each partition whose open segment it leads: topic, partition, and the offset behind the last entry that readers see.</summary>
+    /// <summary>Triples of topic ID, partition and high watermark, for each partition that the node leads.</summary>
     public required IReadOnlyList<long> Ends { get; init; }
 
-    /// <summary>The consumer groups that it owns.</summary>
+    /// <summary>The consumer groups that the node coordinates.</summary>
     public required IReadOnlyList<GroupStats> Groups { get; init; }
 
-    /// <summary>Bytes that may still be written to the volume of its store; null when it cannot tell.</summary>
+    /// <summary>The free bytes on the data volume, or null if unknown.</summary>
     public long? DiskFree { get; init; }
 
-    /// <summary>Bytes of that volume.</summary>
+    /// <summary>The size of the data volume, in bytes.</summary>
     public long? DiskSize { get; init; }
 
-    /// <summary>Milliseconds since its start.</summary>
+    /// <summary>The node's uptime in milliseconds.</summary>
     public long Uptime { get; init; }
 
-    /// <summary>Its build.</summary>
     public string? Version { get; init; }
 }
 
-/// <summary>A consumer group in one topic.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Topic">The topic's id.</param>
-/// <param name="IsKafka">True for one of Kafka's clients.</param>
-/// <param name="Members">Consumers that take part; null where members are not counted.</param>
-/// <param name="Places">
-/// For each partition of which something is known: its number, the position, entries above it that are done with, entries that consumers have.
-/// </param>
+/// <summary>
+/// A consumer group's statistics for one topic. <c>Places</c> has four values per partition: the partition number, the committed offset,
+/// the count of acknowledged records above that offset, and the in-flight count. <c>Members</c> is null for native groups.
+/// </summary>
 internal sealed record GroupStats(string Name, long Topic, bool IsKafka, int? Members, IReadOnlyList<long> Places)
 {
-    /// <summary>Numbers for each partition in <see cref="Places"/>.</summary>
+    /// <summary>The number of values per partition in <see cref="Places"/>.</summary>
     public const int PlaceNumbers = 4;
 }
 
-/// <summary>Serialisers made at build time.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(NodeStats))]
 internal sealed partial class NodeStatsJson : JsonSerializerContext;

@@ -6,10 +6,7 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>
-/// Nodes tell each other how they stand when one of them is asked by people: how far the partitions are that they lead, and where the consumer groups are that
-/// they own. All of it is in the node's memory, so it costs no read and no further question.
-/// </summary>
+/// <summary>Serves and queries <see cref="NodeStats"/> over peer connections. Offsets come from memory, without reading the log.</summary>
 internal sealed class NodeStatsService(IClusterView view, DataPlane data, string directory, TimeProvider time) : IPeerRequestHandler
 {
     private static readonly MessageKind Kind = new(1);
@@ -17,13 +14,11 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
     private readonly long _began = time.GetTimestamp();
     private PeerNetwork? _network;
 
-    /// <summary>What other nodes ask of it.</summary>
     public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Figures, Kind, this);
 
-    /// <summary>From here on others are reached by <paramref name="network"/>.</summary>
     public void Join(PeerNetwork network) => Volatile.Write(ref _network, network);
 
-    /// <summary>How a node stands; null when it does not say so in time, as builds before this one never do.</summary>
+    /// <summary>Queries a node's statistics. Returns null on timeout, or if the node's version does not support the request.</summary>
     public async Task<NodeStats?> AskAsync(NodeId node)
     {
         if (node == view.Own.Node)
@@ -36,14 +31,14 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
             return null;
         }
 
-        using PeerAnswer answer = await link.RequestAsync(ClusterChannels.Figures, Kind, PeerPayload.Empty, Limits.FiguresPatience, CancellationToken.None);
+        using PeerAnswer response = await link.RequestAsync(ClusterChannels.Figures, Kind, PeerPayload.Empty, Limits.FiguresPatience, CancellationToken.None);
         try
         {
-            return answer.IsAnswered ? JsonSerializer.Deserialize(answer.Payload.Span, NodeStatsJson.Default.NodeStats) : null;
+            return response.IsAnswered ? JsonSerializer.Deserialize(response.Payload.Span, NodeStatsJson.Default.NodeStats) : null;
         }
         catch (JsonException)
         {
-            return null; // A later build's: it shows as one that does not say anything.
+            return null; // An incompatible newer format is treated like a missing response.
         }
     }
 
@@ -78,7 +73,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
     private static GroupStats Describe(GroupStanding group) => new(
         group.Name.Value, group.Topic.Value, IsKafka: false, Members: null, [.. group.Places.SelectMany(static place => new[] { place.Partition.Value, place.Position.Value, place.DoneAbove, place.InFlight })]);
 
-    /// <summary>Kafka's groups read any number of topics: one line for each.</summary>
+    /// <summary>Returns one item for each Kafka group and topic.</summary>
     private static IEnumerable<GroupStats> Describe(IReadOnlyList<GroupRecord> records)
     {
         Dictionary<string, int> members = records.OfType<GroupStored>().ToDictionary(static group => group.Group, static group => group.Members.Count, StringComparer.Ordinal);
@@ -101,7 +96,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
         }
         catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return null; // No figure is better than a wrong one.
+            return null; // The disk space is reported as unknown.
         }
     }
 }

@@ -4,9 +4,7 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>
-/// The loops that keep segments whole: sealing after a node's death, filling gaps, moving copies, scrubbing, retention. Only puts them together.
-/// </summary>
+/// <summary>Owns the segment maintenance loops: failover, gap filling, replica repair, scrubbing and retention.</summary>
 internal sealed class SegmentMaintenance : IDisposable
 {
     private readonly FailoverController _failover;
@@ -15,12 +13,9 @@ internal sealed class SegmentMaintenance : IDisposable
     private readonly ClusterRetention _retention;
     private readonly Scrubber _scrubber;
 
-    /// <summary>Puts the loops together; nothing runs yet.</summary>
-    /// <param name="parts">What it is made on.</param>
-    /// <param name="view">What is known of the cluster.</param>
-    /// <param name="proposer">Changes what the cluster has agreed on.</param>
-    /// <param name="copies">This node's copies, and the way to those of others.</param>
-    /// <param name="leads">Whether this node leads the metadata group: most of this is the leader's.</param>
+    /// <summary>
+    /// Creates the loops without starting them. Most act only while <paramref name="leads"/> reports that this node is the metadata leader.
+    /// </summary>
     public SegmentMaintenance(NodeDependencies parts, IClusterView view, IMetadataProposer proposer, (SegmentHost Own, SegmentPeers Others) copies, Func<bool> leads)
     {
         _failover = new FailoverController(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
@@ -30,23 +25,22 @@ internal sealed class SegmentMaintenance : IDisposable
         _retention = new ClusterRetention(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
     }
 
-    /// <summary>What it is told by the links.</summary>
     public void RegisterWith(PeerServices services) => _failover.RegisterWith(services);
 
-    /// <summary>The metadata has changed, a node has come or gone, or the leader has changed: there may be something to do.</summary>
+    /// <summary>Triggers a failover check.</summary>
     public void Trigger() => _failover.Trigger();
 
-    /// <summary>Runs each loop by itself in <paramref name="loops"/>: in a shared task the failure of one would go unnoticed while the others go on.</summary>
+    /// <summary>Starts each loop as its own supervised task, so that the failure of any one is noticed.</summary>
     public void RunIn(TaskSupervisor loops)
     {
-        loops.Run("sealing what dead nodes left", _failover.RunAsync);
+        loops.Run("segment failover", _failover.RunAsync);
         loops.Run("filling gaps", _gaps.RunAsync);
         loops.Run("repairing replicas", _repair.RunAsync);
         loops.Run("scrubbing", _scrubber.RunAsync);
         loops.Run("retention", _retention.RunAsync);
     }
 
-    /// <summary>After the loops have ended.</summary>
+    /// <summary>Must be called after the loops have ended.</summary>
     public void Dispose()
     {
         _failover.Dispose();

@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>Raises the node's store to the level of its cluster. Until an operator has raised that, the build before can open the store again.</summary>
+/// <summary>Raises the store's format level to the cluster's. Until then, the previous release can still open the store.</summary>
 internal sealed class StoreFormatUpgrader(IClusterView view, LogEngine engine)
 {
     /// <summary>Runs until it is cancelled.</summary>

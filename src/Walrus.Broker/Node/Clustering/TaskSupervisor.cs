@@ -2,20 +2,20 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>Runs the loops of a node and hears of their ends: one that ends by itself is a defect, and a node must not go on without it.</summary>
+/// <summary>Runs a node's background loops. An unhandled exception in any loop is fatal for the node.</summary>
 internal sealed partial class TaskSupervisor(ILogger<TaskSupervisor> log) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<Task> _loops = [];
 
-    /// <summary>Completes with what ended the first loop that should not have ended.</summary>
+    /// <summary>Completes with the first unhandled exception.</summary>
     public Task<Exception> Failed => _failed.Task;
 
-    /// <summary>Runs a loop until the watch is disposed.</summary>
+    /// <summary>Runs a loop until the supervisor is disposed.</summary>
     public void Run(string name, Func<CancellationToken, Task> loop) => _loops.Add(WatchAsync(name, loop));
 
-    /// <summary>Stops the loops and waits for their ends.</summary>
+    /// <summary>Cancels the loops and waits for them.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -33,7 +33,7 @@ internal sealed partial class TaskSupervisor(ILogger<TaskSupervisor> log) : IAsy
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // As it should be.
+            // Normal shutdown.
         }
         catch (Exception defect)
         {
@@ -42,6 +42,6 @@ internal sealed partial class TaskSupervisor(ILogger<TaskSupervisor> log) : IAsy
         }
     }
 
-    [LoggerMessage(1350, LogLevel.Critical, "The node cannot go on: {Loop} ended by an unexpected exception")]
+    [LoggerMessage(1350, LogLevel.Critical, "The node must stop: the background task '{Loop}' failed with an unexpected exception")]
     private partial void LogDied(string loop, Exception defect);
 }

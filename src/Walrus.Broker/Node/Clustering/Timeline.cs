@@ -3,64 +3,58 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>What can happen in a cluster that people want to know of.</summary>
+/// <summary>The types of cluster event. The names are part of the HTTP API.</summary>
 internal enum TimelineKind
 {
-    /// <summary>A node has become a member.</summary>
     NodeJoined,
 
-    /// <summary>A node has started again.</summary>
+    /// <summary>A node restarted.</summary>
     NodeStarted,
 
-    /// <summary>A node does not answer.</summary>
+    /// <summary>A node became unreachable.</summary>
     NodeSilent,
 
-    /// <summary>It answers again.</summary>
+    /// <summary>A node became reachable again.</summary>
     NodeBack,
 
-    /// <summary>A node hands on what it leads, for good.</summary>
+    /// <summary>A node started draining.</summary>
     NodeDraining,
 
-    /// <summary>It takes part again.</summary>
+    /// <summary>A node stopped draining.</summary>
     NodeUndrained,
 
-    /// <summary>A node has left for ever.</summary>
+    /// <summary>A node was removed permanently.</summary>
     NodeRemoved,
 
-    /// <summary>A topic was made.</summary>
     TopicCreated,
 
-    /// <summary>A topic was deleted.</summary>
     TopicDeleted,
 
-    /// <summary>A topic has other settings.</summary>
+    /// <summary>A topic's settings changed.</summary>
     TopicConfigured,
 
-    /// <summary>A segment was full, or old enough, and the next one was begun.</summary>
+    /// <summary>A leader sealed its segment and a new segment was opened.</summary>
     RolledOver,
 
-    /// <summary>A segment was sealed because its leader was gone, and another node goes on.</summary>
+    /// <summary>A segment was sealed by failover.</summary>
     TookOver,
 
-    /// <summary>Other nodes hold a segment than before.</summary>
+    /// <summary>A segment's replica set changed.</summary>
     Copied,
 
-    /// <summary>Old segments were given up.</summary>
+    /// <summary>Old segments were deleted.</summary>
     Trimmed,
 }
 
-/// <summary>Something that has happened, perhaps several times in a row.</summary>
-/// <param name="At">When this node heard of it.</param>
-/// <param name="Kind">What.</param>
-/// <param name="Node">To which node; none when it is about a topic alone.</param>
-/// <param name="Other">The node that goes on in its place; none when there is no such.</param>
-/// <param name="Topic">The topic's name, as it was then; null when it is about nodes, or several topics.</param>
-/// <param name="Count">How often.</param>
+/// <summary>
+/// A cluster event, merged from <c>Count</c> similar ones. <c>Other</c> is the new leader, if any. <c>Topic</c> is null for node events and
+/// for events that span several topics.
+/// </summary>
 internal sealed record TimelineEvent(DateTimeOffset At, TimelineKind Kind, NodeId Node, NodeId Other, string? Topic, int Count);
 
 /// <summary>
-/// Remembers the newest events of the cluster, for the console. Stands between the metadata and its observers; what the log repeats at a start is left out,
-/// because its time is not known any more.
+/// Keeps the most recent cluster events for the console. Metadata that is replayed at startup is ignored, because its original time is
+/// unknown.
 /// </summary>
 internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMetadataListener
 {
@@ -69,17 +63,17 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
     private ImmutableList<TimelineEvent> _events = [];
     private volatile bool _hasBegun;
 
-    /// <summary>The events, the oldest first. Never changes itself.</summary>
+    /// <summary>An immutable snapshot of the events, oldest first.</summary>
     public IReadOnlyList<TimelineEvent> Events => Volatile.Read(ref _events);
 
-    /// <summary>From here on events count.</summary>
+    /// <summary>Starts recording events.</summary>
     public void Begin(IClusterView view)
     {
         Look(view);
         _hasBegun = true;
     }
 
-    /// <summary>Looks which nodes answer.</summary>
+    /// <summary>Records changes in peer liveness.</summary>
     public void Look(IClusterView view)
     {
         lock (_gate)
@@ -89,7 +83,7 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
                 bool answers = view.IsLive(node.Id);
                 if (answers != _answers.GetValueOrDefault(node.Id))
                 {
-                    if (!answers || _answers.ContainsKey(node.Id)) // The first word of a node is no news: joining is.
+                    if (!answers || _answers.ContainsKey(node.Id)) // The first contact with a node is not an event.
                     {
                         Add(answers ? TimelineKind.NodeBack : TimelineKind.NodeSilent, node.Id);
                     }
@@ -166,7 +160,9 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
         }
     }
 
-    /// <summary>One node that fails may lead thousands of segments: what happens to them is one event, and does not push the others out.</summary>
+    /// <summary>
+    /// Adds an event or merges it with a similar recent one, so that a failover of many segments does not evict all other events.
+    /// </summary>
     private void Add(TimelineKind kind, NodeId node = default, NodeId other = default, string? topic = null)
     {
         if (!_hasBegun)

@@ -1,14 +1,14 @@
 namespace Walrus.Broker.Node.Identity;
 
-/// <summary>How far a node's membership is. Goes one way only.</summary>
+/// <summary>The stage of a node's membership. It never moves backwards.</summary>
 internal enum NodePhase
 {
-    /// <summary>It founds a cluster; nothing may be acknowledged yet.</summary>
+    /// <summary>The node is bootstrapping a cluster and must not acknowledge writes yet.</summary>
     Founding = 0,
 
-    /// <summary>It asks to be taken into a cluster, or was taken and has not caught up yet.</summary>
+    /// <summary>The node has requested to join, or was accepted but has not caught up.</summary>
     Joining = 1,
 
-    /// <summary>It takes part; whatever is missing from its store from now on is a loss.</summary>
+    /// <summary>The node is a full member. From now on, missing local state means data loss.</summary>
     Member = 2,
 }

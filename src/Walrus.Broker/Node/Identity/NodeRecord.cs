@@ -4,31 +4,26 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Identity;
 
-/// <summary>A node's identity, as its store remembers it.</summary>
+/// <summary>A node's identity, persisted in its store.</summary>
 internal sealed record NodeRecord
 {
-    /// <summary>The node's id.</summary>
     public required long Node { get; init; }
 
-    /// <summary>The cluster's id; empty while the node is not a part of one.</summary>
+    /// <summary>The cluster ID. Empty until the node has joined a cluster.</summary>
     public required Guid Cluster { get; init; }
 
-    /// <summary>How far its membership is.</summary>
     public required NodePhase Phase { get; init; }
 
-    /// <summary>How often it has started: the present incarnation.</summary>
+    /// <summary>The incarnation number, which increases at every start.</summary>
     public required long Starts { get; init; }
 
-    /// <summary>Which of the node's stores this is, from 0; known once it was taken in.</summary>
+    /// <summary>How many earlier stores this node ID has had. Assigned when the node joins.</summary>
     public long StoreNumber { get; init; }
 
-    /// <summary>
-    /// A member has said that this store may take the place of the one that the cluster knows under the node's id, which is lost. Means something while it
-    /// joins.
-    /// </summary>
+    /// <summary>True if a member has allowed this store to replace the node's lost store. Relevant only while joining.</summary>
     public bool Replaces { get; init; }
 
-    /// <summary>Where other members were last: a node that starts must find them before it knows the metadata.</summary>
+    /// <summary>The last known peer addresses, which a starting node needs before it has loaded the metadata.</summary>
     public ImmutableArray<PeerRecord> Peers { get; init; } = [];
 
     /// <summary>The cluster secret. A starting node must prove and require it before it has loaded the metadata.</summary>
@@ -45,13 +40,9 @@ internal sealed record SecretRecord(byte[] Key, bool IsRequired)
     public PeerAuthentication? ToAuthentication() => ClusterSecret.From(Key) is { } secret ? new PeerAuthentication(secret, IsRequired) : null;
 }
 
-/// <summary>Another node, as last seen.</summary>
-/// <param name="Node">Its id.</param>
-/// <param name="Host">Where its peer port is.</param>
-/// <param name="Port">The port.</param>
+/// <summary>A peer's ID and last known peer address.</summary>
 internal sealed record PeerRecord(long Node, string Host, int Port);
 
-/// <summary>Serialisers made at build time.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     UseStringEnumConverter = true,

@@ -4,13 +4,13 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Node.Identity;
 
-/// <summary>Keeps the node's record as a durable value of its own store: a node cannot lose one without the other.</summary>
+/// <summary>Persists the node record inside the storage engine, so that identity and data cannot be lost separately.</summary>
 internal sealed class NodeRecordStore(LogEngine engine, string directory)
 {
     private static readonly ValueName Name = new("__node");
 
-    /// <summary>What the store remembers; null in a new one.</summary>
-    /// <exception cref="NodeStartException">It holds something that this version does not understand.</exception>
+    /// <summary>Loads the node record. Returns null for a new store.</summary>
+    /// <exception cref="NodeStartException">The record is invalid or from a newer version.</exception>
     public NodeRecord? Load()
     {
         if (engine.FindValue(Name) is not { } bytes)
@@ -21,7 +21,7 @@ internal sealed class NodeRecordStore(LogEngine engine, string directory)
         try
         {
             NodeRecord? record = JsonSerializer.Deserialize(bytes.Span, IdentityJson.Default.NodeRecord);
-            if (record is { Node: > 0, Starts: > 0 } && Enum.IsDefined(record.Phase) && record.Peers.All(IsSound)
+            if (record is { Node: > 0, Starts: > 0 } && Enum.IsDefined(record.Phase) && record.Peers.All(IsValid)
                 && (record.Secret is null || record.Secret.ToAuthentication() is not null))
             {
                 return record;
@@ -29,21 +29,21 @@ internal sealed class NodeRecordStore(LogEngine engine, string directory)
         }
         catch (JsonException)
         {
-            // Said below: the exact cause would not help an operator.
+            // Reported below. The parser's details would not help an operator.
         }
 
         throw new NodeStartException(
-            $"The store in {directory} has no readable record of its node: a newer version wrote it, or it was changed by hand. Use the version that wrote it, or salvage the data with walrus-cli repair.");
+            $"The store in {directory} has an unreadable node record: a newer version wrote it, or it was changed by hand. Use the version that wrote it, or salvage the data with walrus-cli repair.");
     }
 
-    /// <summary>Remembers <paramref name="record"/>, durably.</summary>
+    /// <summary>Saves the node record durably.</summary>
     /// <exception cref="StorageException">The store cannot be written.</exception>
     public ValueTask SaveAsync(NodeRecord record, CancellationToken cancellationToken)
     {
         byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(record, IdentityJson.Default.NodeRecord);
         while (bytes.Length > Limits.ValueBytesMax)
         {
-            // Enough addresses to find a member are left: the voters stand first.
+            // Drop peers until the record fits. Voters are listed first, so they remain.
             record = record with { Peers = [.. record.Peers.Take(record.Peers.Length / 2)] };
             bytes = JsonSerializer.SerializeToUtf8Bytes(record, IdentityJson.Default.NodeRecord);
         }
@@ -51,7 +51,7 @@ internal sealed class NodeRecordStore(LogEngine engine, string directory)
         return engine.SetValueAsync(Name, bytes, cancellationToken);
     }
 
-    private static bool IsSound(PeerRecord? peer) => peer is { Node: > 0 } && Peers.PeerAddress.TryParse(Joined(peer), out _);
+    private static bool IsValid(PeerRecord? peer) => peer is { Node: > 0 } && Peers.PeerAddress.TryParse(Joined(peer), out _);
 
     private static string Joined(PeerRecord peer) => peer.Host.Contains(':', StringComparison.Ordinal) ? $"[{peer.Host}]:{peer.Port}" : $"{peer.Host}:{peer.Port}";
 }

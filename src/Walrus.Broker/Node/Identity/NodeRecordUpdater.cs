@@ -7,7 +7,7 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Node.Identity;
 
-/// <summary>Keeps the addresses of the others in the node's record as the metadata changes, so that the next start finds them.</summary>
+/// <summary>Serializes updates to the node record, and keeps its peer addresses current for the next start.</summary>
 internal sealed partial class NodeRecordUpdater(NodeRecordStore store, NodeRecord record, Func<MemberSet> members, ILogger<NodeRecordUpdater> log) : IAsyncDisposable
 {
     private readonly Lock _gate = new();
@@ -18,7 +18,7 @@ internal sealed partial class NodeRecordUpdater(NodeRecordStore store, NodeRecor
 
     public SecretRecord? Secret => Volatile.Read(ref _record).Secret;
 
-    /// <summary>The others by the newest metadata, voters first; for nodes that ask this one where they are, too.</summary>
+    /// <summary>Lists the members other than <paramref name="but"/>, voters first.</summary>
     public static ImmutableArray<PeerRecord> Peers(ClusterMetadata state, MemberSet members, NodeId but) =>
     [
         .. state.Nodes.Values
@@ -28,7 +28,7 @@ internal sealed partial class NodeRecordUpdater(NodeRecordStore store, NodeRecor
             .Select(node => new PeerRecord(node.Id.Value, node.PeerAddress.Host, node.PeerAddress.Port)),
     ];
 
-    /// <summary>Saves the addresses when they have changed; in the background, one after the other.</summary>
+    /// <summary>Saves changed peer addresses in the background.</summary>
     public void Reconcile(ClusterMetadata state)
     {
         if (ReferenceEquals(_seen, state.Nodes) || state.Cluster == ClusterId.None)
@@ -48,15 +48,15 @@ internal sealed partial class NodeRecordUpdater(NodeRecordStore store, NodeRecor
         }
     }
 
-    /// <summary>The node takes part: from now on nothing may be missing from its store. Durable when this returns.</summary>
-    /// <exception cref="StorageException">It could not be saved.</exception>
+    /// <summary>Durably marks the node as a full member.</summary>
+    /// <exception cref="StorageException">The store cannot be written.</exception>
     public Task BecomeMemberAsync() => UpdateAsync(static record => record with { Phase = NodePhase.Member });
 
     /// <summary>Stores the cluster secret durably.</summary>
     /// <exception cref="StorageException">It could not be saved.</exception>
     public Task SaveSecretAsync(SecretRecord secret) => UpdateAsync(record => record with { Secret = secret });
 
-    /// <summary>Waits for what is being saved.</summary>
+    /// <summary>Waits for pending saves.</summary>
     public async ValueTask DisposeAsync() => await _saving;
 
     private Task UpdateAsync(Func<NodeRecord, NodeRecord> change)
@@ -85,7 +85,7 @@ internal sealed partial class NodeRecordUpdater(NodeRecordStore store, NodeRecor
         }
         catch (StorageException problem)
         {
-            // The addresses are a help, and the store says by itself that it has failed.
+            // The addresses are only hints, and the storage engine reports its own failure.
             LogNotSaved(problem.Message);
         }
     }

@@ -5,24 +5,24 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Identity;
 
-/// <summary>What a start begins with: the node's identity, and which members it asks for a cluster.</summary>
-/// <param name="Record">The record to save before anything else is done.</param>
-/// <param name="Ask">Members to ask: to be taken in while <see cref="NodePhase.Joining"/>, later only where the others are.</param>
+/// <summary>The node's identity and seed addresses for this start.</summary>
+/// <param name="Record">The node record, which must be saved before anything else happens.</param>
+/// <param name="Ask">The members to contact, either to join or to rediscover peers.</param>
 internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> Ask)
 {
     /// <summary>
-    /// True when it is to found a cluster together with others: those have to say that there is none yet, for this may be one of its nodes that has lost its
-    /// directory.
+    /// True if the node would bootstrap a cluster, but must first check that the initial peers have none. It could be a former member that
+    /// lost its data.
     /// </summary>
     public bool MayBeKnown { get; init; }
 
-    /// <summary>True when the node is a cluster by itself, and it was not told of others.</summary>
+    /// <summary>True for an existing single-node cluster with no configured peers.</summary>
     public bool IsAlone => Record.Phase == NodePhase.Member && Record.Peers.IsEmpty && Ask.IsEmpty;
 
-    /// <summary>This node joins the cluster that there is.</summary>
+    /// <summary>Returns a plan that joins the existing cluster instead of bootstrapping one.</summary>
     public StartPlan Joins() => this with { Record = Record with { Phase = NodePhase.Joining, Cluster = Guid.Empty }, MayBeKnown = false };
 
-    /// <summary>What an empty Raft store means for this start.</summary>
+    /// <summary>Specifies how Raft must treat an empty log at this start.</summary>
     public RaftStart RaftStart => Record.Phase switch
     {
         NodePhase.Founding => RaftStart.Found,
@@ -31,8 +31,8 @@ internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> 
     };
 
     /// <summary>
-    /// Decides. A node without a record joins when it is given members to ask, and founds a cluster otherwise; of the nodes that are started with the same list
-    /// of <c>--initial-peer</c>, the one whose own address stands first founds. One with a record goes on as what it was, whatever the flags say.
+    /// A node with a stored record resumes, regardless of the flags. A new node bootstraps a cluster if it has no peers or is the first
+    /// <c>--initial-peer</c>, and joins otherwise.
     /// </summary>
     /// <exception cref="NodeStartException">The data directory belongs to another node.</exception>
     public static StartPlan Decide(NodeRecord? found, NodeOptions options, PeerAddress own, Func<Guid> newCluster, string directory)
@@ -49,7 +49,7 @@ internal sealed record StartPlan(NodeRecord Record, ImmutableArray<PeerAddress> 
         bool founds = options.Join is null && (options.InitialPeers.IsEmpty || options.InitialPeers[0] == own);
         if (!founds && ask.IsEmpty)
         {
-            throw new NodeStartException("--initial-peer: the list names this node only, and not first.");
+            throw new NodeStartException("--initial-peer: the list contains no other node to join.");
         }
 
         return new StartPlan(

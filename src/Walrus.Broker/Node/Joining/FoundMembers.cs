@@ -3,14 +3,13 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Joining;
 
-/// <summary>What members said about themselves.</summary>
-/// <param name="Asked">Those that answered, where they say that they are now.</param>
-/// <param name="Others">The others as those know them: as old as their metadata.</param>
+/// <summary>The result of peer discovery.</summary>
+/// <param name="Asked">The members that responded, with their current addresses.</param>
+/// <param name="Others">Further members that they listed. These addresses may be stale.</param>
 internal sealed record FoundMembers(ImmutableArray<FoundMember> Asked, ImmutableArray<FoundMember> Others)
 {
-    /// <summary>No member answered.</summary>
     public static FoundMembers None { get; } = new([], []);
 }
 
-/// <summary>A member and where other nodes reach it.</summary>
+/// <summary>A member and its peer address.</summary>
 internal readonly record struct FoundMember(NodeId Node, PeerAddress Address);

@@ -9,7 +9,7 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Node.Joining;
 
-/// <summary>Asks members from outside the cluster: to be taken in, or for their identity.</summary>
+/// <summary>Sends join and discovery requests to seed members, before this node has regular peer connections.</summary>
 internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAddress> members, TimeProvider time, ILogger<JoinClient> log)
 {
     private readonly Dictionary<PeerAddress, string> _said = [];
@@ -23,68 +23,66 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
     public ClusterSecret? Secret { get; init; }
 
     /// <summary>
-    /// Asks until a member takes the node in, or says as which incarnation it is to come again (<see cref="JoinResponse.ComeAs"/>). Members that do not answer
-    /// are asked again, for <see cref="Limits.JoinWaitMax"/>: nodes of a cluster are often started together.
+    /// Retries until a member registers this node or assigns it a new incarnation (<see cref="JoinResponse.ComeAs"/>). Retries last up to
+    /// <see cref="Limits.JoinWaitMax"/>, because nodes often start together.
     /// </summary>
-    /// <exception cref="NodeStartException">A member refused for good, or none answered in time; the message quotes the last answer.</exception>
+    /// <exception cref="NodeStartException">A member rejected the node permanently, or the timeout expired.</exception>
     public async Task<JoinResponse> JoinAsync(JoinRegistration registration, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
         while (true)
         {
-            string problem = "no member was asked";
+            string problem = "no member is configured";
             foreach (PeerAddress member in members)
             {
-                (JoinResponse? answer, problem) = await RegisterAsync(member, registration, cancellationToken);
-                if (answer is { Refusal: null } && answer.Cluster != Guid.Empty)
+                (JoinResponse? response, problem) = await RegisterAsync(member, registration, cancellationToken);
+                if (response is { Refusal: null } && response.Cluster != Guid.Empty)
                 {
-                    LogTaken(registration.Node, answer.Cluster, member);
-                    return answer;
+                    LogTaken(registration.Node, response.Cluster, member);
+                    return response;
                 }
 
-                if (answer is { ComeAs: { } incarnation })
+                if (response is { ComeAs: { } incarnation })
                 {
                     LogReplaces(registration.Node, member, incarnation);
-                    return answer;
+                    return response;
                 }
 
-                bool isGoodbye = answer is { MayPass: false } || (answer is { IsIdInUse: true } && time.GetElapsedTime(began) > Limits.FormerStoreWaitMax);
-                if (isGoodbye)
+                bool isPermanent = response is { MayPass: false } || (response is { IsIdInUse: true } && time.GetElapsedTime(began) > Limits.FormerStoreWaitMax);
+                if (isPermanent)
                 {
-                    throw new NodeStartException($"--join: the member at {member} refuses node {registration.Node}: {answer!.Refusal}.");
+                    throw new NodeStartException($"--join: the member at {member} rejected node {registration.Node}: {response!.Refusal}.");
                 }
 
-                SayProblem(member, problem, isWaiting: answer is { IsWaiting: true });
+                LogProblemOnce(member, problem, isWaiting: response is { IsWaiting: true });
             }
 
             if (time.GetElapsedTime(began) > Limits.JoinWaitMax)
             {
-                throw new NodeStartException($"--join: no member took this node in within {Limits.JoinWaitMax.TotalSeconds:F0} s; the last one asked: {problem}.");
+                throw new NodeStartException($"--join: no member accepted this node within {Limits.JoinWaitMax.TotalSeconds:F0} s; last error: {problem}.");
             }
 
             await PauseAsync(began, cancellationToken);
         }
     }
 
-    /// <summary>
-    /// Asks each member once for its identity, for a node that has a cluster: finds the others when all have moved, and notices a member of another cluster.
-    /// </summary>
-    /// <exception cref="NodeStartException">An address leads to another cluster.</exception>
+    /// <summary>Queries each seed member once for current peer addresses. Used by a node that already belongs to a cluster.</summary>
+    /// <exception cref="NodeStartException">A seed address belongs to another cluster.</exception>
     public async Task<FoundMembers> FindAsync(ClusterId own, string directory, CancellationToken cancellationToken)
     {
         List<FoundMember> asked = [];
         List<FoundMember> others = [];
         JoinRequest lookup = new() { MemberToken = Secret?.Sign(JoinRequest.MemberLabel) };
 
-        // At the same time: after a restart of all nodes each has to wait for the others to serve.
+        // Query in parallel: after a full restart, each member may be waiting for the others.
         (JoinResponse? Answer, PeerIdentity? Member, string Problem)[] answers =
             await Task.WhenAll(members.Select(member => AskAsync(member, lookup, cancellationToken)));
-        foreach ((PeerAddress member, (JoinResponse? answer, PeerIdentity? identity, string problem)) in members.Zip(answers))
+        foreach ((PeerAddress member, (JoinResponse? response, PeerIdentity? identity, string problem)) in members.Zip(answers))
         {
-            // A node that waits for a cluster introduces itself with one that does not exist, so that without an answer nothing is known.
-            if (answer is null or { IsWaiting: true } || identity is null)
+            // A node without a cluster uses a random cluster ID in its handshake, so the handshake alone proves nothing.
+            if (response is null or { IsWaiting: true } || identity is null)
             {
-                SayProblem(member, problem, isWaiting: answer is not null);
+                LogProblemOnce(member, problem, isWaiting: response is not null);
                 continue;
             }
 
@@ -95,17 +93,17 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
             }
 
             asked.Add(new FoundMember(identity.Node, identity.Advertised));
-            others.AddRange(answer.Members.Select(peer => new FoundMember(new NodeId(peer.Node), new PeerAddress(peer.Host, peer.Port))));
+            others.AddRange(response.Members.Select(peer => new FoundMember(new NodeId(peer.Node), new PeerAddress(peer.Host, peer.Port))));
         }
 
         return new FoundMembers([.. asked], [.. others.Where(other => asked.TrueForAll(known => known.Node != other.Node))]);
     }
 
     /// <summary>
-    /// Whether any of the others, all of which are to begin a cluster together with this node, belongs to one already: then this node is not the first but one
-    /// that has lost its directory. Asks until it is known of each.
+    /// Checks whether any initial peer already belongs to a cluster, in which case this node must join instead of bootstrapping. Retries
+    /// until every peer has responded.
     /// </summary>
-    /// <exception cref="NodeStartException">Of some it could not be known in time, or another one is to found the cluster as well.</exception>
+    /// <exception cref="NodeStartException">A peer did not respond in time, or also intends to bootstrap.</exception>
     public async Task<bool> IsThereAClusterAsync(CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
@@ -115,23 +113,23 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
             string problem = "";
             foreach (PeerAddress member in members.Where(member => !waiting.Contains(member)))
             {
-                (JoinResponse? answer, _, string reason) = await AskAsync(member, new JoinRequest(), cancellationToken);
-                if (answer is { IsWaiting: false })
+                (JoinResponse? response, _, string reason) = await AskAsync(member, new JoinRequest(), cancellationToken);
+                if (response is { IsWaiting: false })
                 {
                     LogThereIs(member);
                     return true;
                 }
 
-                if (answer is { Founds: true })
+                if (response is { Founds: true })
                 {
                     throw new NodeStartException(
-                        $"--initial-peer: the node at {member} is the first in its list, too, and there would be two clusters. Give all first members the same list in the same order.");
+                        $"--initial-peer: the node at {member} is the first in its list, too, and there would be two clusters. Give all initial peers the same list in the same order.");
                 }
 
-                if (answer is null)
+                if (response is null)
                 {
                     problem = reason;
-                    SayProblem(member, reason, isWaiting: false);
+                    LogProblemOnce(member, reason, isWaiting: false);
                 }
                 else
                 {
@@ -144,8 +142,8 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
                 if (time.GetElapsedTime(began) > Limits.JoinWaitMax)
                 {
                     throw new NodeStartException(
-                        $"--initial-peer: a new cluster begins only when each of its first members has said that it has none yet, and {members.Length - waiting.Count} did not answer within {Limits.JoinWaitMax.TotalSeconds:F0} s ({problem}). "
-                            + "Start all of them; if this node has lost its directory, they let it in again.");
+                        $"--initial-peer: all initial peers must confirm that they have no cluster before one is bootstrapped, and {members.Length - waiting.Count} did not respond within {Limits.JoinWaitMax.TotalSeconds:F0} s ({problem}). "
+                            + "Start all of them; if this node has lost its data, it will rejoin them.");
                 }
 
                 await PauseAsync(began, cancellationToken);
@@ -155,42 +153,44 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
         return false;
     }
 
-    /// <summary>One attempt to register. Tries each SCRAM mechanism, because the administrator may have a credential for only one.</summary>
+    /// <summary>
+    /// One attempt to register. Tries each SCRAM mechanism, because the administrator may have a credential for only one.
+    /// </summary>
     private async Task<(JoinResponse? Answer, string Problem)> RegisterAsync(
         PeerAddress member, JoinRegistration registration, CancellationToken cancellationToken)
     {
-        (JoinResponse? answer, string problem) = (null, "");
+        (JoinResponse? response, string problem) = (null, "");
         foreach (ScramMechanism mechanism in ScramMechanisms.All)
         {
             ScramClient? scram = Credential is var (user, password)
                 ? new ScramClient(mechanism, user, password, RandomNumberGenerator.GetHexString(32))
                 : null;
             JoinRequest request = new() { Register = registration, Login = scram is null ? null : new JoinLogin(mechanism, scram.First) };
-            (answer, _, problem) = await AskAsync(member, request, cancellationToken);
-            if (answer is not { NeedsLogin: true } || scram?.Prove(answer.LoginToken) is not { } proof)
+            (response, _, problem) = await AskAsync(member, request, cancellationToken);
+            if (response is not { NeedsLogin: true } || scram?.Prove(response.LoginToken) is not { } proof)
             {
                 break;
             }
 
-            (answer, _, problem) = await AskAsync(member, request with { Login = request.Login! with { Final = proof } }, cancellationToken);
-            if (answer is not { NeedsLogin: true })
+            (response, _, problem) = await AskAsync(member, request with { Login = request.Login! with { Final = proof } }, cancellationToken);
+            if (response is not { NeedsLogin: true })
             {
                 break;
             }
         }
 
-        return (answer, problem);
+        return (response, problem);
     }
 
-    /// <summary>Short at first: nodes that are started together are up within moments of each other.</summary>
+    /// <summary>Backs off, briefly at first, because nodes that start together are ready at about the same time.</summary>
     private Task PauseAsync(long began, CancellationToken cancellationToken)
     {
         TimeSpan pause = time.GetElapsedTime(began) / 4;
         return Task.Delay(pause < Limits.JoinPauseMin ? Limits.JoinPauseMin : pause > Limits.JoinPause ? Limits.JoinPause : pause, time, cancellationToken);
     }
 
-    /// <summary>Once, until it is another one: members are asked several times a second.</summary>
-    private void SayProblem(PeerAddress member, string problem, bool isWaiting)
+    /// <summary>Logs a member's problem only when it changes, because requests are retried several times per second.</summary>
+    private void LogProblemOnce(PeerAddress member, string problem, bool isWaiting)
     {
         if (_said.GetValueOrDefault(member) == problem)
         {
@@ -208,54 +208,54 @@ internal sealed partial class JoinClient(PeerGuest guest, ImmutableArray<PeerAdd
         }
     }
 
-    private async Task<(JoinResponse? Answer, PeerIdentity? Member, string Problem)> AskAsync(PeerAddress member, JoinRequest question, CancellationToken cancellationToken)
+    private async Task<(JoinResponse? Answer, PeerIdentity? Member, string Problem)> AskAsync(PeerAddress member, JoinRequest joinRequest, CancellationToken cancellationToken)
     {
         string problem = "";
         bool isNoPeer = false;
-        (PeerAnswer answer, PeerIdentity? identity) = await guest.AskAsync(
+        (PeerAnswer response, PeerIdentity? identity) = await guest.AskAsync(
             member,
             ClusterChannels.Joining,
             Kind,
-            JsonSerializer.SerializeToUtf8Bytes(question, JoinJson.Default.JoinRequest),
+            JsonSerializer.SerializeToUtf8Bytes(joinRequest, JoinJson.Default.JoinRequest),
             Limits.JoinAnswerMax,
             (refusal, text) => (isNoPeer, problem) = (refusal == HandshakeRefusal.NoPeer, text),
             cancellationToken);
-        using (answer)
+        using (response)
         {
             if (isNoPeer)
             {
-                throw new NodeStartException($"{member} is no address for nodes ({problem}). Name the member's --raft-host and --raft-port (6000 unless set), not its port for clients or for health.");
+                throw new NodeStartException($"{member} is not a peer address ({problem}). Name the member's --raft-host and --raft-port (6000 unless set), not its client or HTTP port.");
             }
 
-            if (!answer.IsAnswered)
+            if (!response.IsAnswered)
             {
-                return (null, identity, $"{member}: {(problem.Length > 0 ? problem : answer.Text)}");
+                return (null, identity, $"{member}: {(problem.Length > 0 ? problem : response.Text)}");
             }
 
             try
             {
-                JoinResponse? read = JsonSerializer.Deserialize(answer.Payload.Span, JoinJson.Default.JoinResponse);
+                JoinResponse? read = JsonSerializer.Deserialize(response.Payload.Span, JoinJson.Default.JoinResponse);
                 return (read, identity, $"{member}: {read?.Refusal}");
             }
             catch (JsonException)
             {
-                return (null, identity, $"{member}: its answer cannot be read");
+                return (null, identity, $"{member}: the response is malformed");
             }
         }
     }
 
-    [LoggerMessage(1300, LogLevel.Information, "Node {Node} was taken into cluster {Cluster} by the member at {Member}")]
+    [LoggerMessage(1300, LogLevel.Information, "Node {Node} joined cluster {Cluster} through the member at {Member}")]
     private partial void LogTaken(long node, Guid cluster, PeerAddress member);
 
-    [LoggerMessage(1303, LogLevel.Warning, "The cluster knows node {Node} with another store, which is gone: this one takes its place as incarnation {Incarnation}, says the member at {Member}")]
+    [LoggerMessage(1303, LogLevel.Warning, "Node {Node} was registered with a different data directory. This one replaces it as incarnation {Incarnation}, as assigned by the member at {Member}")]
     private partial void LogReplaces(long node, PeerAddress member, long incarnation);
 
-    [LoggerMessage(1304, LogLevel.Warning, "The node at {Member} belongs to a cluster already: this node, whose directory is empty, joins it instead of beginning another")]
+    [LoggerMessage(1304, LogLevel.Warning, "The node at {Member} belongs to a cluster already: this node, whose directory is empty, joins that cluster instead of bootstrapping a new one")]
     private partial void LogThereIs(PeerAddress member);
 
-    [LoggerMessage(1301, LogLevel.Warning, "The member at {Member} did not help: {Problem}")]
+    [LoggerMessage(1301, LogLevel.Warning, "The join or discovery request to {Member} failed: {Problem}")]
     private partial void LogProblem(PeerAddress member, string problem);
 
-    [LoggerMessage(1305, LogLevel.Information, "The node at {Member} waits for a cluster as well")]
+    [LoggerMessage(1305, LogLevel.Information, "The node at {Member} is also waiting for a cluster")]
     private partial void LogWaits(PeerAddress member);
 }

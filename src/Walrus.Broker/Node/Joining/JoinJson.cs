@@ -2,7 +2,6 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Broker.Node.Joining;
 
-/// <summary>Serialisers made at build time.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -35,18 +35,18 @@ internal sealed partial class JoinService(
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        if (request.Payload.Length > Limits.JoinQuestionBytesMax || Read(request.Payload.Span) is not { } question)
+        if (request.Payload.Length > Limits.JoinQuestionBytesMax || Read(request.Payload.Span) is not { } joinRequest)
         {
             return PeerReply.Refuse(new RefusalCode(RefusalCode.ServicesFrom), "the join request is malformed");
         }
 
-        JoinResponse answer = new() { Cluster = view.State.Cluster.Value };
+        JoinResponse response = new() { Cluster = view.State.Cluster.Value };
         bool isRegistered = false;
-        if (question.Register is { } registration)
+        if (joinRequest.Register is { } registration)
         {
-            answer = await JoinAsync(request, registration, question.Login, answer, cancellationToken);
-            isRegistered = answer.Refusal is null;
-            if (answer is { Refusal: { } refusal, ComeAs: null, NeedsLogin: false })
+            response = await JoinAsync(request, registration, joinRequest.Login, response, cancellationToken);
+            isRegistered = response.Refusal is null;
+            if (response is { Refusal: { } refusal, ComeAs: null, NeedsLogin: false })
             {
                 LogRefused(_log, registration.Node, request.From.Advertised.Host, request.From.Advertised.Port, refusal);
             }
@@ -54,13 +54,13 @@ internal sealed partial class JoinService(
 
         // Read after the registration was applied: a secret that is created later lists the new node as one that must confirm it.
         ClusterMetadata state = view.State;
-        answer = answer with
+        response = response with
         {
             Cluster = state.Cluster.Value,
-            Members = isRegistered || JoinAuthorizer.MayListMembers(state, question) ? members() : [],
+            Members = isRegistered || JoinAuthorizer.MayListMembers(state, joinRequest) ? members() : [],
             Secret = isRegistered && state.PeerAuthentication is { } authentication ? SecretRecord.Of(authentication) : null,
         };
-        return PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(answer, JoinJson.Default.JoinResponse));
+        return PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(response, JoinJson.Default.JoinResponse));
     }
 
     private static JoinRequest? Read(ReadOnlySpan<byte> bytes)
@@ -75,14 +75,14 @@ internal sealed partial class JoinService(
         }
     }
 
-    private static JoinResponse Refuse(JoinResponse answer, string why, bool mayPass = false) => answer with { Refusal = why, MayPass = mayPass };
+    private static JoinResponse Refuse(JoinResponse response, string why, bool mayPass = false) => response with { Refusal = why, MayPass = mayPass };
 
     private async Task<JoinResponse> JoinAsync(
-        PeerMessage sender, JoinRegistration asked, JoinLogin? login, JoinResponse answer, CancellationToken cancellationToken)
+        PeerMessage sender, JoinRegistration asked, JoinLogin? login, JoinResponse response, CancellationToken cancellationToken)
     {
         if (view.State.Cluster == ClusterId.None)
         {
-            return Refuse(answer, Starting, mayPass: true);
+            return Refuse(response, Starting, mayPass: true);
         }
 
         using CancellationTokenSource timeout = new(Limits.JoinProposalMax, time);
@@ -92,13 +92,13 @@ internal sealed partial class JoinService(
             // Stale metadata may still show open access or an old password. The first node registers itself only after it has set both.
             if (!await catchUp(either.Token) || view.State.Nodes.IsEmpty)
             {
-                return Refuse(answer, Starting, mayPass: true);
+                return Refuse(response, Starting, mayPass: true);
             }
 
             (string? rejection, byte[]? token) = _authorizer.Authorize(view.State.Access, sender, asked, login);
             if (rejection is null)
             {
-                return await RegisterAsync(asked, answer, either.Token);
+                return await RegisterAsync(asked, response, either.Token);
             }
 
             if (token is null)
@@ -107,38 +107,38 @@ internal sealed partial class JoinService(
                 await Task.Delay(Limits.LoginPause, time, cancellationToken);
             }
 
-            return Refuse(answer, rejection) with { NeedsLogin = true, LoginToken = token };
+            return Refuse(response, rejection) with { NeedsLogin = true, LoginToken = token };
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
             // This also applies if most voters have lost their disks: no empty node may replace them.
-            string problem = "has no leader, for most of its voters do not answer: a node that joins has to wait for them";
-            return Refuse(answer, $"cluster {view.State.Cluster} {problem}", mayPass: true);
+            string problem = "has no leader because a majority of its voters is unreachable; start them before joining";
+            return Refuse(response, $"cluster {view.State.Cluster} {problem}", mayPass: true);
         }
     }
 
-    private async Task<JoinResponse> RegisterAsync(JoinRegistration asked, JoinResponse answer, CancellationToken cancellationToken)
+    private async Task<JoinResponse> RegisterAsync(JoinRegistration asked, JoinResponse response, CancellationToken cancellationToken)
     {
         if (asked.Cluster != Guid.Empty && asked.Cluster != view.State.Cluster.Value)
         {
-            return Refuse(answer, $"its data directory belongs to cluster {asked.Cluster} already, this node to cluster {view.State.Cluster}; start it with an empty directory to join this one");
+            return Refuse(response, $"its data directory belongs to cluster {asked.Cluster} already, this node to cluster {view.State.Cluster}; start it with an empty directory to join this one");
         }
 
         if (!NodeAddress.TryCreate(asked.ClientHost, asked.ClientPort, out NodeAddress client)
             || !NodeAddress.TryCreate(asked.PeerHost, asked.PeerPort, out NodeAddress peer)
             || !NodeMetadata.IsName(asked.Name) || asked.Node <= 0)
         {
-            return Refuse(answer, "its name, id or addresses are out of range");
+            return Refuse(response, "its name, id or addresses are out of range");
         }
 
         if (await ResolveAsync(peer.Host, cancellationToken) is { } unresolved)
         {
-            return Refuse(answer, $"it says that it is reached at {peer}, which node {view.Own.Node} cannot resolve ({unresolved}); set --raft-advertise-host");
+            return Refuse(response, $"it advertises {peer}, which node {view.Own.Node} cannot resolve ({unresolved}); set --raft-advertise-host");
         }
 
         if (asked.Replaces && IsOfAnotherStore(asked) && view.IsLive(new NodeId(asked.Node)))
         {
-            return InUse(answer, asked.Node);
+            return InUse(response, asked.Node);
         }
 
         RegisterNode command = new()
@@ -154,43 +154,42 @@ internal sealed partial class JoinService(
         };
         return await proposer.ProposeAsync(command, cancellationToken) switch
         {
-            { IsSuccess: true } => answer with { StoreNumber = view.State.FindNode(new NodeId(asked.Node))?.StoreNumber ?? 0 },
-            { Result: { } refused } => Refused(answer, asked, refused),
-            _ => Refuse(answer, "the cluster did not answer whether it is registered", mayPass: true),
+            { IsSuccess: true } => response with { StoreNumber = view.State.FindNode(new NodeId(asked.Node))?.StoreNumber ?? 0 },
+            { Result: { } refused } => Refused(response, asked, refused),
+            _ => Refuse(response, "the cluster did not confirm the registration in time", mayPass: true),
         };
     }
 
     /// <summary>
-    /// The id of a node that does not answer, from a store that the cluster does not know: its directory was deleted, or its disk replaced. A node that is
-    /// alive keeps its id. If it only seems gone from here, it is the one that is refused from now on, and does no harm: what it is was taken from it before,
-    /// by a committed command.
+    /// Builds the response to a rejected registration. A new store may take over the ID of an unreachable node, as after a disk
+    /// replacement. If the old node is actually alive, the committed replacement fences it.
     /// </summary>
-    private JoinResponse Refused(JoinResponse answer, JoinRegistration asked, MetadataResult refused)
+    private JoinResponse Refused(JoinResponse response, JoinRegistration asked, MetadataResult refused)
     {
         bool isKnownOtherwise = refused.Refusal == MetadataRefusal.NodeIdTaken
             || (refused.Refusal == MetadataRefusal.StaleIncarnation && asked.Replaces && IsOfAnotherStore(asked));
         if (!isKnownOtherwise)
         {
-            return Refuse(answer, RefusalTexts.Describe(refused));
+            return Refuse(response, RefusalTexts.Describe(refused));
         }
 
         return view.IsLive(refused.Node.Node)
-            ? InUse(answer, asked.Node)
-            : Refuse(answer, RefusalTexts.Describe(refused), mayPass: true) with { ComeAs = refused.Node.Incarnation.Value + 1 };
+            ? InUse(response, asked.Node)
+            : Refuse(response, RefusalTexts.Describe(refused), mayPass: true) with { ComeAs = refused.Node.Incarnation.Value + 1 };
     }
 
-    private JoinResponse InUse(JoinResponse answer, long node)
+    private JoinResponse InUse(JoinResponse response, long node)
     {
         NodeMetadata? known = view.State.FindNode(new NodeId(node));
         return Refuse(
-            answer,
-            $"node id {node} belongs to another data directory, whose node answers at {known?.PeerAddress}; give each node an id of its own",
+            response,
+            $"node id {node} belongs to another data directory, whose node is running at {known?.PeerAddress}; give each node an id of its own",
             mayPass: true) with { IsIdInUse = true };
     }
 
     private bool IsOfAnotherStore(JoinRegistration asked) => view.State.FindNode(new NodeId(asked.Node)) is { } known && known.Store.Value != asked.Store;
 
-    /// <summary>Null when the host has an address; else why not.</summary>
+    /// <summary>Returns null if the host name resolves, otherwise the reason.</summary>
     private static async Task<string?> ResolveAsync(string host, CancellationToken cancellationToken)
     {
         if (IPAddress.TryParse(host, out _))
@@ -208,7 +207,7 @@ internal sealed partial class JoinService(
         }
     }
 
-    [LoggerMessage(1302, LogLevel.Warning, "Node {Node}, which says that it is at {Host}:{Port}, was not taken in: {Refusal}")]
+    [LoggerMessage(1302, LogLevel.Warning, "Rejected the join request of node {Node}, advertised at {Host}:{Port}: {Refusal}")]
     private static partial void LogRefused(ILogger logger, long node, string host, int port, string refusal);
 
     [LoggerMessage(1306, LogLevel.Warning, "Denied the registration of node {Node}, advertised at {Address}: {Reason}")]

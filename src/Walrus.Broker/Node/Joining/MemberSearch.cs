@@ -4,13 +4,12 @@ using Walrus.Peers;
 namespace Walrus.Broker.Node.Joining;
 
 /// <summary>
-/// While a node that has a cluster hears of no leader: asks the members that it was told of for their identity, and dials those where they are now. After a
-/// move of all nodes at once nothing else leads from one to another.
+/// Rediscovers peer addresses through the seed members while there is no Raft leader. This reconnects a cluster whose nodes all changed
+/// address at once.
 /// </summary>
 internal sealed class MemberSearch(JoinClient client, (ClusterId Cluster, NodeId Node) own, PeerNetwork network, Func<bool> hasLeader, TimeProvider time)
 {
-    /// <summary>Asks until there is a leader, or <paramref name="cancellationToken"/> is cancelled.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <summary>Runs until a leader is known or the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!hasLeader())
@@ -21,8 +20,7 @@ internal sealed class MemberSearch(JoinClient client, (ClusterId Cluster, NodeId
                 Dial(member);
             }
 
-            // What those know of others may be old, so it only counts for nodes that this one cannot reach: the leader, perhaps, which has told the asked one
-            // where it is.
+            // Second-hand addresses may be stale, so use them only for nodes that are not connected.
             foreach (FoundMember member in found.Others)
             {
                 if (network.Find(member.Node) is not { } link || !link.IsConnected(PeerLane.Urgent))
@@ -51,7 +49,7 @@ internal sealed class MemberSearch(JoinClient client, (ClusterId Cluster, NodeId
         }
         catch (NodeStartException)
         {
-            return FoundMembers.None; // Another cluster has taken the address since the start, which refuses this.
+            return FoundMembers.None; // The seed address now belongs to another cluster.
         }
     }
 }

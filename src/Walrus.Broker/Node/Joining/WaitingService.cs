@@ -4,16 +4,16 @@ using Walrus.Peers;
 namespace Walrus.Broker.Node.Joining;
 
 /// <summary>
-/// What a node with an empty directory says while it waits for a cluster: that it has none. The first of several initial peers founds one only when all others
-/// say so, for one that has lost its directory must not begin another cluster beside its own (decision 0011).
+/// Responds to join requests while this node has no cluster. The first initial peer bootstraps only after all others respond this way, so
+/// that a node that lost its data cannot start a second cluster.
 /// </summary>
-/// <param name="founds">Whether it waits to found one.</param>
+/// <param name="founds">Whether this node intends to bootstrap.</param>
 internal sealed class WaitingService(bool founds) : IPeerRequestHandler
 {
     /// <inheritdoc/>
     public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        JoinResponse answer = new() { Cluster = Guid.Empty, IsWaiting = true, Founds = founds, Refusal = "it waits for a cluster itself", MayPass = true };
-        return new ValueTask<PeerReply>(PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(answer, JoinJson.Default.JoinResponse)));
+        JoinResponse response = new() { Cluster = Guid.Empty, IsWaiting = true, Founds = founds, Refusal = "the node does not belong to a cluster yet", MayPass = true };
+        return new ValueTask<PeerReply>(PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(response, JoinJson.Default.JoinResponse)));
     }
 }

@@ -6,16 +6,15 @@ using GroupTable = Walrus.Kafka.Groups.GroupTable;
 
 namespace Walrus.Broker.Node.KafkaGroups;
 
-/// <summary>Decides about a request. Null when the answer comes with a later decision, to the same asker.</summary>
-/// <param name="table">The groups.</param>
-/// <param name="now">The time.</param>
-/// <param name="effects">Gets what follows.</param>
-/// <param name="asker">Stands for the request.</param>
+/// <summary>
+/// Applies a request to the group table. Returns the response, or null if a later state change will complete it. <paramref name="asker"/>
+/// identifies the pending request.
+/// </summary>
 internal delegate IKafkaAnswer? GroupDecision(GroupTable table, TimeSpan now, GroupEffects effects, object asker);
 
 /// <summary>
-/// Coordinates the groups of one partition while this node leads it: carries out what the table of groups decides. An answer leaves when everything that was
-/// decided before it is acknowledged; when one record is not, what the log says is unknown here, and the next coordinator reads it.
+/// The Kafka group coordinator for one partition of the group topic. It persists the state machine's changes, and releases a response only
+/// after all earlier changes are committed. If an append fails, the coordinator stops and its successor reloads the log.
 /// </summary>
 internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
 {
@@ -32,7 +31,9 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
     private bool _isHandedOn;
     private bool _isOver;
 
-    /// <summary>A coordinator by what <paramref name="log"/> says, whose snapshot is acknowledged in <paramref name="segment"/>.</summary>
+    /// <summary>
+    /// Starts from the loaded <paramref name="log"/>, whose snapshot must already be committed in <paramref name="segment"/>.
+    /// </summary>
     public GroupCoordinator(OwnedSegment segment, GroupLog log, SessionTransfer sessions, TimeProvider time)
     {
         _segment = segment;
@@ -47,7 +48,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         _ = _awaitsSessions ? ContinueSessionsAsync(now) : null;
     }
 
-    /// <summary>The segment of the group log that it writes.</summary>
+    /// <summary>The segment of the group log that this coordinator writes.</summary>
     public OwnedSegment Segment => _segment;
 
     /// <inheritdoc/>
@@ -62,10 +63,12 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         }
     }
 
-    /// <summary>The clock of the tables.</summary>
+    /// <summary>The monotonic time that is passed to the group state machine.</summary>
     public static TimeSpan Now(TimeProvider time) => time.GetElapsedTime(0);
 
-    /// <summary>Decides, and completes with the answer when it may be told; with null when this is over before that.</summary>
+    /// <summary>
+    /// Applies a request and returns its response once the changes are committed. Returns null if the coordinator stops first.
+    /// </summary>
     public Task<IKafkaAnswer?> AskAsync(GroupDecision decide)
     {
         TaskCompletionSource<IKafkaAnswer?> asker = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -78,9 +81,9 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
 
             _log.Waiting.Add(asker);
             GroupEffects effects = new();
-            if (decide(_log.Table, Now(_time), effects, asker) is { } answer)
+            if (decide(_log.Table, Now(_time), effects, asker) is { } response)
             {
-                effects.Answer(asker, answer);
+                effects.Answer(asker, response);
             }
 
             Perform(effects);
@@ -89,10 +92,10 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         return asker.Task;
     }
 
-    /// <summary>What its groups have committed.</summary>
+    /// <summary>Returns the committed offsets of all groups.</summary>
     public IReadOnlyList<PositionsStored> Positions() => [.. Records().OfType<PositionsStored>()];
 
-    /// <summary>Its groups as their log would have them.</summary>
+    /// <summary>Returns the state of all groups as log records.</summary>
     public IReadOnlyList<GroupRecord> Records()
     {
         lock (_gate)
@@ -141,12 +144,12 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         }
     }
 
-    /// <summary>Nothing to do: groups go when their time has come.</summary>
+    /// <summary>Does nothing, because the coordinator's own timer expires groups.</summary>
     public void Sweep()
     {
     }
 
-    /// <summary>Decides nothing more. Members that wait are told to look for the next coordinator, unless that is this node.</summary>
+    /// <summary>Stops the coordinator. Pending requests get NOT_COORDINATOR, unless a local successor has taken over the state.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -189,7 +192,7 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         }
     }
 
-    /// <summary>Under the lock, so that records are appended in the order of decisions.</summary>
+    /// <summary>Must run under the lock, so that records are appended in the order of the state changes.</summary>
     private void Perform(GroupEffects effects)
     {
         foreach (GroupRecord record in effects.Records)
@@ -199,11 +202,11 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
             _stored = StoreAsync(_stored, _segment.AppendAsync(entry));
         }
 
-        foreach ((object asker, IKafkaAnswer answer) in effects.Answers)
+        foreach ((object asker, IKafkaAnswer response) in effects.Answers)
         {
             TaskCompletionSource<IKafkaAnswer?> request = (TaskCompletionSource<IKafkaAnswer?>)asker;
             _log.Waiting.Remove(request);
-            _ = AnswerAsync(_stored, request, answer);
+            _ = RespondAsync(_stored, request, response);
         }
 
         Schedule();
@@ -242,12 +245,12 @@ internal sealed class GroupCoordinator : IPartitionOwner<GroupLog>
         }
     }
 
-    private async Task AnswerAsync(Task stored, TaskCompletionSource<IKafkaAnswer?> asker, IKafkaAnswer answer)
+    private async Task RespondAsync(Task stored, TaskCompletionSource<IKafkaAnswer?> asker, IKafkaAnswer response)
     {
         await stored.Quietly();
         lock (_gate)
         {
-            asker.TrySetResult(_isBroken && !_isHandedOn ? null : answer);
+            asker.TrySetResult(_isBroken && !_isHandedOn ? null : response);
         }
     }
 }

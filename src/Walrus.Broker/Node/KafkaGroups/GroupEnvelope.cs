@@ -3,10 +3,10 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Node.KafkaGroups;
 
-/// <summary>What an entry of <see cref="GroupTopic"/> is.</summary>
+/// <summary>The type of a record in <see cref="GroupTopic"/>.</summary>
 internal enum GroupEntryKind : byte
 {
-    /// <summary>A record that changes what was before.</summary>
+    /// <summary>An incremental state change.</summary>
     Change = 0,
 
     /// <summary>A snapshot begins.</summary>
@@ -15,15 +15,15 @@ internal enum GroupEntryKind : byte
     /// <summary>A record of the snapshot.</summary>
     SnapshotRecord = 2,
 
-    /// <summary>The snapshot is whole, and stands for everything before it.</summary>
+    /// <summary>Completes a snapshot, which then replaces all earlier state.</summary>
     SnapshotEnds = 3,
 }
 
-/// <summary>What stands before a record in <see cref="GroupTopic"/> (docs/formats/kafka-groups.md).</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="Segment">The segment that its writer led: in any other one it does not count.</param>
-/// <param name="Snapshot">Which snapshot it belongs to; 0 for a change.</param>
-/// <param name="Record">The record; empty at the ends of a snapshot.</param>
+/// <summary>The header of each record in <see cref="GroupTopic"/>.</summary>
+/// <param name="Kind">The record type.</param>
+/// <param name="Segment">The segment that the writer led. The record is ignored in any other segment, which fences stale writers.</param>
+/// <param name="Snapshot">The snapshot number, or 0 for a change.</param>
+/// <param name="Record">The payload. Empty for snapshot markers.</param>
 internal readonly record struct GroupEnvelope(GroupEntryKind Kind, SegmentNumber Segment, long Snapshot, ReadOnlyMemory<byte> Record)
 {
     private const byte Version = 1;
@@ -31,7 +31,6 @@ internal readonly record struct GroupEnvelope(GroupEntryKind Kind, SegmentNumber
     private const int SnapshotAt = SegmentAt + sizeof(int);
     private const int HeadBytes = SnapshotAt + sizeof(long);
 
-    /// <summary>The bytes of an entry.</summary>
     public byte[] Encode()
     {
         byte[] bytes = new byte[HeadBytes + Record.Length];
@@ -43,7 +42,7 @@ internal readonly record struct GroupEnvelope(GroupEntryKind Kind, SegmentNumber
         return bytes;
     }
 
-    /// <summary>Null for bytes that this build does not understand.</summary>
+    /// <summary>Returns null for a truncated record, or an unknown type or version.</summary>
     public static GroupEnvelope? Decode(ReadOnlyMemory<byte> bytes)
     {
         ReadOnlySpan<byte> head = bytes.Span;

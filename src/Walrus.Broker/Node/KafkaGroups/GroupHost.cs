@@ -53,12 +53,12 @@ internal sealed class GroupHost : IAsyncDisposable
     /// Confirms that this node has every change to the groups that was acknowledged before the call. A coordinator that is cut off or
     /// paused may have been replaced without knowing it. Returns the error for the client if that cannot be ruled out.
     /// </summary>
-    public async Task<KafkaError> ConfirmAsync(IReadOnlyList<string> groups, CancellationToken hurry)
+    public async Task<KafkaError> ConfirmAsync(IReadOnlyList<string> groups, CancellationToken stopWaiting)
     {
         KafkaError[] errors = await Task.WhenAll(groups.Select(group => PartitionOf(_view, group)).Distinct()
-            .Select(async partition => partition is { } known ? await ConfirmAsync(known, hurry) : KafkaError.NotCoordinator));
+            .Select(async partition => partition is { } known ? await ConfirmAsync(known, stopWaiting) : KafkaError.NotCoordinator));
         KafkaError error = errors.FirstOrDefault(static error => error != KafkaError.None);
-        bool isOutage = error != KafkaError.None && !hurry.IsCancellationRequested;
+        bool isOutage = error != KafkaError.None && !stopWaiting.IsCancellationRequested;
         if (isOutage && groups is [var only] && Find(only) is { Segment.IsLast: true } own)
         {
             own.RestartSessions(only); // An outage of the quorum is not the members' fault.
@@ -71,7 +71,7 @@ internal sealed class GroupHost : IAsyncDisposable
     /// This node's coordinators, confirmed. Null if one is unavailable, or if a partition has no leader: clients merge the lists of all
     /// nodes, and would not notice that its groups are missing.
     /// </summary>
-    public async Task<GroupCoordinator[]?> ConfirmAllAsync(CancellationToken hurry)
+    public async Task<GroupCoordinator[]?> ConfirmAllAsync(CancellationToken stopWaiting)
     {
         if (_view.State.FindTopic(GroupTopic.Name) is not { } topic)
         {
@@ -80,7 +80,7 @@ internal sealed class GroupHost : IAsyncDisposable
 
         PartitionId[] partitions = [.. topic.Partitions.Select((_, number) => topic.PartitionId(number)).Where(IsNotLedElsewhere)];
         GroupCoordinator?[] found = await Task.WhenAll(partitions.Select(async partition =>
-            await ConfirmAsync(partition, hurry) == KafkaError.None ? _owners.Find(partition.Number) : null));
+            await ConfirmAsync(partition, stopWaiting) == KafkaError.None ? _owners.Find(partition.Number) : null));
         return found.Contains(null) ? null : [.. found.OfType<GroupCoordinator>()];
 
         bool IsNotLedElsewhere(PartitionId partition) => LeaderOf(_view, partition) is not { } leader || leader.Node == _view.Own.Node;
@@ -90,9 +90,9 @@ internal sealed class GroupHost : IAsyncDisposable
     /// <param name="group">The group's name.</param>
     /// <param name="decide">Applies the request.</param>
     /// <param name="refuse">Creates the response for an error.</param>
-    /// <param name="hurry">Ends the wait.</param>
+    /// <param name="stopWaiting">Ends the wait.</param>
     public async Task<IKafkaAnswer> AskAsync(
-        string group, GroupDecision decide, Func<KafkaError, IKafkaAnswer> refuse, CancellationToken hurry)
+        string group, GroupDecision decide, Func<KafkaError, IKafkaAnswer> refuse, CancellationToken stopWaiting)
     {
         if (Find(group) is not { } coordinator)
         {
@@ -103,9 +103,9 @@ internal sealed class GroupHost : IAsyncDisposable
         Task<IKafkaAnswer?> response = coordinator.AskAsync(decide);
         do
         {
-            await response.WaitAsync(RecheckInterval, _time, hurry).Quietly();
+            await response.WaitAsync(RecheckInterval, _time, stopWaiting).Quietly();
         }
-        while (!response.IsCompleted && await ConfirmAsync(coordinator.Segment.Partition, hurry) != KafkaError.NotCoordinator);
+        while (!response.IsCompleted && await ConfirmAsync(coordinator.Segment.Partition, stopWaiting) != KafkaError.NotCoordinator);
 
         return (response.IsCompleted ? await response : null) ?? refuse(KafkaError.NotCoordinator);
     }
@@ -118,10 +118,10 @@ internal sealed class GroupHost : IAsyncDisposable
         CoordinatorRouter.Find(view.State.FindPartition(partition)) is { } leader && view.IsLive(leader.Node) ? leader : null;
 
     /// <summary>Waits through a rollover or a load, which take milliseconds: kafkajs leaves its group when it gets an error.</summary>
-    private async Task<KafkaError> ConfirmAsync(PartitionId partition, CancellationToken hurry)
+    private async Task<KafkaError> ConfirmAsync(PartitionId partition, CancellationToken stopWaiting)
     {
         long began = _time.GetTimestamp();
-        while (!hurry.IsCancellationRequested && LeaderOf(_view, partition)?.Node == _view.Own.Node)
+        while (!stopWaiting.IsCancellationRequested && LeaderOf(_view, partition)?.Node == _view.Own.Node)
         {
             GroupCoordinator? coordinator = _owners.Find(partition.Number);
             bool isLed = await _isLed(partition, CancellationToken.None);

@@ -6,9 +6,7 @@ using GroupTable = Walrus.Kafka.Groups.GroupTable;
 
 namespace Walrus.Broker.Node.KafkaGroups;
 
-/// <summary>
-/// The groups of one partition of <see cref="GroupTopic"/>, as its entries say them, and the requests that wait for one of them. For one caller at a time.
-/// </summary>
+/// <summary>The group state replayed from one partition of <see cref="GroupTopic"/>, with its pending requests. Not thread-safe.</summary>
 internal sealed class GroupLog(bool isWhole, Func<GroupTable> newTable, Func<TimeSpan> now) : IPartitionState
 {
     private GroupTable? _pending;
@@ -17,10 +15,9 @@ internal sealed class GroupLog(bool isWhole, Func<GroupTable> newTable, Func<Tim
     /// <inheritdoc/>
     public bool IsWhole { get; private set; } = isWhole;
 
-    /// <summary>The groups.</summary>
     public GroupTable Table { get; private set; } = newTable();
 
-    /// <summary>Requests without an answer: members that wait for one another.</summary>
+    /// <summary>The JoinGroup and SyncGroup requests that wait for other members.</summary>
     public HashSet<TaskCompletionSource<IKafkaAnswer?>> Waiting { get; } = [];
 
     /// <inheritdoc/>
@@ -33,7 +30,7 @@ internal sealed class GroupLog(bool isWhole, Func<GroupTable> newTable, Func<Tim
 
         if (entry.Segment != segment)
         {
-            return true; // Its writer had lost the partition when it came here.
+            return true; // A stale coordinator wrote this record.
         }
 
         switch (entry.Kind)

@@ -7,8 +7,8 @@ using Walrus.Peers;
 namespace Walrus.Broker.Node.KafkaGroups;
 
 /// <summary>
-/// Carries requests about groups to the node that coordinates them: so any node answers, and a client that comes to the wrong one need not look for the right
-/// one first. A request travels as the client sent it, behind the client's address; the answer comes back as the client gets it.
+/// Forwards Kafka group requests between nodes, so that a client can send them to any node. The payload is the client's host followed by
+/// its unchanged request. The reply is the encoded Kafka response.
 /// </summary>
 internal sealed class GroupRelay(INodeCalls calls) : IPeerRequestHandler
 {
@@ -17,10 +17,9 @@ internal sealed class GroupRelay(INodeCalls calls) : IPeerRequestHandler
 
     private IRelayTarget? _target;
 
-    /// <summary>What other nodes ask of it.</summary>
     public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, Kind, this);
 
-    /// <summary>From here on <paramref name="target"/> carries out what others send.</summary>
+    /// <summary>Sets the handler for forwarded requests. They are rejected until then.</summary>
     public void Serve(IRelayTarget target) => Volatile.Write(ref _target, target);
 
     /// <summary>Sends the client's request frame to another node.</summary>

@@ -3,21 +3,18 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Links;
 
-/// <summary>A node's port for other nodes, and its ways to theirs: sockets, or what a simulation has for them.</summary>
+/// <summary>The node's peer listener and outgoing peer connections. The simulator provides an in-memory implementation.</summary>
 internal interface INodeLinks
 {
-    /// <summary>A guest: what this node is before it belongs to a cluster.</summary>
+    /// <summary>Creates a client for contacting members before this node has joined.</summary>
     PeerGuest Guest(PeerAddress advertised);
 
-    /// <summary>
-    /// Answers <paramref name="service"/> to nodes that ask from outside, before this node belongs to a cluster. To be disposed before <see cref="Start"/>; a
-    /// connection in between waits.
-    /// </summary>
+    /// <summary>Serves join requests while this node has no cluster. Dispose the result before calling <see cref="Start"/>.</summary>
     IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service);
 
-    /// <summary>The network of a node; it neither dials nor serves before <see cref="Start"/>.</summary>
+    /// <summary>Creates the peer network, which stays inactive until <see cref="Start"/>.</summary>
     PeerNetwork Open(PeerIdentity identity, PeerServices services, Random jitter);
 
-    /// <summary>Dials, and serves the nodes that have connected.</summary>
+    /// <summary>Starts connecting to peers and accepting their connections.</summary>
     void Start();
 }

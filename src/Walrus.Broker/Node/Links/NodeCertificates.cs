@@ -6,9 +6,8 @@ using Walrus.Peers;
 namespace Walrus.Broker.Node.Links;
 
 /// <summary>
-/// The certificates that ports of the node use, those for nodes and those for clients, as their files hold them: read again when these have changed, which is
-/// looked at every <see cref="Limits.CertificateLookInterval"/>, and on request. Files that cannot be used, perhaps because only some of them are written yet,
-/// change nothing.
+/// Loads TLS certificates and reloads them on request or when polling detects a change. If the new files are unusable, for example only
+/// partly written, the previous certificates stay in use.
 /// </summary>
 internal sealed partial class NodeCertificates : IDisposable
 {
@@ -28,21 +27,21 @@ internal sealed partial class NodeCertificates : IDisposable
         _looks = time.CreateTimer(static state => ((NodeCertificates)state!).Look(), this, Limits.CertificateLookInterval, Limits.CertificateLookInterval);
     }
 
-    /// <summary>What handshakes use; the same object for as long as the node runs.</summary>
+    /// <summary>The TLS configuration. Reloads update this instance in place.</summary>
     public PeerTls Tls { get; }
 
-    /// <summary>Reads those between nodes for the first time.</summary>
-    /// <exception cref="NodeStartException">They cannot be used.</exception>
+    /// <summary>Loads the certificates for peer connections.</summary>
+    /// <exception cref="NodeStartException">The files are unusable.</exception>
     public static NodeCertificates BetweenNodes(PeerTlsFiles files, bool takesPlain, TimeProvider time, ILogger<NodeCertificates> log) =>
-        new(files, "--peer-cert: the files of TLS between nodes", takesPlain, time, log);
+        new(files, "--peer-cert: the peer TLS files", takesPlain, time, log);
 
-    /// <summary>Reads those for clients for the first time.</summary>
-    /// <exception cref="NodeStartException">They cannot be used.</exception>
+    /// <summary>Loads the certificates for client connections.</summary>
+    /// <exception cref="NodeStartException">The files are unusable.</exception>
     public static NodeCertificates ForClients(PeerTlsFiles files, TimeProvider time, ILogger<NodeCertificates> log) =>
-        new(files, "--certs-dir: the files of TLS with clients", takesPlain: false, time, log);
+        new(files, "--certs-dir: the client TLS files", takesPlain: false, time, log);
 
-    /// <summary>Handshakes from now on use what the files hold now; connections that stand go on.</summary>
-    /// <exception cref="NodeStartException">They cannot be used: what was read before stays.</exception>
+    /// <summary>Reloads the certificates for new connections.</summary>
+    /// <exception cref="NodeStartException">The files are unusable. The previous certificates stay in use.</exception>
     public void Reread() => Guard(() =>
     {
         Tls.Reread(_files.Certificate, _files.Key, _files.Authorities);
@@ -87,7 +86,7 @@ internal sealed partial class NodeCertificates : IDisposable
         }
     }
 
-    /// <summary>Of what all files hold; null while one of them cannot be read.</summary>
+    /// <summary>Hashes the content of the three files. Returns null if one is unreadable.</summary>
     private byte[]? Fingerprint()
     {
         try
@@ -100,9 +99,9 @@ internal sealed partial class NodeCertificates : IDisposable
         }
     }
 
-    [LoggerMessage(1410, LogLevel.Information, "The certificate {File} was written anew, and is used from now on; it expires at {Expires:u}")]
+    [LoggerMessage(1410, LogLevel.Information, "Reloaded the certificate {File}; it expires at {Expires:u}")]
     private partial void LogChanged(string file, DateTimeOffset expires);
 
-    [LoggerMessage(1411, LogLevel.Warning, "The certificate {File}, its key or its authorities were written anew, and cannot be used: this node goes on with those that it has, and looks again when they change. {Problem}")]
+    [LoggerMessage(1411, LogLevel.Warning, "The certificate {File}, its key or its CA file changed and cannot be used. The previous certificates stay in use until the files change again. {Problem}")]
     private partial void LogUnusable(string file, string problem);
 }

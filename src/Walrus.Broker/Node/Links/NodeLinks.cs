@@ -9,7 +9,9 @@ using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Links;
 
-/// <summary>The node's port for other nodes, and what it needs to reach theirs. The port stands first, so that its number can be advertised.</summary>
+/// <summary>
+/// The TCP implementation of <see cref="INodeLinks"/>. The port is bound early, so that its actual number can be advertised.
+/// </summary>
 internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
 {
     private readonly IConnectionFactory _connections;
@@ -30,7 +32,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
         _logging = logging;
     }
 
-    /// <summary>The port that was really bound.</summary>
+    /// <summary>The bound peer endpoint.</summary>
     public IPEndPoint EndPoint => _listener.EndPoint;
 
     /// <summary>Binds the port. Connections wait until <see cref="Start"/>.</summary>
@@ -53,8 +55,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
     /// <summary>When the node's certificate expires; null without TLS.</summary>
     public DateTimeOffset? CertificateExpires => _certificates?.Tls.Expires;
 
-    /// <summary>Handshakes from now on use what the certificates' files hold now; connections that stand go on.</summary>
-    /// <exception cref="NodeStartException">They cannot be used: those that were read before stay.</exception>
+    /// <inheritdoc cref="NodeCertificates.Reread"/>
     public void RereadCertificates() => _certificates?.Reread();
 
     /// <inheritdoc/>
@@ -64,7 +65,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
     /// <inheritdoc/>
     public IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service)
     {
-        // A made-up cluster: this node is no member of any yet.
+        // The handshake needs a cluster ID, so use a random one.
         PeerIdentity outsider = new(new ClusterId(Guid.NewGuid()), node, new Incarnation(1), advertised);
         PeerServices services = new PeerServices().OnGuestRequest(ClusterChannels.Joining, JoinClient.Kind, service);
         PeerNetwork waiting = new(Options(outsider) with { TakesOnlyGuests = true }, services, _connections, new Random(0), _time, _logging);
@@ -87,7 +88,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
         _listener.Serve(_network);
     }
 
-    /// <summary>Ends every connection, lets what is in flight end before (both bounded), and gives the port back.</summary>
+    /// <summary>Drains and closes all peer connections, with timeouts, and releases the port.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_network is not null)

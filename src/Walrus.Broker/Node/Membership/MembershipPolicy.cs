@@ -6,20 +6,16 @@ using Walrus.Consensus.Runtime;
 namespace Walrus.Broker.Node.Membership;
 
 /// <summary>
-/// Which nodes should be members of the Raft group, from the nodes that the metadata has: all that take part, each with its present store, at most
-/// <see cref="Limits.ClusterVotersMax"/> of them with a vote. What a node was with a store that it has lost goes first, and never counts for what it is now
-/// (decision 0011). A removed node keeps its vote until the others can do without it; one that answers goes on hearing of everything until it has ended. Pure;
-/// one change at a time, as Raft takes them.
+/// Derives Raft membership changes from the node metadata, one at a time. Every node is a member with its current store, and at most
+/// <see cref="Limits.ClusterVotersMax"/> vote. A lost store is removed before its replacement is added. A removed node votes until the
+/// quorum no longer needs it, then stays a learner until it exits.
 /// </summary>
 internal static class MembershipPolicy
 {
-    /// <summary>The next change that the leader should make, or null when all is as it should be.</summary>
-    /// <param name="nodes">The nodes as the metadata has them.</param>
-    /// <param name="members">The present members.</param>
-    /// <param name="isLive">Whether a node answers: a vote is given only to one that does.</param>
-    /// <param name="hasCaughtUp">
-    /// Whether a learner has nearly everything: one that has not must not keep those behind it from their vote. Null: all have.
-    /// </param>
+    /// <summary>
+    /// Returns the next change, or null if none is needed. Only learners that are reachable and caught up are promoted. A null
+    /// <paramref name="hasCaughtUp"/> treats all as caught up.
+    /// </summary>
     public static MembershipChange? Next(
         ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, MemberSet members, Func<NodeId, bool> isLive, Func<NodeId, bool>? hasCaughtUp = null)
     {
@@ -42,7 +38,7 @@ internal static class MembershipPolicy
         return members.Voters.Length < Limits.ClusterVotersMax ? NextVoter(nodes, members, isLive, hasCaughtUp) : null;
     }
 
-    /// <summary>How a member goes that is to go; null when it stays, or is still needed.</summary>
+    /// <summary>Returns the demotion or removal of a departing member, or null if the member must stay.</summary>
     private static MembershipChange? Leave(NodeMetadata known, NodeId member, MemberSet members, Func<NodeId, bool> isLive)
     {
         if (RaftMember.StoreOf(member) < known.StoreNumber)
@@ -55,8 +51,8 @@ internal static class MembershipPolicy
             return null;
         }
 
-        // Also of one that does not answer: its link may have dropped for a moment only, and without its vote the group might never decide anything again. One
-        // that is really gone is of no use to others that are no majority, in the group or out of it.
+        // Keep the vote unless the other voters have a live majority, even if this node is unreachable. Its outage may be brief, and
+        // removing it could lose the quorum permanently.
         bool isVoter = members.IsVoter(member);
         int others = members.Voters.Count(voter => voter != member);
         int live = members.Voters.Count(voter => voter != member && isLive(RaftMember.NodeOf(voter)));

@@ -7,14 +7,14 @@ using Walrus.Consensus.Runtime;
 
 namespace Walrus.Broker.Node.Membership;
 
-/// <summary>On Raft's leader: makes the group's members what the metadata says, a change at a time.</summary>
+/// <summary>Runs on the Raft leader and applies <see cref="MembershipPolicy"/>, one change at a time.</summary>
 internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView view, ILogger<MembershipReconciler> log)
 {
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
     /// <summary>
-    /// Wakes <see cref="RunAsync"/> when a change is due. To be called again and again: one that did not come about is tried again, and no event reports the
-    /// members' progress.
+    /// Wakes <see cref="RunAsync"/> if a change is due. Must be called periodically, to retry failed changes and to observe learners'
+    /// progress.
     /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
@@ -24,7 +24,7 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
         }
     }
 
-    /// <summary>Keeps until <paramref name="cancellationToken"/> is cancelled, which is how it ends.</summary>
+    /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -37,11 +37,11 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
-    /// <summary>What the leader does next: hands over to <c>Heir</c>, or makes <c>Change</c>, or neither. Pure.</summary>
+    /// <summary>Returns the leader's next action: a leadership transfer to <c>Heir</c>, a membership change, or neither.</summary>
     internal static (NodeId Heir, MembershipChange? Change) Next(RaftStatus status, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, Func<NodeId, bool> isLive)
     {
         if (!status.IsLeader)
@@ -49,20 +49,19 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
             return default;
         }
 
-        // A removed node that is still needed votes, and leads only while no other can: when it starts again elsewhere, the metadata does not tell those that
-        // are to follow it where it is.
+        // A removed node should lead only if no other node can. If it restarts at a new address, the metadata does not record that address.
         NodeId heir = GroupMembers.HeirOf(status, nodes, isLive);
         if (GroupMembers.IsRemoved(nodes, status.Id) && !heir.IsNone && !GroupMembers.IsRemoved(nodes, heir))
         {
             return (heir, null);
         }
 
-        // Its own vote is for the next leader to take.
+        // The leader does not change its own membership. It transfers leadership first.
         MembershipChange? change = MembershipPolicy.Next(nodes, status.Members, isLive, learner => HasCaughtUp(status, learner));
         return change?.Node == status.Id ? (heir, null) : (NodeId.None, change);
     }
 
-    /// <summary>As Raft judges it, which promotes no other.</summary>
+    /// <summary>Mirrors Raft's own condition for promoting a learner.</summary>
     private static bool HasCaughtUp(RaftStatus status, NodeId learner) => status.Followers.Any(follower =>
         follower.Id == learner && follower.Matched != LogIndex.Zero && status.Last.Index - follower.Matched <= Limits.PromotionLagEntriesMax);
 
@@ -79,8 +78,8 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
             return;
         }
 
-        RaftAnswer answer = await raft.ChangeMembershipAsync(change, cancellationToken);
-        if (answer.End == RaftEnd.Done)
+        RaftAnswer response = await raft.ChangeMembershipAsync(change, cancellationToken);
+        if (response.End == RaftEnd.Done)
         {
             LogChanged(change.Kind, RaftMember.NodeOf(change.Node), RaftMember.StoreOf(change.Node), string.Join(", ", GroupMembers.NodesOf(raft.Status.Members.Voters)));
         }

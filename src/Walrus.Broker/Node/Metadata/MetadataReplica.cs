@@ -5,7 +5,7 @@ using Walrus.Consensus.Runtime;
 
 namespace Walrus.Broker.Node.Metadata;
 
-/// <summary>The metadata machine as what Raft replicates. Answers are <see cref="MetadataResult"/>s.</summary>
+/// <summary>Adapts the metadata state machine to Raft. Applying a command returns a <see cref="MetadataResult"/>.</summary>
 internal sealed class MetadataReplica(MetadataMachine machine) : IStateMachine
 {
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ using Walrus.Consensus.Runtime;
 
 namespace Walrus.Broker.Node.Metadata;
 
-/// <summary>The metadata machine's answers, on their way from Raft's leader to the node that proposed.</summary>
+/// <summary>Serializes the result of a forwarded proposal, which the Raft leader returns to the proposing node.</summary>
 internal sealed class MetadataResultCodec : IAnswerCodec
 {
     /// <inheritdoc/>

@@ -17,8 +17,10 @@ internal sealed class AccessService(
 
     private Task _previous = Task.CompletedTask;
 
-    /// <summary>Applies the changes that <paramref name="plan"/> returns for the current metadata. It may be called repeatedly.</summary>
-    /// <returns>Null when the outcome is unknown because the cluster did not respond in time.</returns>
+    /// <summary>
+    /// Applies the changes that <paramref name="plan"/> returns for the current metadata. The plan may run repeatedly. Returns null on
+    /// success.
+    /// </summary>
     public async Task<BrokerError?> UpdateAsync(ClientSession session, Func<ClusterMetadata, ImmutableArray<AccessChange>> plan)
     {
         using CancellationTokenSource timeout = metadata.StartTimeout();

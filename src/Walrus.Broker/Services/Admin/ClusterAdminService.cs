@@ -11,7 +11,9 @@ internal sealed partial class ClusterAdminService(
 {
     public ValueTask<BrokerError?> SetDrainingAsync(NodeId node, bool isDraining) => metadata.ChangeAsync(new DrainNode(node, isDraining));
 
-    /// <summary>Performs the next step of removing a node. The client repeats the request until the node is drained and has no vote.</summary>
+    /// <summary>
+    /// Performs the next step of removing a node. The client repeats the request until the node is drained and has no vote.
+    /// </summary>
     public async ValueTask<Result<RemovalProgress>> RemoveAsync(NodeId node, bool isForced)
     {
         ClusterMetadata state = view.State;

@@ -7,14 +7,14 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
 
-/// <summary><c>CLUSTER</c>: nodes, metadata group, and how whole the segments are, for which every node that answers is asked what it lacks.</summary>
+/// <summary>Reports the status of the nodes, the metadata Raft group and replication.</summary>
 internal sealed class ClusterStatusService(
     RaftHost group, IClusterView view, Func<NodeId, CancellationToken, ValueTask<CopyReport?>> report, Func<NodeId, FormatLevel?> levelOf)
 {
     /// <summary>Returns the current security warning, or null.</summary>
     public Func<string?>? Warning { get; init; }
 
-    /// <summary>The document for what this node knows, and what the others tell it now.</summary>
+    /// <summary>Queries every reachable node for its missing replicas, and builds the status document.</summary>
     public async Task<ClusterDocument> DescribeAsync()
     {
         IEnumerable<Task<(NodeId Node, CopyReport? Report)>> asked = view.State.Nodes.Values
@@ -32,13 +32,13 @@ internal sealed class ClusterStatusService(
         return Describe(view, group.Status, reports, levelOf) with { Warnings = Warning?.Invoke() is { } warning ? [warning] : null };
     }
 
-    /// <summary>The document for what a node knows, and what others have told it. Walks all segments.</summary>
+    /// <summary>Builds the status document from the nodes' reports. Visits every segment.</summary>
     internal static ClusterDocument Describe(
         IClusterView view, RaftStatus status, IReadOnlyDictionary<NodeId, CopyReport> reports, Func<NodeId, FormatLevel?> levelOf)
     {
         ClusterMetadata state = view.State;
-        ReplicationHealth strength = new(state, view.IsLive, reports);
-        int members = state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive); // There cannot be more copies than nodes that take them.
+        ReplicationHealth health = new(state, view.IsLive, reports);
+        int members = state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive); // Caps the expected replica count.
         Dictionary<NodeId, long> led = [];
         Dictionary<NodeId, long> held = [];
         foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
@@ -52,7 +52,7 @@ internal sealed class ClusterStatusService(
                     held[node] = held.GetValueOrDefault(node) + 1;
                 }
 
-                strength.Count(new SegmentId(id, segment.Number), segment.Replicas, wanted);
+                health.Count(new SegmentId(id, segment.Number), segment.Replicas, wanted);
             }
         }
 
@@ -69,8 +69,8 @@ internal sealed class ClusterStatusService(
             Nodes = [.. state.Nodes.Values.Select(node => Describe(node, view.IsLive(node.Id), status.Members, (led.GetValueOrDefault(node.Id), held.GetValueOrDefault(node.Id)), reports.GetValueOrDefault(node.Id)) with { Level = levelOf(node.Id)?.Value })],
             Topics = state.Topics.Values.LongCount(topic => !topic.IsInternal),
             Segments = state.SegmentCount,
-            UnderReplicatedSegments = strength.Lacking,
-            Repair = strength.Repair,
+            UnderReplicatedSegments = health.Lacking,
+            Repair = health.Repair,
         };
     }
 

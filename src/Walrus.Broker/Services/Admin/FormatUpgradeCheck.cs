@@ -2,13 +2,13 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Whether a cluster may be raised to a level. Pure.</summary>
+/// <summary>Checks whether all nodes support a format level.</summary>
 internal static class FormatUpgradeCheck
 {
-    /// <summary>What stands in the way, for people; null when the level may be raised, or is in force already.</summary>
-    /// <param name="state">The cluster.</param>
-    /// <param name="target">What an operator asks for.</param>
-    /// <param name="levelOf">What a node's build knows; null for one that does not answer.</param>
+    /// <summary>
+    /// Returns why the cluster cannot be raised to <paramref name="target"/>, or null if it can. <paramref name="levelOf"/> returns a
+    /// node's newest supported level, or null if the node is unreachable.
+    /// </summary>
     public static string? FindObstacle(ClusterMetadata state, FormatLevel target, Func<NodeId, FormatLevel?> levelOf)
     {
         if (target < state.Level)
@@ -27,7 +27,7 @@ internal static class FormatUpgradeCheck
             .. members.Where(node => levelOf(node.Id) is { } known && known < target)
                 .Select(node => $"node {node.Id} ({node.Name}) runs a build that knows level {levelOf(node.Id)}: install a newer release there"),
             .. members.Where(node => levelOf(node.Id) is null)
-                .Select(node => $"node {node.Id} ({node.Name}) does not answer, so its level is not known: start it, or remove it"),
+                .Select(node => $"node {node.Id} ({node.Name}) is unreachable, so its supported level is unknown: start it, or remove it"),
         ];
         return obstacles.Length == 0 ? null : string.Join("; ", obstacles);
     }

@@ -4,15 +4,13 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// How whole the cluster's segments are. A copy counts when its node takes part, answers, and does not say that it lacks it. A node that does not say anything
-/// counts as lacking all, for it may. Pure.
+/// Counts under-replicated segments. A replica is healthy only if its node is active, has sent a report and does not list it as missing.
 /// </summary>
 internal sealed class ReplicationHealth
 {
     private readonly Dictionary<NodeId, HashSet<SegmentId>> _holders = [];
     private readonly IReadOnlyDictionary<NodeId, CopyReport> _reports;
 
-    /// <summary>With what the nodes have reported.</summary>
     public ReplicationHealth(ClusterMetadata state, Func<NodeId, bool> isLive, IReadOnlyDictionary<NodeId, CopyReport> reports)
     {
         _reports = reports;
@@ -26,10 +24,10 @@ internal sealed class ReplicationHealth
         }
     }
 
-    /// <summary>Segments so far that have fewer whole copies than they should.</summary>
+    /// <summary>The number of under-replicated segments counted so far.</summary>
     public long Lacking { get; private set; }
 
-    /// <summary>How far the repair of all nodes is; null when nothing has to be repaired.</summary>
+    /// <summary>The cluster-wide repair progress, or null if nothing needs repair.</summary>
     public ClusterRepairDocument? Repair
     {
         get
@@ -41,7 +39,7 @@ internal sealed class ReplicationHealth
         }
     }
 
-    /// <summary>Looks at one segment.</summary>
+    /// <summary>Counts the segment if it has fewer than <paramref name="wanted"/> healthy replicas.</summary>
     public void Count(SegmentId segment, ReplicaSet replicas, int wanted)
     {
         int whole = 0;

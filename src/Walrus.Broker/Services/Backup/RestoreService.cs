@@ -21,7 +21,7 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
     {
         if (!TopicName.TryParse(topic.Name, out TopicName name) || name.IsReserved)
         {
-            return BrokerError.Invalid(SavingErrors.Invalid($"{topic.Name} is no name of a topic"));
+            return BrokerError.Invalid(SavingErrors.Invalid($"{topic.Name} is not a valid topic name"));
         }
 
         string? problem = null;
@@ -29,7 +29,7 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
             || !SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(JsonSerializer.SerializeToUtf8Bytes(topic.Settings, ProtocolJson.Default.OwnSettingsDocument)), out SettingsPatch? settings, out problem)
             || KeptSettings.TryParse(topic.Kept) is not { } kept)
         {
-            return BrokerError.Invalid(SavingErrors.Invalid(problem ?? $"topic {name} has no sound partitions or settings"));
+            return BrokerError.Invalid(SavingErrors.Invalid(problem ?? $"topic {name} has invalid partitions or settings"));
         }
 
         TopicConfiguration configuration = SettingsMapper.Apply(settings, TopicConfiguration.Default, view.State.Configuration.TopicDefaults) with { Kept = kept };
@@ -53,7 +53,7 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
         {
             if (!CursorName.TryParse(cursor.Cursor, out CursorName name) || cursor.Position < 0)
             {
-                return BrokerError.Invalid(SavingErrors.Invalid($"cursor {cursor.Cursor} has no sound name or position"));
+                return BrokerError.Invalid(SavingErrors.Invalid($"cursor {cursor.Cursor} has an invalid name or offset"));
             }
 
             (PartitionId partition, BrokerError? missing) = await FindAsync(cursor.Topic, cursor.Partition);
@@ -73,7 +73,7 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
         {
             if (!CursorName.TryParse(group.Group, out CursorName name) || RangesOf(group) is not { } done)
             {
-                return BrokerError.Invalid(SavingErrors.Invalid($"group {group.Group} has no sound name or position"));
+                return BrokerError.Invalid(SavingErrors.Invalid($"group {group.Group} has an invalid name or offset"));
             }
 
             (PartitionId partition, BrokerError? missing) = await FindAsync(group.Topic, group.Partition);
@@ -109,7 +109,7 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
     {
         if (!TopicName.TryParse(topic, out TopicName name))
         {
-            return (default, BrokerError.Invalid(SavingErrors.Invalid($"{topic} is no name of a topic")));
+            return (default, BrokerError.Invalid(SavingErrors.Invalid($"{topic} is not a valid topic name")));
         }
 
         TopicSearch search = await topics.FindAsync(name);
@@ -118,20 +118,20 @@ internal sealed class RestoreService(IClusterView view, TopicLookup topics, Topi
             : (found.PartitionId(partition), null);
     }
 
-    /// <summary>The ranges above the position; null when they are none.</summary>
+    /// <summary>Decodes the acknowledged ranges above the committed offset. Returns null if they are invalid.</summary>
     private static ImmutableArray<OffsetRange>? RangesOf(SavedGroupDocument group)
     {
         long before = group.Position;
-        bool isSound = before >= 0 && group.Done.Count % 2 == 0;
+        bool isValid = before >= 0 && group.Done.Count % 2 == 0;
         ImmutableArray<OffsetRange>.Builder ranges = ImmutableArray.CreateBuilder<OffsetRange>();
-        for (int index = 0; isSound && index < group.Done.Count; index += 2)
+        for (int index = 0; isValid && index < group.Done.Count; index += 2)
         {
             (long from, long to) = (group.Done[index], group.Done[index + 1]);
-            isSound = from >= before && to > from && to <= Limits.MetadataNumberMax;
-            ranges.Add(isSound ? new OffsetRange(new Offset(from), new Offset(to)) : default);
+            isValid = from >= before && to > from && to <= Limits.MetadataNumberMax;
+            ranges.Add(isValid ? new OffsetRange(new Offset(from), new Offset(to)) : default);
             before = to;
         }
 
-        return isSound ? ranges.ToImmutable() : null;
+        return isValid ? ranges.ToImmutable() : null;
     }
 }

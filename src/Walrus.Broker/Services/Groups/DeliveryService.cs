@@ -63,7 +63,7 @@ internal sealed class DeliveryService(
             return search.Error;
         }
 
-        // Those of a deleted topic of that name say nothing of this one, whose offsets have begun again.
+        // Receipts of a deleted topic with the same name must not settle records of the new topic.
         ImmutableArray<DeliveryReceipt> receipts = [.. given.Where(one => one.Topic == topic.Id).Select(one => one.Receipt)];
         GroupSettlement settled = kind switch
         {
@@ -81,8 +81,8 @@ internal sealed class DeliveryService(
     }
 
     /// <summary>
-    /// Ends with the connection: what came later would reach no consumer, and be lost (TAKE) or held back for its time (RECEIVE). But a client may close its
-    /// side right behind its last request, and still gets what is there.
+    /// Long-polls until the client disconnects, because later deliveries would be lost (TAKE) or delayed (RECEIVE). A short grace period
+    /// lets a client that half-closes its connection still receive the available records.
     /// </summary>
     private async ValueTask<GroupAnswer> WaitAsync(RequestKind kind, TopicId topic, GroupRequest group, CancellationToken left)
     {

@@ -11,7 +11,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
     public static BrokerError? CheckName(CursorName group, FormatLevel level) =>
         group is { Value.Length: > 0, IsPlain: false } && level == FormatLevel.First ? BrokerError.Invalid(GroupErrors.NameNeedsLevel(group)) : null;
 
-    /// <summary>What a call that was not done is answered with.</summary>
+    /// <summary>Converts a failed coordinator call to an error.</summary>
     public static BrokerError ErrorOf(CursorFate fate, TopicName topic, string? reason) => fate switch
     {
         CursorFate.TopicGone => BrokerError.TopicGone(topic),
@@ -20,7 +20,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
         _ => BrokerError.Unavailable(reason),
     };
 
-    /// <summary><c>OK</c>, or why not.</summary>
+    /// <summary>Returns the error of a coordinator call, or null on success.</summary>
     public static BrokerError? ErrorOf(GroupAnswer change, TopicName topic) => change.Fate == CursorFate.Done ? null : ErrorOf(change.Fate, topic, change.Reason);
 
     public async ValueTask<Result<CursorName[]>> ListAsync(TopicName name)
@@ -97,7 +97,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             return BrokerError.Invalid(GroupErrors.SeekRequiresPartition);
         }
 
-        // All places first: "unavailable" says that nothing was done.
+        // Resolve all target offsets before moving any, because Unavailable promises that nothing has changed.
         int first = group.Partition ?? 0;
         Offset[] positions = new Offset[group.Partition is null ? partitions : 1];
         for (int index = 0; index < positions.Length; index++)

@@ -31,7 +31,6 @@ internal sealed class BatchValidator(TimeProvider time)
             : new BatchValidation(result.Fault, Describe(result.Fault)) { RejectedRecords = [.. result.Refused] };
     }
 
-    /// <summary>What a topic wants of its entries.</summary>
     private static IntakeRules RulesOf(TopicConfiguration topic, DateTimeOffset now) => new()
     {
         Newest = new EntryTimestamp(long.CreateSaturating((Int128)now.ToUnixTimeMilliseconds() + AheadMilliseconds(topic))),
@@ -39,17 +38,16 @@ internal sealed class BatchValidator(TimeProvider time)
         AppendTime = topic.Kept.Find(TimestampType) == LogAppendTime ? EntryTimestamp.From(now) : null,
     };
 
-    /// <summary>Why a batch is refused, for people.</summary>
     private static string Describe(IntakeFault fault) => fault switch
     {
-        IntakeFault.NoBatch => "the records are not just one batch of version 2",
+        IntakeFault.NoBatch => "the payload must be exactly one record batch in format v2",
         IntakeFault.Checksum => "the batch does not match its checksum",
-        IntakeFault.TooLarge => "the batch has more in it than a batch may have",
+        IntakeFault.TooLarge => "the batch's content exceeds the size limit; send smaller batches",
         IntakeFault.Marks => "the batch is a transactional or control batch, which is not supported, or its producer has no epoch or sequence",
-        IntakeFault.Time => $"a record's time is further ahead of this broker's clock than the topic allows ({AheadMax}, 1 hour unless set)",
-        IntakeFault.Key => "a record has no key, and the topic keeps the newest of each key",
-        IntakeFault.Compression => "the batch is compressed in a way that cannot be read",
-        _ => "the records do not parse, or are not as many as the batch says",
+        IntakeFault.Time => $"a record's timestamp is further ahead of this broker's clock than the topic allows ({AheadMax}, 1 hour unless set)",
+        IntakeFault.Key => "a record has no key, but a compacted topic requires one",
+        IntakeFault.Compression => "the batch cannot be decompressed",
+        _ => "the records are malformed, or their count does not match the batch header",
     };
 
     private static long AheadMilliseconds(TopicConfiguration topic) =>

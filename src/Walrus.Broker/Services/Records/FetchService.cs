@@ -45,7 +45,9 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, P
         PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) =>
         reader.ReadBatchesAsync(partition, from, bytesMax, areStored, cancellationToken);
 
-    /// <summary>Reads batches from one segment; segment 0 means that the index is a partition offset. <c>Read</c> is null at the end.</summary>
+    /// <summary>
+    /// Reads batches from one segment; segment 0 means that the index is a partition offset. <c>Read</c> is null at the end.
+    /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Result<(Offset Base, PartitionRead? Read)>> ReadBatchesAsync(SegmentPosition at, int bytesMax)
     {

@@ -3,16 +3,15 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Whose turn it is among a topic's partitions. Kept in memory only: a restart begins again at partition 0.</summary>
+/// <summary>Selects partitions round-robin, per topic. The state is in memory, so a restart begins at partition 0.</summary>
 internal sealed class PartitionRotation
 {
     private readonly ConcurrentDictionary<TopicId, Turn> _turns = new();
     private int _begun;
 
-    /// <summary>Topics that are kept in mind.</summary>
     internal int Count => _turns.Count;
 
-    /// <summary>The number of the partition whose turn it is; the next call gets the next one.</summary>
+    /// <summary>Returns the topic's next partition.</summary>
     public int Next(TopicMetadata topic)
     {
         int partitions = topic.Partitions.Length;
@@ -25,7 +24,7 @@ internal sealed class PartitionRotation
         return (int)(turn.Take() % (uint)partitions);
     }
 
-    /// <summary>Deletions of topics are not reported here: once there are more than a cluster can have, most are gone, and all begin again.</summary>
+    /// <summary>Adds a topic's counter. Topic deletions are not tracked, so all counters are cleared when there are too many.</summary>
     private Turn Begin(TopicId topic)
     {
         if (Interlocked.Increment(ref _begun) > Limits.ClusterTopicsMax)

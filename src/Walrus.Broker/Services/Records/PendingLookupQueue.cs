@@ -3,19 +3,19 @@ using System.Collections.Concurrent;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// PUTs that had to look for their topic: those to one name begin one after the other in the order in which they came. They look at the same time, for a look
-/// may take as long as there is no leader, and a crowd that writes to a topic that is gone would wait for all of them. Others are not held up.
+/// Preserves the order of appends that must wait for a topic lookup. The lookups run concurrently, so their timeouts do not add up, but the
+/// appends to one topic start in arrival order.
 /// </summary>
 internal sealed class PendingLookupQueue
 {
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<TopicName, Task> _last = new();
-    private volatile bool _isAnyLooking; // An empty dictionary takes all its locks to say that it is empty.
+    private volatile bool _isAnyLooking; // Avoids ConcurrentDictionary.IsEmpty, which takes all locks.
 
-    /// <summary>True while that topic is being looked up.</summary>
+    /// <summary>Whether an append is waiting for a lookup of this topic.</summary>
     public bool IsLooking(TopicName name) => _isAnyLooking && _last.ContainsKey(name);
 
-    /// <summary>Looks, then begins with what is known by then, when all earlier requests have begun; completes with the end of what was begun.</summary>
+    /// <summary>Runs the lookup, then calls <paramref name="begin"/> after all earlier appends to the topic have started.</summary>
     public async ValueTask<T> RunAsync<T>(TopicName name, Func<ValueTask<TopicSearch>> look, Func<TopicSearch, ValueTask<T>> begin)
     {
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -38,7 +38,9 @@ internal sealed class ProduceService(
     /// <inheritdoc cref="ITopicResolver.TryResolve"/>
     public Result<TopicMetadata>? TryResolve(TopicName name) => resolver.TryResolve(name);
 
-    /// <summary>Like <see cref="TryResolve"/>, but also returns null while earlier appends wait in <see cref="ResolveInOrderAsync"/>.</summary>
+    /// <summary>
+    /// Like <see cref="TryResolve"/>, but also returns null while earlier appends wait in <see cref="ResolveInOrderAsync"/>.
+    /// </summary>
     public Result<TopicMetadata>? TryResolveInOrder(TopicName name) => _lookups.IsLooking(name) ? null : resolver.TryResolve(name);
 
     /// <summary>Looks a topic up at the metadata leader, then calls <paramref name="append"/> in request order.</summary>
@@ -78,7 +80,9 @@ internal sealed class ProduceService(
 
     public ValueTask<RoutedAppend> AppendBatchAsync(PartitionId partition, in BatchAppend append) => router.AppendAsync(partition, append);
 
-    /// <summary>Stops waiting for the followers once this node is cut off: the client cannot move on before it has a response.</summary>
+    /// <summary>
+    /// Appends a batch, but returns an unknown outcome as soon as this node is cut off, so that the client can fail over.
+    /// </summary>
     public async ValueTask<RoutedAppend> AppendUnlessCutOffAsync(PartitionId partition, BatchAppend append)
     {
         Task<RoutedAppend> routed = router.AppendAsync(partition, append).AsTask();
@@ -97,7 +101,9 @@ internal sealed class ProduceService(
     /// <summary>Whether clients of the partition should use another node; see <see cref="Reachability.IsCutOffFrom"/>.</summary>
     public bool IsCutOffFrom(PartitionId partition) => view.State.FindPartition(partition) is { } chain && view.IsCutOffFrom(chain);
 
-    /// <summary>Equal keys go to the same partition, the one that <c>PutTarget.ByKey</c> of our client names.</summary>
+    /// <summary>
+    /// Partitions by the CRC-32C of the first record's key, like <c>PutTarget.ByKey</c> in the client. Without a key, uses round-robin.
+    /// </summary>
     private int Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch) =>
         topic.Partitions.Length == 1 ? 0
         : RecordBatchReader.TryRead(batch) is [{ Key: { } key }, ..] ? (int)(Crc32C.Compute(key.Span) % (uint)topic.Partitions.Length)

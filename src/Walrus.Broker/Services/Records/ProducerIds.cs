@@ -4,8 +4,7 @@ using Walrus.Cluster;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// Producer ids that no other client has or will get. The node takes <see cref="Limits.ProducerIdBlock"/> of them from the cluster at once, by a committed
-/// command; those that are left when it stops are lost. Thread-safe.
+/// Allocates cluster-unique producer IDs from blocks that are reserved through Raft. Unused IDs are discarded at shutdown. Thread-safe.
 /// </summary>
 internal sealed class ProducerIds(MetadataUpdater metadata)
 {
@@ -14,7 +13,7 @@ internal sealed class ProducerIds(MetadataUpdater metadata)
     private long _next;
     private long _end;
 
-    /// <summary>The next one, or why there is none.</summary>
+    /// <summary>Returns the next ID, reserving a new block if necessary.</summary>
     public ValueTask<Result<ProducerId>> TakeAsync() => Take() is { } id ? new(id) : ReserveAndTakeAsync();
 
     private async ValueTask<Result<ProducerId>> ReserveAndTakeAsync()
@@ -39,10 +38,10 @@ internal sealed class ProducerIds(MetadataUpdater metadata)
         }
     }
 
-    /// <summary>Takes a block for all that wait. Null when there is one.</summary>
+    /// <summary>Reserves one block on behalf of all waiting callers. Returns null on success.</summary>
     private async Task<BrokerError?> ReserveAsync()
     {
-        await Task.Yield(); // Out of the lock.
+        await Task.Yield(); // Leaves the caller's lock.
         Result<MetadataResult> reserved = await metadata.ProposeAsync(new ReserveProducers(Limits.ProducerIdBlock));
         if (reserved.Error is null)
         {

@@ -3,7 +3,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Resolves the topic of a produce or fetch operation. Every such operation starts here.</summary>
+/// <summary>Resolves the topic of a produce or fetch operation. Test clusters decorate it to inject errors.</summary>
 internal interface ITopicResolver
 {
     /// <summary>Resolves a topic without waiting. Returns null if the local metadata does not contain the topic.</summary>

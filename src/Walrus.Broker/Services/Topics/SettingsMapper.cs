@@ -3,10 +3,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Settings as the metadata has them, as documents and as changes say them.</summary>
+/// <summary>Converts topic settings to JSON documents, and applies settings patches.</summary>
 internal static class SettingsMapper
 {
-    /// <summary>What holds.</summary>
+    /// <summary>Converts the effective settings.</summary>
     public static SettingsDocument Of(TopicSettings settings) => new(
         settings.ReplicationFactor,
         WordOf(settings.Acks),
@@ -15,7 +15,7 @@ internal static class SettingsMapper
         (long)(settings.Retention.AgeMax?.TotalMilliseconds ?? 0),
         settings.Retention.BytesMax ?? 0);
 
-    /// <summary>What a topic has of its own.</summary>
+    /// <summary>Converts the settings that a topic overrides.</summary>
     public static OwnSettingsDocument Of(TopicConfiguration own) => new(
         own.ReplicationFactor,
         own.Acks is { } acks ? WordOf(acks) : null,

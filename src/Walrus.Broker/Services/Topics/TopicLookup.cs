@@ -6,18 +6,15 @@ using Walrus.Cluster;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// Finds topics by name. One that this node does not know may have been registered elsewhere a moment ago, so before a client is told that there is no such
-/// topic, this node catches up with the cluster.
+/// Finds topics in the metadata. Another node may have just created a topic, so this node catches up with the metadata leader before it
+/// reports a topic as unknown. <paramref name="catchUp"/> is the Raft read barrier.
 /// </summary>
-/// <param name="view">The metadata.</param>
-/// <param name="catchUp">Completes when everything is applied here that was answered anywhere before; false when the metadata has no leader.</param>
-/// <param name="time">The clock.</param>
 internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, ValueTask<bool>> catchUp, TimeProvider time) : ITopicResolver
 {
     private volatile UuidIndex _uuids = new(ClusterMetadata.Empty);
     private volatile FoundTopics _found = new(ClusterMetadata.Empty.Topics);
 
-    /// <summary>The topic as known here now, or null.</summary>
+    /// <summary>Finds a topic in the local metadata.</summary>
     public TopicMetadata? Find(TopicName name)
     {
         ClusterMetadata state = view.State;
@@ -32,7 +29,9 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
             : null;
     }
 
-    /// <summary>The topic with this Kafka topic ID as known here now, or null. One Fetch can name tens of thousands.</summary>
+    /// <summary>
+    /// Finds a topic by Kafka topic ID in the local metadata. Uses an index, because one Fetch can name thousands of topics.
+    /// </summary>
     public TopicMetadata? Find(Guid uuid)
     {
         ClusterMetadata state = view.State;
@@ -45,11 +44,11 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         return index.Ids.TryGetValue(uuid, out TopicId id) ? state.FindTopic(id) : null;
     }
 
-    /// <summary>Looks for the topic in the whole cluster.</summary>
+    /// <summary>Finds a topic, catching up first if it is unknown locally.</summary>
     public ValueTask<TopicSearch> FindAsync(TopicName name) =>
         Find(name) is { } known ? new ValueTask<TopicSearch>(new TopicSearch(name, known, IsCertain: true)) : CatchUpAndFindAsync(name);
 
-    /// <summary>Looks for the topic with this id, or for any of that name when it is none: one that was made anew is not it.</summary>
+    /// <summary>Finds a topic and checks its ID, unless <paramref name="id"/> is None. A recreated topic has a different ID.</summary>
     public async ValueTask<TopicSearch> FindAsync(TopicName name, TopicId id)
     {
         TopicSearch search = await FindAsync(name);
@@ -58,7 +57,7 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
             return search;
         }
 
-        search = await CatchUpAndFindAsync(name); // The one known here may be that of before.
+        search = await CatchUpAndFindAsync(name); // The local metadata may predate the topic's recreation.
         return search.Topic?.Id == id ? search : search with { Topic = null };
     }
 
@@ -114,17 +113,20 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
     }
 
     /// <summary>
-    /// How far readers see in each partition, null where that is not known, and the topic as it is known after that was found out. It takes time, in which
-    /// segments are sealed and opened: an end may lie in one that <paramref name="topic"/> does not have yet.
+    /// Queries each partition's high watermark (null if unavailable). Also returns refreshed topic metadata, because segments can roll over
+    /// during the query.
     /// </summary>
     public async Task<(TopicMetadata Topic, Offset?[] Ends)> FindEndsAsync(TopicMetadata topic, CommittedEnds ends)
     {
         Offset?[] found = await Task.WhenAll(topic.Partitions.Select((_, number) => ends.FindAsync(topic.PartitionId(number), CancellationToken.None).AsTask()));
         TopicMetadata after = view.State.FindTopic(topic.Id) ?? topic;
-        return (after, [.. after.Partitions.Zip(found, static (chain, end) => end < chain.Last.Base ? chain.Last.Base : end)]); // What is sealed is seen.
+        // Sealed segments are fully committed.
+        return (after, [.. after.Partitions.Zip(found, static (chain, end) => end < chain.Last.Base ? chain.Last.Base : end)]);
     }
 
-    /// <summary>The topics that were found in one version of the metadata's. Those stand in two trees, and walking both for each PUT misses the processor's cache.</summary>
+    /// <summary>
+    /// Caches lookups for one metadata version. Walking the metadata's two trees for every append causes CPU cache misses.
+    /// </summary>
     private sealed record FoundTopics(ImmutableSortedDictionary<TopicId, TopicMetadata> Of)
     {
         public ConcurrentDictionary<TopicName, TopicMetadata> ByName { get; } = new();

@@ -4,7 +4,7 @@ using Walrus.Cluster;
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// Places the segments of new topics, knowing of those that are on their way: many that are registered at the same time spread over the nodes, too.
+/// Assigns replicas to new partitions. It counts placements that are not committed yet, so concurrently created topics spread evenly.
 /// Thread-safe.
 /// </summary>
 internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
@@ -13,8 +13,8 @@ internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
     private readonly HashSet<ImmutableArray<SegmentAssignment>> _pending = [];
 
     /// <summary>
-    /// Places for <paramref name="partitions"/> partitions, each with <paramref name="copies"/> copies or as many as the cluster's defaults say, to be given
-    /// back with <see cref="End"/>. Null when too few nodes answer for <see cref="Limits.PlacementWaitMax"/>: mostly they are away for a moment only.
+    /// Reserves a placement, which the caller must release with <see cref="End"/>. <paramref name="copies"/> overrides the default
+    /// replication factor. Returns null if too few nodes are reachable for <see cref="Limits.PlacementWaitMax"/>.
     /// </summary>
     public async ValueTask<ImmutableArray<SegmentAssignment>?> BeginAsync(int partitions, int? copies = null)
     {
@@ -35,7 +35,7 @@ internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
         }
     }
 
-    /// <summary>The topic is there, or will not be.</summary>
+    /// <summary>Releases a placement after its proposal has succeeded or failed.</summary>
     public void End(ImmutableArray<SegmentAssignment> places)
     {
         lock (_gate)

@@ -147,7 +147,7 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         return error is null ? new TrimOutcome(partition, index > 0 || segment.Base > partition.Start) : error;
     }
 
-    /// <summary>Never beyond what readers see: what lies there is not known yet.</summary>
+    /// <summary>Trims within a segment, but never beyond the high watermark.</summary>
     private async ValueTask<BrokerError?> TrimAsync(PartitionId partition, SegmentMetadata segment, long index)
     {
         if ((segment.SealedEnd ?? await ends.FindAsync(partition, CancellationToken.None)) is not { } end)

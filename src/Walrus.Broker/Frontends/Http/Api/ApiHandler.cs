@@ -10,22 +10,22 @@ using Walrus.Security;
 namespace Walrus.Broker.Frontends.Http.Api;
 
 /// <summary>
-/// Answers <c>/api/v1/…</c>, with the same grants as every other door. What it shows is known to this node, so it goes on when others are gone.
+/// Routes the requests under <c>/api/v1/</c>. Overviews use this node's metadata, so they remain available during an outage.
 /// </summary>
-internal sealed class ApiHandler(ClusterNode part, SecurityContext door, BrokerServices services, ClusterMonitor watch, NodeOptions options, TimeProvider time)
+internal sealed class ApiHandler(ClusterNode runtime, SecurityContext security, BrokerServices services, ClusterMonitor monitor, NodeOptions options, TimeProvider time)
 {
-    private readonly EntryReader _entries = new(services.Log.Fetch, watch, time);
-    private readonly ApiMutations _mutations = new(services, part.View, door.Gate, time);
+    private readonly EntryReader _entries = new(services.Log.Fetch, monitor, time);
+    private readonly ApiMutations _mutations = new(services, runtime.View, security.Authorizer, time);
 
-    /// <summary>Answers a question; errors are answers, too.</summary>
-    /// <exception cref="OperationCanceledException">The client has left.</exception>
+    /// <summary>Handles a request. Failures are returned as error responses.</summary>
+    /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public async Task<ApiResponse> HandleAsync(ApiCall call)
     {
         try
         {
             bool isQuery = call.Method is "GET" or "HEAD";
-            return !isQuery && options.Console == ConsoleMode.ReadOnly ? ApiResponse.Error(403, "this console only shows: the node runs with --console read-only")
-                : await (isQuery ? AnswerAsync(call) : _mutations.HandleAsync(call)) ?? ApiResponse.Error(404, "there is no such page of the API: docs/console.md lists them");
+            return !isQuery && options.Console == ConsoleMode.ReadOnly ? ApiResponse.Error(403, "this console is read-only: the node runs with --console read-only")
+                : await (isQuery ? RespondAsync(call) : _mutations.HandleAsync(call)) ?? ApiResponse.Error(404, "unknown API route: see the HTTP API reference");
         }
         catch (ApiException refused)
         {
@@ -33,7 +33,7 @@ internal sealed class ApiHandler(ClusterNode part, SecurityContext door, BrokerS
         }
     }
 
-    private async Task<ApiResponse?> AnswerAsync(ApiCall call)
+    private async Task<ApiResponse?> RespondAsync(ApiCall call)
     {
         switch (call.Path)
         {
@@ -44,26 +44,26 @@ internal sealed class ApiHandler(ClusterNode part, SecurityContext door, BrokerS
                 return ApiResponse.Of(await DescribeClusterAsync(), ApiJson.Plain.ApiCluster);
             case ["events"]:
                 Check(call, RequestKind.Cluster);
-                return ApiResponse.Of(EventFormatter.Of(part.Timeline.Events, part.View.State), ApiJson.Plain.ApiEvents);
+                return ApiResponse.Of(EventFormatter.Of(runtime.Timeline.Events, runtime.View.State), ApiJson.Plain.ApiEvents);
             case ["topics"]:
                 Check(call, RequestKind.Topics);
-                ClusterSample sample = await watch.LookAsync();
+                ClusterSample sample = await monitor.GetSampleAsync();
                 int limit = call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax);
                 ILookup<TopicId, GroupSample> groups = Visible(call, sample).ToLookup(static group => group.Key.Topic);
                 int partitions = call.Number("partitions", Limits.PagePartitionsMax, 0, Limits.PagePartitionsMax);
                 ApiTopics page = TopicFormatter.Page(
-                    part.View.State, sample, topic => door.Gate.Shows(call.Session, topic), call.Word("find"), call.Word("after"),
+                    runtime.View.State, sample, topic => security.Authorizer.Shows(call.Session, topic), call.Parameter("find"), call.Parameter("after"),
                     limit, partitions, topic => groups[topic].Count());
-                return ApiResponse.Of(page with { Complete = part.View.HasMajority }, ApiJson.Plain.ApiTopics);
+                return ApiResponse.Of(page with { Complete = runtime.View.HasMajority }, ApiJson.Plain.ApiTopics);
             case ["topics", var name]:
                 TopicMetadata one = await FindAsync(call, name, RequestKind.Describe);
-                ClusterSample now = await watch.LookAsync();
-                return ApiResponse.Of(TopicFormatter.One(part.View.State, now, part.View.State.FindTopic(one.Id) ?? one, Visible(call, now).Count(group => group.Key.Topic == one.Id)), ApiJson.Plain.ApiTopic);
+                ClusterSample now = await monitor.GetSampleAsync();
+                return ApiResponse.Of(TopicFormatter.One(runtime.View.State, now, runtime.View.State.FindTopic(one.Id) ?? one, Visible(call, now).Count(group => group.Key.Topic == one.Id)), ApiJson.Plain.ApiTopic);
             case ["topics", var name, "entries"]:
                 return ApiResponse.Of(await _entries.ReadAsync(call, await FindAsync(call, name, RequestKind.Fetch)), ApiJson.Plain.ApiEntries);
             case ["groups"]:
                 Check(call, RequestKind.Topics); // Needs only a login: the list is filtered.
-                return ApiResponse.Of(ListGroups(call, await watch.LookAsync()), ApiJson.Plain.ApiGroups);
+                return ApiResponse.Of(ListGroups(call, await monitor.GetSampleAsync()), ApiJson.Plain.ApiGroups);
             default:
                 return null;
         }
@@ -71,38 +71,38 @@ internal sealed class ApiHandler(ClusterNode part, SecurityContext door, BrokerS
 
     private SessionDocument DescribeSession(ClientSession session)
     {
-        ClusterMetadata state = part.View.State;
-        bool needsLogin = door.Gate.NeedsLogin(session);
-        NodeId own = part.View.Own.Node;
+        ClusterMetadata state = runtime.View.State;
+        bool needsLogin = security.Authorizer.NeedsLogin(session);
+        NodeId own = runtime.View.Own.Node;
         return new SessionDocument(
             own.Value, needsLogin ? "" : state.FindNode(own)?.Name ?? $"node-{own}", needsLogin ? "" : state.Cluster.ToString(), needsLogin ? "" : NodeVersion.Text, session.User, needsLogin, options.Console != ConsoleMode.ReadOnly);
     }
 
     private async Task<ApiCluster> DescribeClusterAsync()
     {
-        ClusterSample sample = await watch.LookAsync();
+        ClusterSample sample = await monitor.GetSampleAsync();
         double[] rates = [.. sample.State.Topics.Keys.Select(sample.RateOf).OfType<double>()];
         return new ApiCluster(
-            await watch.DescribeAsync(sample),
+            await monitor.DescribeAsync(sample),
             [.. sample.Nodes.OrderBy(static node => node.Key).Select(static node => new NodeStatsDocument(node.Key.Value, Rounded(node.Value.DiskFree), node.Value.DiskSize, node.Value.Uptime / 60_000 * 60_000, node.Value.Version))],
             rates.Length == 0 ? null : Math.Round(rates.Sum(), 1),
-            part.Isolation);
+            runtime.Isolation);
     }
 
-    /// <summary>To 16 MiB: pages are told again only when something has changed that people see.</summary>
+    /// <summary>Rounds down to 16 MiB, so that small changes do not trigger live updates.</summary>
     private static long? Rounded(long? bytes) => bytes >> 24 << 24;
 
     private ApiGroups ListGroups(ApiCall call, ClusterSample sample)
     {
-        string? topic = call.Word("topic");
-        string? find = call.Word("find");
+        string? topic = call.Parameter("topic");
+        string? find = call.Parameter("find");
         int points = call.Number("points", 0, 0, Limits.LagPointsMax);
         GroupSample[] all =
         [
             .. Visible(call, sample).Where(group => (topic is null || NameOf(group) == topic)
                 && (find is null || group.Key.Name.Contains(find, StringComparison.OrdinalIgnoreCase) || NameOf(group).Contains(find, StringComparison.OrdinalIgnoreCase))),
         ];
-        return watch.ReadHistory(history => new ApiGroups(
+        return monitor.ReadHistory(history => new ApiGroups(
             [.. all.Take(call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax)).Select(group => new ApiGroup(
                 NameOf(group),
                 group.Key.Name,
@@ -121,17 +121,17 @@ internal sealed class ApiHandler(ClusterNode part, SecurityContext door, BrokerS
     }
 
     private IEnumerable<GroupSample> Visible(ApiCall call, ClusterSample sample) => sample.Groups.Where(group =>
-        door.Gate.Shows(call.Session, sample.State.FindTopic(group.Key.Topic)!.Name) && door.Gate.ShowsGroup(call.Session, group.Key.Name));
+        security.Authorizer.Shows(call.Session, sample.State.FindTopic(group.Key.Topic)!.Name) && security.Authorizer.ShowsGroup(call.Session, group.Key.Name));
 
     private void Check(ApiCall call, RequestKind kind, TopicName topic = default)
     {
-        if (door.Gate.Authorize(call.Session, kind, topic) is { } refused)
+        if (security.Authorizer.Authorize(call.Session, kind, topic) is { } refused)
         {
             throw new ApiException(ApiResponse.StatusOf(refused), refused.Message);
         }
     }
 
-    private static TopicName Named(string name) => TopicName.TryParse(name, out TopicName topic) ? topic : throw new ApiException(400, $"'{name}' is not a topic name");
+    private static TopicName Named(string name) => TopicName.TryParse(name, out TopicName topic) ? topic : throw new ApiException(400, $"'{name}' is not a valid topic name");
 
     private async Task<TopicMetadata> FindAsync(ApiCall call, string name, RequestKind kind)
     {

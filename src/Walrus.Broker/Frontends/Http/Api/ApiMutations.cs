@@ -146,6 +146,6 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         }
 
         byte[] bytes = new byte[base64?.Length ?? 0];
-        return base64 is null ? null : Convert.TryFromBase64String(base64, bytes, out int length) ? bytes.AsMemory(0, length) : throw new ApiException(400, "the base64 cannot be read");
+        return base64 is null ? null : Convert.TryFromBase64String(base64, bytes, out int length) ? bytes.AsMemory(0, length) : throw new ApiException(400, "a field is not valid base64");
     }
 }

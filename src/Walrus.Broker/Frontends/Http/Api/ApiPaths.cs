@@ -1,12 +1,11 @@
 namespace Walrus.Broker.Frontends.Http.Api;
 
-/// <summary>Paths of the API. Taken apart before they are decoded, because a topic may be called <c>a/b</c>. Pure.</summary>
+/// <summary>Parses API paths. A path is split before it is URL-decoded, because a topic name can contain a slash.</summary>
 internal static class ApiPaths
 {
-    /// <summary>What all of them begin with.</summary>
     public const string Prefix = "/api/v1/";
 
-    /// <summary>The parts of such as <c>topics/a%2Fb?limit=1</c>, and what stands behind the question mark.</summary>
+    /// <summary>Splits a target such as <c>topics/a%2Fb?limit=1</c> into decoded path segments and the query string.</summary>
     public static (string[] Path, string Query) Parse(string target)
     {
         int mark = target.IndexOf('?', StringComparison.Ordinal);

@@ -4,10 +4,10 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Http.Api;
 
-/// <summary>Entries as pages show them, and whether they hold what is looked for. Pure.</summary>
+/// <summary>Converts records to API documents, and searches their content.</summary>
 internal static class EntryFormatter
 {
-    /// <summary>An entry, of whose fields at most <paramref name="bytesMax"/> bytes each are shown.</summary>
+    /// <summary>Converts a record, truncating each field to <paramref name="bytesMax"/> bytes.</summary>
     public static ApiEntry Of(Entry entry, int segment, int bytesMax) => new(
         entry.Offset.Value,
         entry.Timestamp.UnixMilliseconds,
@@ -16,7 +16,9 @@ internal static class EntryFormatter
         Of(entry.Value.Span, bytesMax),
         [.. entry.Headers.Select(header => new ApiHeader(header.Name, header.Value is { } value ? Of(value.Span, bytesMax) : null))]);
 
-    /// <summary>Bytes as text, when that is what they are. Numbers in it stay as they were sent, because nothing here reads them.</summary>
+    /// <summary>
+    /// Returns valid UTF-8 as text and other bytes as base64. JSON content is not parsed, so large numbers keep their precision.
+    /// </summary>
     public static ApiBytes Of(ReadOnlySpan<byte> bytes, int bytesMax)
     {
         ReadOnlySpan<byte> shown = bytes.Length <= bytesMax ? bytes : bytes[..bytesMax];
@@ -24,7 +26,7 @@ internal static class EntryFormatter
         return Utf8.IsValid(whole) ? new ApiBytes(Encoding.UTF8.GetString(whole), null, bytes.Length) : new ApiBytes(null, Convert.ToBase64String(shown), bytes.Length);
     }
 
-    /// <summary>Whether value, key or a header holds these bytes.</summary>
+    /// <summary>Whether the record's value, key or headers contain the byte sequence.</summary>
     public static bool Contains(Entry entry, ReadOnlySpan<byte> sought)
     {
         if (entry.Value.Span.IndexOf(sought) >= 0 || (entry.Key is { } key && key.Span.IndexOf(sought) >= 0))
@@ -43,7 +45,7 @@ internal static class EntryFormatter
         return false;
     }
 
-    /// <summary>A cut may lie within a character, of up to four bytes.</summary>
+    /// <summary>Removes a trailing UTF-8 character that the truncation has split.</summary>
     private static ReadOnlySpan<byte> WithoutHalfRune(ReadOnlySpan<byte> bytes)
     {
         int start = bytes.Length - 1;

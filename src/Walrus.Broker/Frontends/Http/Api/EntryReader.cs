@@ -8,15 +8,15 @@ using Walrus.Storage;
 namespace Walrus.Broker.Frontends.Http.Api;
 
 /// <summary>
-/// Reads and searches the entries of a partition, wherever they are. A search ends after <see cref="Limits.SearchTimeMax"/> with what it has found, and the
-/// next question goes on: so it shows how far it is, and ends when its reader leaves.
+/// Reads and searches a partition's records. A search returns partial results after <see cref="Limits.SearchTimeMax"/>, and the client
+/// continues with another request.
 /// </summary>
-internal sealed class EntryReader(FetchService fetch, ClusterMonitor watch, TimeProvider time)
+internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, TimeProvider time)
 {
     private const int ReadBytes = 256 * 1024;
 
-    /// <summary>Answers <c>topics/NAME/entries</c>.</summary>
-    /// <exception cref="ApiException">There is no such partition or place, or its entries cannot be read at the moment.</exception>
+    /// <summary>Handles <c>GET topics/NAME/entries</c>.</summary>
+    /// <exception cref="ApiException">A parameter is invalid, or the partition is unknown or unavailable.</exception>
     public async Task<ApiEntries> ReadAsync(ApiCall call, TopicMetadata topic)
     {
         int number = call.Number("partition", 0, 0, int.MaxValue);
@@ -28,7 +28,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor watch, Time
         PartitionId id = topic.PartitionId(number);
         int limit = call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax);
         int valueBytes = call.Number("value_bytes", Limits.PageValueBytesDefault, 0, Limits.PageValueBytesMax);
-        byte[]? sought = call.Word("contains") is { } text ? Encoding.UTF8.GetBytes(text) : null;
+        byte[]? sought = call.Parameter("contains") is { } text ? Encoding.UTF8.GetBytes(text) : null;
         Offset at = Offset.Max(await PlaceAsync(call, id), partition.Start);
         long began = time.GetTimestamp();
         List<ApiEntry> found = [];
@@ -40,14 +40,14 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor watch, Time
             PartitionRead piece = await fetch.ReadAsync(id, at, ReadBytes, call.Left);
             if (piece.Fate == ReadFate.OutOfRange && at < piece.Start)
             {
-                at = piece.Start; // It has been given up meanwhile.
+                at = piece.Start; // The records were deleted during the read.
                 continue;
             }
 
             atEnd = piece.Fate is ReadFate.AtEnd or ReadFate.OutOfRange;
             if (!atEnd && piece.Fate != ReadFate.Entries)
             {
-                throw new ApiException(piece.Fate == ReadFate.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} is gone");
+                throw new ApiException(piece.Fate == ReadFate.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} was deleted");
             }
 
             foreach (Entry entry in piece.Entries)
@@ -72,21 +72,21 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor watch, Time
     }
 
     /// <summary>
-    /// <c>from</c> is an offset, so many entries before the end (<c>-50</c>), <c>start</c> or <c>end</c>; <c>time</c> is in milliseconds since 1970, and its
-    /// first entry counts.
+    /// Resolves the start offset from <c>time</c> (Unix milliseconds) or <c>from</c> (<c>start</c>, <c>end</c>, an offset, or a negative
+    /// distance from the end).
     /// </summary>
     private async Task<Offset> PlaceAsync(ApiCall call, PartitionId partition)
     {
-        if (call.Word("time") is { } moment)
+        if (call.Parameter("time") is { } moment)
         {
-            return !long.TryParse(moment, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long milliseconds) ? throw new ApiException(400, $"time: '{moment}' is no number of milliseconds since 1970")
+            return !long.TryParse(moment, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long milliseconds) ? throw new ApiException(400, $"time: '{moment}' is not a Unix timestamp in milliseconds")
                 : await FindTimeAsync(partition, new EntryTimestamp(milliseconds), call.Left);
         }
 
-        string from = call.Word("from") ?? "start";
+        string from = call.Parameter("from") ?? "start";
         return from == "start" ? Offset.Zero
             : from == "end" ? await EndAsync(partition, call.Left)
-            : !long.TryParse(from, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) || number is > Limits.MetadataNumberMax or < -Limits.MetadataNumberMax ? throw new ApiException(400, $"from: '{from}' is not start, end, an offset, or so many before the end such as -50")
+            : !long.TryParse(from, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) || number is > Limits.MetadataNumberMax or < -Limits.MetadataNumberMax ? throw new ApiException(400, $"from: '{from}' is not start, end, an offset, or a distance from the end such as -50")
             : number >= 0 ? new Offset(number)
             : new Offset(Math.Max(0, (await EndAsync(partition, call.Left)).Value + number));
     }
@@ -100,11 +100,11 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor watch, Time
             _ => await EndAsync(partition, left),
         };
 
-    /// <summary>The leader's word; while it has none, as far as this node knows.</summary>
+    /// <summary>Queries the leader for the high watermark, and falls back to the last sampled value.</summary>
     private async Task<Offset> EndAsync(PartitionId partition, CancellationToken left)
     {
-        using CancellationTokenSource patience = new(Limits.FiguresPatience, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, left);
+        using CancellationTokenSource timeout = new(Limits.FiguresPatience, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, left);
         try
         {
             if (await fetch.FindEndAsync(partition, either.Token) is { } end)
@@ -114,9 +114,9 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor watch, Time
         }
         catch (OperationCanceledException) when (!left.IsCancellationRequested)
         {
-            // Its leader has just gone.
+            // The leader did not respond in time.
         }
 
-        return (await watch.LookAsync()).EndOf(partition);
+        return (await monitor.GetSampleAsync()).EndOf(partition);
     }
 }

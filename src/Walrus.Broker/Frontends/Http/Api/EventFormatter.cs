@@ -4,10 +4,10 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Frontends.Http.Api;
 
-/// <summary>Events in words. Pure.</summary>
+/// <summary>Formats timeline events for display.</summary>
 internal static class EventFormatter
 {
-    /// <summary>The newest first.</summary>
+    /// <summary>Returns the events newest first.</summary>
     public static ApiEvents Of(IReadOnlyList<TimelineEvent> events, ClusterMetadata state) => new([.. events.Reverse().Select(one => new ApiEvent(
         one.At.ToUnixTimeMilliseconds(),
         JsonNamingPolicy.SnakeCaseLower.ConvertName(one.Kind.ToString()),
@@ -23,20 +23,20 @@ internal static class EventFormatter
         return one.Kind switch
         {
             TimelineKind.NodeJoined => $"{nameOf(one.Node)} has joined",
-            TimelineKind.NodeStarted => $"{nameOf(one.Node)} has started again",
-            TimelineKind.NodeSilent => $"{nameOf(one.Node)} does not answer",
-            TimelineKind.NodeBack => $"{nameOf(one.Node)} answers again",
-            TimelineKind.NodeDraining => $"{nameOf(one.Node)} hands on what it has",
-            TimelineKind.NodeUndrained => $"{nameOf(one.Node)} takes part again",
-            TimelineKind.NodeRemoved => $"{nameOf(one.Node)} has left for ever",
+            TimelineKind.NodeStarted => $"{nameOf(one.Node)} restarted",
+            TimelineKind.NodeSilent => $"{nameOf(one.Node)} is unreachable",
+            TimelineKind.NodeBack => $"{nameOf(one.Node)} is reachable again",
+            TimelineKind.NodeDraining => $"{nameOf(one.Node)} is draining",
+            TimelineKind.NodeUndrained => $"{nameOf(one.Node)} is no longer draining",
+            TimelineKind.NodeRemoved => $"{nameOf(one.Node)} was removed",
             TimelineKind.TopicCreated => $"{topics} created",
             TimelineKind.TopicDeleted => $"{topics} deleted",
             TimelineKind.TopicConfigured => $"{topics} configured",
-            TimelineKind.RolledOver => one.Node == one.Other ? $"{nameOf(one.Node)} sealed {segments} and goes on" : $"{nameOf(one.Node)} sealed {segments}, {nameOf(one.Other)} goes on",
-            TimelineKind.TookOver when one.Node == one.Other => $"{nameOf(one.Node)} goes on with {segments} after its start",
+            TimelineKind.RolledOver => one.Node == one.Other ? $"{nameOf(one.Node)} sealed {segments} and remains the leader" : $"{nameOf(one.Node)} sealed {segments}, {nameOf(one.Other)} is the new leader",
+            TimelineKind.TookOver when one.Node == one.Other => $"{nameOf(one.Node)} recovered {segments} after a restart",
             TimelineKind.TookOver => $"{nameOf(one.Other)} took over {segments} from {nameOf(one.Node)}",
-            TimelineKind.Copied => $"{segments} lie on other nodes now",
-            _ => $"old segments of {one.Topic ?? "several topics"} were given up",
+            TimelineKind.Copied => $"replicas of {segments} moved to other nodes",
+            _ => $"old segments of {one.Topic ?? "several topics"} were deleted",
         };
     }
 }

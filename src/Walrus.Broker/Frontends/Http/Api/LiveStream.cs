@@ -4,12 +4,12 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Walrus.Broker.Frontends.Http.Api;
 
 /// <summary>
-/// Answers <c>live?of=…</c>: documents of the API as server-sent events, each when it has changed, looked at once a second. The event's name is the number of
-/// the document in the question. Ends with the node, so that an open page does not keep it from stopping.
+/// Handles <c>GET live?of=…</c>: polls the listed API documents every second and sends changes as server-sent events. An event's name is
+/// the document's index in the request.
 /// </summary>
 internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeProvider time)
 {
-    /// <summary>Empty events that keep proxies from closing a quiet stream.</summary>
+    /// <summary>The number of idle polls before a keep-alive comment, which stops proxies from closing the stream.</summary>
     private const int SilentTurnsMax = 15;
 
     /// <summary>Writes until the client leaves, its login ends or <paramref name="stopping"/> is cancelled.</summary>
@@ -18,7 +18,7 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
         string[] asked = [.. call.Query.GetValueOrDefault("of").OfType<string>().Take(Limits.LiveDocumentsMax)];
         ApiCall[] calls = [.. asked.Select(document => ApiPaths.Parse(document) is var (path, query) ? call with { Path = path, Query = QueryHelpers.ParseQuery(query) } : call)];
         ReadOnlyMemory<byte>[] told = new ReadOnlyMemory<byte>[calls.Length];
-        bool[] isRefused = new bool[calls.Length]; // Told once: to ask every second what the client may not have would fill the audit log.
+        bool[] isRefused = new bool[calls.Length]; // Denied documents are not polled again, which would flood the audit log.
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers["X-Accel-Buffering"] = "no";
@@ -34,17 +34,17 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
                         continue;
                     }
 
-                    ApiResponse answer = await api.HandleAsync(calls[index] with { Left = either.Token });
-                    if (!answer.Body.Span.SequenceEqual(told[index].Span))
+                    ApiResponse response = await api.HandleAsync(calls[index] with { Left = either.Token });
+                    if (!response.Body.Span.SequenceEqual(told[index].Span))
                     {
-                        told[index] = answer.Body;
+                        told[index] = response.Body;
                         silent = 0;
                         await context.Response.WriteAsync($"event: {index}\ndata: ", either.Token);
-                        await context.Response.Body.WriteAsync(answer.Body, either.Token);
+                        await context.Response.Body.WriteAsync(response.Body, either.Token);
                         await context.Response.WriteAsync("\n\n", either.Token);
                     }
 
-                    isRefused[index] = answer.Status is 401 or 403;
+                    isRefused[index] = response.Status is 401 or 403;
                 }
 
                 if (silent >= SilentTurnsMax)
@@ -59,7 +59,7 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
         }
         catch (OperationCanceledException)
         {
-            // The client has left, or the node stops.
+            // The client disconnected, or the node is stopping.
         }
     }
 }

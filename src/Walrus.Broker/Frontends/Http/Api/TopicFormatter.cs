@@ -4,18 +4,13 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Frontends.Http.Api;
 
-/// <summary>Topics as pages show them. Pure.</summary>
+/// <summary>Converts topic metadata to API documents.</summary>
 internal static class TopicFormatter
 {
-    /// <summary>A page of the topics that <paramref name="shows"/> lets through, by name.</summary>
-    /// <param name="state">The newest metadata: it has the change that was just made.</param>
-    /// <param name="sample">How far the partitions are, which may be a second old.</param>
-    /// <param name="shows">Whether the client may know of a topic.</param>
-    /// <param name="find">Part of the names; null for all.</param>
-    /// <param name="after">The name before the first one; null for the beginning.</param>
-    /// <param name="limit">How many.</param>
-    /// <param name="partitionsMax">How many partitions of each are shown.</param>
-    /// <param name="groups">How many groups the client may know of in a topic.</param>
+    /// <summary>
+    /// Returns one page of the topics that pass <paramref name="shows"/> and whose names contain <paramref name="find"/>, sorted by name.
+    /// The metadata is current, but the offsets in <paramref name="sample"/> may be a second old.
+    /// </summary>
     public static ApiTopics Page(ClusterMetadata state, ClusterSample sample, Func<TopicName, bool> shows, string? find, string? after, int limit, int partitionsMax, Func<TopicId, int> groups)
     {
         TopicMetadata[] all =

@@ -6,8 +6,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Frontends.Http.Monitoring;
 
 /// <summary>
-/// Looks at the cluster for all pages of a node together: a caller gets a sample that is at most <see cref="Limits.ConsoleLookInterval"/> old. While no page
-/// asks it looks every <see cref="Limits.LagInterval"/>, so that the lag of the last hour is there when a page opens.
+/// Samples cluster statistics for the console. Callers share a sample for <see cref="Limits.ConsoleLookInterval"/>. A background loop
+/// samples every <see cref="Limits.LagInterval"/> to record the lag history.
 /// </summary>
 internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServices> services, TimeProvider time)
 {
@@ -18,8 +18,8 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
     private ClusterSample? _last;
     private long _lookedAt;
 
-    /// <summary>A sample that is new enough. Only after the node has entered its cluster.</summary>
-    public Task<ClusterSample> LookAsync()
+    /// <summary>Returns a recent sample. The node must have joined its cluster.</summary>
+    public Task<ClusterSample> GetSampleAsync()
     {
         lock (_gate)
         {
@@ -33,7 +33,7 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
         }
     }
 
-    /// <summary>The document of CLUSTER at the time of a sample. Walks all segments, so that callers with the same sample share one.</summary>
+    /// <summary>Returns the cluster status. The result is cached per sample, because computing it visits every segment.</summary>
     public Task<ClusterDocument> DescribeAsync(ClusterSample sample)
     {
         lock (_gate)
@@ -47,7 +47,6 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
         }
     }
 
-    /// <summary>Reads what is remembered of lag.</summary>
     public T ReadHistory<T>(Func<LagHistory, T> read)
     {
         lock (_history)
@@ -56,7 +55,7 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
         }
     }
 
-    /// <summary>Remembers lag until the token is cancelled.</summary>
+    /// <summary>Records the lag history until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using PeriodicTimer timer = new(Limits.LagInterval, time);
@@ -64,7 +63,7 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
         {
             do
             {
-                ClusterSample sample = await LookAsync();
+                ClusterSample sample = await GetSampleAsync();
                 lock (_history)
                 {
                     _history.Add(sample);
@@ -74,17 +73,17 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
-    private async Task<ClusterSample> SampleAsync(ClusterNode part)
+    private async Task<ClusterSample> SampleAsync(ClusterNode runtime)
     {
-        await Task.Yield(); // Out of the lock.
-        ClusterMetadata state = part.View.State;
-        NodeId[] live = [.. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && part.View.IsLive(node.Id)).Select(static node => node.Id)];
-        NodeStats?[] told = await Task.WhenAll(live.Select(part.Figures.AskAsync));
+        await Task.Yield(); // Leaves the caller's lock.
+        ClusterMetadata state = runtime.View.State;
+        NodeId[] live = [.. state.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && runtime.View.IsLive(node.Id)).Select(static node => node.Id)];
+        NodeStats?[] told = await Task.WhenAll(live.Select(runtime.Figures.AskAsync));
         Dictionary<NodeId, NodeStats> nodes = live.Zip(told).Where(static node => node.Second is not null).ToDictionary(static node => node.First, static node => node.Second!);
-        return _last = ClusterSample.Of(time.GetUtcNow(), part.View.State, nodes, _last);
+        return _last = ClusterSample.Of(time.GetUtcNow(), runtime.View.State, nodes, _last);
     }
 }

@@ -5,34 +5,28 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Frontends.Http.Monitoring;
 
-/// <summary>Where a consumer group is in one partition.</summary>
-/// <param name="Partition">From 0.</param>
-/// <param name="Position">Everything below is done with.</param>
-/// <param name="End">Behind the last entry that readers see.</param>
-/// <param name="Lag">Entries between them that are not done with.</param>
-/// <param name="InFlight">Entries that consumers have.</param>
+/// <summary>
+/// A consumer group's committed offset, the high watermark, and the unacknowledged and in-flight record counts for one partition.
+/// </summary>
 internal readonly record struct PartitionLag(int Partition, long Position, long End, long Lag, int InFlight);
 
-/// <summary>A consumer group in one topic.</summary>
-/// <param name="Key">Which.</param>
-/// <param name="Members">Consumers that take part; null where members are not counted.</param>
-/// <param name="Partitions">Where it is; for Kafka's only those that it has read.</param>
+/// <summary>A consumer group's progress in one topic. <c>Members</c> is null for native groups.</summary>
 internal sealed record GroupSample(GroupKey Key, int? Members, ImmutableArray<PartitionLag> Partitions)
 {
-    /// <summary>Entries that it has not done with.</summary>
+    /// <summary>The total lag across partitions, in records.</summary>
     public long Lag { get; } = Partitions.Sum(static partition => partition.Lag);
 }
 
-/// <summary>Names a group in a topic: Kafka's have names of their own.</summary>
+/// <summary>Identifies a group within a topic. Kafka groups and native groups have separate namespaces.</summary>
 internal readonly record struct GroupKey(TopicId Topic, string Name, bool IsKafka);
 
-/// <summary>How all nodes stand at one moment, as far as they answer. Pure.</summary>
+/// <summary>An immutable snapshot of the statistics of all nodes that responded.</summary>
 internal sealed class ClusterSample
 {
-    /// <summary>Numbers for each partition in <see cref="NodeStats.Ends"/>.</summary>
+    /// <summary>The number of values per partition in <see cref="NodeStats.Ends"/>.</summary>
     private const int EndNumbers = 3;
 
-    /// <summary>How much of a rate is new with each sample: one second alone jumps.</summary>
+    /// <summary>The weight of the newest sample in the exponential moving average of a rate.</summary>
     private const double RateShare = 0.4;
 
     private readonly FrozenDictionary<PartitionId, Offset> _ends;
@@ -58,16 +52,14 @@ internal sealed class ClusterSample
         Groups = [.. nodes.Values.SelectMany(static node => node.Groups).Select(Place).OfType<GroupSample>().DistinctBy(static group => group.Key).OrderByDescending(static group => group.Lag).ThenBy(static group => group.Key.Name, StringComparer.Ordinal)];
     }
 
-    /// <summary>When it was taken.</summary>
     public DateTimeOffset At { get; }
 
-    /// <summary>The metadata then.</summary>
     public ClusterMetadata State { get; }
 
-    /// <summary>What the nodes that answered have said.</summary>
+    /// <summary>The statistics of each node that responded.</summary>
     public IReadOnlyDictionary<NodeId, NodeStats> Nodes { get; }
 
-    /// <summary>All consumer groups, those that are furthest behind first.</summary>
+    /// <summary>All consumer groups, highest lag first.</summary>
     public ImmutableArray<GroupSample> Groups { get; }
 
     /// <summary>Whether every group coordinator responded. The coordinators are the leaders of the internal topics.</summary>
@@ -75,7 +67,9 @@ internal sealed class ClusterSample
         .Where(static topic => topic.IsInternal)
         .All(topic => topic.Partitions.All(partition => Nodes.ContainsKey(partition.Last.Leader.Node)));
 
-    /// <summary>Puts together what the nodes say. What a node that does not answer led is where it was <paramref name="before"/>.</summary>
+    /// <summary>
+    /// Merges the nodes' statistics. A partition whose leader did not respond keeps its offset from <paramref name="before"/>.
+    /// </summary>
     public static ClusterSample Of(DateTimeOffset at, ClusterMetadata state, IReadOnlyDictionary<NodeId, NodeStats> nodes, ClusterSample? before)
     {
         Dictionary<PartitionId, Offset> told = [];
@@ -85,7 +79,8 @@ internal sealed class ClusterSample
             {
                 PartitionId partition = new(new TopicId(ends[index]), new PartitionNumber((int)ends[index + 1]));
                 Offset end = new(Math.Max(0, ends[index + 2]));
-                told[partition] = told.TryGetValue(partition, out Offset other) ? Offset.Max(end, other) : end; // A leader that was replaced may not know it yet.
+                // A deposed leader may still report an older offset.
+                told[partition] = told.TryGetValue(partition, out Offset other) ? Offset.Max(end, other) : end;
             }
         }
 
@@ -102,13 +97,13 @@ internal sealed class ClusterSample
         return new ClusterSample(at, state, nodes, known, before);
     }
 
-    /// <summary>Behind the last entry of a partition that readers see.</summary>
+    /// <summary>Returns the partition's high watermark.</summary>
     public Offset EndOf(PartitionId partition) => _ends.GetValueOrDefault(partition);
 
-    /// <summary>The ends of a topic's partitions, summed up: how many entries it has ever had.</summary>
+    /// <summary>Returns the sum of a topic's high watermarks.</summary>
     public long SumOf(TopicId topic) => _sums.GetValueOrDefault(topic);
 
-    /// <summary>Entries a second that a topic gets; null with the first sample.</summary>
+    /// <summary>Returns a topic's produce rate in records per second, or null for its first sample.</summary>
     public double? RateOf(TopicId topic) => _rates.TryGetValue(topic, out double rate) ? rate : null;
 
     private GroupSample? Place(GroupStats group)
@@ -124,7 +119,7 @@ internal sealed class ClusterSample
             places[(int)group.Places[index]] = (group.Places[index + 1], group.Places[index + 2], (int)group.Places[index + 3]);
         }
 
-        // One of ours reads all partitions, and is at the start of those of which nothing is known; Kafka's read what they choose.
+        // A native group reads every partition. For a Kafka group, only partitions with a committed offset count.
         IEnumerable<int> partitions = group.IsKafka ? places.Keys.Where(number => number >= 0 && number < topic.Partitions.Length).Order() : Enumerable.Range(0, topic.Partitions.Length);
         return new GroupSample(new GroupKey(topic.Id, group.Name, group.IsKafka), group.Members, [.. partitions.Select(number =>
         {

@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Frontends.Http.Monitoring;
 
-/// <summary>How far each consumer group was behind in the last hour, one point for each look. Pure; one caller at a time.</summary>
+/// <summary>The lag of each consumer group during the last hour. Not thread-safe.</summary>
 internal sealed class LagHistory
 {
     private const long Nothing = -1;
@@ -12,7 +12,6 @@ internal sealed class LagHistory
     private readonly Dictionary<TopicId, Series> _sums = [];
     private long _count;
 
-    /// <summary>Takes a sample down.</summary>
     public void Add(ClusterSample sample)
     {
         _times[_count % _times.Length] = sample.At.ToUnixTimeMilliseconds();
@@ -27,16 +26,15 @@ internal sealed class LagHistory
         Tidy(_sums);
     }
 
-    /// <summary>The times of all points in milliseconds since 1970, the oldest first, at most about <paramref name="pointsMax"/>.</summary>
+    /// <summary>Returns about <paramref name="pointsMax"/> sample times in Unix milliseconds, oldest first.</summary>
     public IReadOnlyList<long> Times(int pointsMax) => [.. Numbers(pointsMax).Select(number => _times[number % _times.Length])];
 
-    /// <summary>A group's lag at these times; null where it was not known.</summary>
+    /// <summary>Returns a group's lag at each of <see cref="Times"/>, with null for gaps.</summary>
     public IReadOnlyList<long?> Of(GroupKey group, int pointsMax) =>
         [.. Numbers(pointsMax).Select(number => _lags.TryGetValue(group, out Series? series) && series.At(number) is var lag and not Nothing ? lag : (long?)null)];
 
     /// <summary>
-    /// How long ago the topic had as many entries as the group has done with: about the time that it is behind. Zero without lag; null when that was before the
-    /// first point.
+    /// Estimates a group's time lag: how long ago the topic ended at the group's current position. Null if that predates the history.
     /// </summary>
     public TimeSpan? BehindOf(GroupSample group, ClusterSample now)
     {
@@ -62,7 +60,7 @@ internal sealed class LagHistory
         return null;
     }
 
-    /// <summary>The numbers of the points that are there, thinned so that the newest is always among them.</summary>
+    /// <summary>Downsamples the sample numbers, always including the newest.</summary>
     private IEnumerable<long> Numbers(int pointsMax)
     {
         long first = Math.Max(0, _count - _times.Length);
@@ -89,7 +87,7 @@ internal sealed class LagHistory
         series.Set(_count, value);
     }
 
-    /// <summary>What was not there for an hour is forgotten.</summary>
+    /// <summary>Removes series that have had no sample for an hour.</summary>
     private void Tidy<TKey>(Dictionary<TKey, Series> all)
         where TKey : notnull
     {
@@ -102,7 +100,7 @@ internal sealed class LagHistory
         }
     }
 
-    /// <summary>A ring of values by the number of their look.</summary>
+    /// <summary>A ring buffer of values, indexed by sample number.</summary>
     private sealed class Series
     {
         private readonly long[] _values = new long[Limits.LagPointsMax];

@@ -5,15 +5,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Broker.Frontends.Http.Pages;
 
-/// <summary>The files of the console, which the build has put into this assembly. Read when the first page is asked for.</summary>
+/// <summary>Serves the console's static files from embedded resources, which are loaded on first use.</summary>
 internal sealed class ConsoleFiles
 {
-    /// <summary>What names of resources begin with.</summary>
     private const string Prefix = "web/";
 
     private readonly Lazy<FrozenDictionary<string, ConsoleFile>> _files = new(Read);
 
-    /// <summary>Answers with the file at a path, or with the page that finds its content by itself; false when there is neither.</summary>
+    /// <summary>Serves a file, or <c>index.html</c> for a client-side route. Returns false for an unknown path.</summary>
     public async Task<bool> TryServeAsync(HttpContext context, string path)
     {
         string name = path is "/" or "/messages" or "/groups" or "/topics" ? "/index.html" : path;
@@ -24,7 +23,7 @@ internal sealed class ConsoleFiles
 
         HttpResponse response = context.Response;
         response.Headers.ETag = file.Tag;
-        response.Headers.CacheControl = "no-cache"; // To be asked for again, and answered with 304 until the node has another build.
+        response.Headers.CacheControl = "no-cache"; // Browsers revalidate with the ETag, so an upgrade takes effect at once.
         if (context.Request.Headers.IfNoneMatch == file.Tag)
         {
             response.StatusCode = StatusCodes.Status304NotModified;

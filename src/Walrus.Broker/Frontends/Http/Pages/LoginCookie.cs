@@ -7,21 +7,20 @@ using System.Text;
 namespace Walrus.Broker.Frontends.Http.Pages;
 
 /// <summary>
-/// What a browser keeps of a login: the user, until when, and a signature by what the cluster stores of the password. So any node knows it, also after a start,
-/// and it ends with the password. Pure.
+/// The console's session cookie: the user, the expiry time and an HMAC keyed by the user's SCRAM server key. Every node can verify it
+/// without session state, and a password change invalidates it.
 /// </summary>
 internal static class LoginCookie
 {
     private static readonly byte[] Purpose = "walrus console"u8.ToArray();
 
-    /// <summary>The cookie's value.</summary>
     public static string Write(string user, DateTimeOffset until, ImmutableArray<byte> key)
     {
         string claim = $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(user))}.{until.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)}";
         return $"{claim}.{Sign(claim, key)}";
     }
 
-    /// <summary>Whose login it is; null when it is over, or was not made with the user's key of now.</summary>
+    /// <summary>Verifies a cookie. Returns null if it is malformed, has expired or was not signed with the user's current key.</summary>
     public static (string User, DateTimeOffset Expires)? Read(string? cookie, DateTimeOffset now, Func<string, ImmutableArray<byte>?> keyOf)
     {
         if (cookie?.Split('.') is not [var name, var end, var signature] || !Base64Url.IsValid(name) || !long.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds) || seconds <= now.ToUnixTimeSeconds())

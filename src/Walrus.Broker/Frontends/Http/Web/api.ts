@@ -1,4 +1,4 @@
-// What the node answers (docs/console.md), and the ways to ask it.
+// The HTTP API's response types and client functions.
 
 export interface Session { node: number; name: string; cluster: string; version: string; user: string | null; needs_login: boolean; may_change: boolean }
 export interface Node { id: number; name: string; status: string; client_address: string; is_live: boolean; segments_led: number; replicas: number; lacking: number | null; damaged: number | null; raft_role: string }
@@ -28,21 +28,21 @@ export interface Groups { groups: Group[]; total: number; times: number[]; compl
 export interface Events { events: { at: number; kind: string; text: string; node: number | null; topic: string | null; count: number }[] }
 export interface Failure { error: string }
 
-/** An answer that says why there is none. */
+/** A failed API request. The status is 0 if the node is unreachable. */
 export class Refusal extends Error {
     constructor(readonly status: number, message: string) {
         super(message);
     }
 }
 
-/** A path with its names and its query written so that any text may stand in them. */
+/** Builds an API path, URL-encoding its segments and query parameters. */
 export function path(parts: (string | number)[], query: Record<string, string | number | null | undefined> = {}): string {
     const words = Object.entries(query).filter(([, value]) => value !== null && value !== undefined && value !== "");
     const search = new URLSearchParams(words.map(([name, value]) => [name, String(value)])).toString();
     return parts.map(part => encodeURIComponent(part)).join("/") + (search ? `?${search}` : "");
 }
 
-/** Asks for a document, or asks to change something. */
+/** Sends an API request and returns the JSON response. */
 export async function ask<T>(what: string, options: { method?: string; body?: unknown; signal?: AbortSignal } = {}): Promise<T> {
     let response: Response;
     try {
@@ -52,7 +52,7 @@ export async function ask<T>(what: string, options: { method?: string; body?: un
             ...(options.method ? { headers: { "Content-Type": "application/json" }, body: JSON.stringify(options.body ?? {}) } : {}),
         });
     } catch (problem) {
-        throw options.signal?.aborted ? problem : new Refusal(0, "This node does not answer.");
+        throw options.signal?.aborted ? problem : new Refusal(0, "This node is unreachable.");
     }
 
     const answer = await response.json() as T | Failure;
@@ -63,7 +63,10 @@ export async function ask<T>(what: string, options: { method?: string; body?: un
     return answer as T;
 }
 
-/** Follows documents: each is told when it has changed. Goes on by itself when the node comes back, and rests while nobody sees the page, because a browser has six connections for all pages of a node. */
+/**
+ * Subscribes to changes of API documents, and reconnects automatically. Hidden tabs disconnect, because a browser allows only six
+ * connections per host.
+ */
 export class Live {
     #source: EventSource | null = null;
     #again = 0;
@@ -102,7 +105,7 @@ export class Live {
         }));
         source.onerror = () => {
             this.answers(false);
-            this.#end(); // The browser gives up when a node that starts refuses it: so it is asked again from here.
+            this.#end(); // EventSource does not retry after an HTTP error, so reconnect manually.
             this.#again = window.setTimeout(this.#look, 1000);
         };
     }

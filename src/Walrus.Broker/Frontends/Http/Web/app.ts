@@ -54,7 +54,7 @@ const frame: Frame = {
     },
 };
 
-/** Draws once for all that has changed since the last picture. */
+/** Schedules one render for all changes since the previous frame. */
 function draw(): void {
     if (isDrawn) {
         isDrawn = false;
@@ -80,7 +80,7 @@ function view(): Child[] {
             session && h("div", { class: "who" },
                 h("span", { title: `Cluster ${session.cluster}, version ${session.version}` }, session.name),
                 session.user !== null && h("button", { class: "quiet", onclick: leave, title: `Logged in as ${session.user}` }, "Log out"))),
-        !answers && h("p", { class: "banner", role: "status", key: "banner" }, "This node does not answer. The page goes on by itself when it is back."),
+        !answers && h("p", { class: "banner", role: "status", key: "banner" }, "This node is unreachable. Reconnecting automatically."),
         h("main", { id: "main", tabindex: "-1", key: "main" }, page && session && h("div", { class: "page", key: opened }, page.view(documents))),
         h("dialog", { key: "dialog", onclose: () => frame.ask(null) }, dialog),
         h("p", { key: "told", class: `told${told?.isBad ? " bad" : ""}${told ? "" : " gone"}`, role: "status" }, told?.text ?? ""),
@@ -108,7 +108,7 @@ function leave(): void {
     ask("logout", { method: "POST" }).then(begin, (problem: Error) => frame.tell(problem.message, true));
 }
 
-/** Shows the page that the address names. */
+/** Opens the page for the current URL. */
 function open(isNew: boolean): void {
     page?.leave?.();
     const query = new URLSearchParams(location.search);
@@ -131,7 +131,7 @@ function follow(): void {
         return;
     }
 
-    // What a page showed before stays until its next document comes.
+    // Keep the previous data on screen until the new data arrives.
     documents = followed === "" ? [] : documents;
     followed = key;
     live?.close();
@@ -147,7 +147,7 @@ function follow(): void {
         if (does !== answers) {
             answers = does;
             if (does) {
-                void begin(); // It may have another version now, or want a login.
+                void begin(); // The node may have been upgraded, or may now require a login.
             }
 
             draw();

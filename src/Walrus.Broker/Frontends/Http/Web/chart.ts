@@ -8,9 +8,9 @@ const left = 58;
 const bottom = 26;
 const top = 10;
 
-/** A chart of numbers over time with a grid that people can read; the lines have the colours line-0, line-1 and so on. */
+/** A time series chart with a grid. The lines use the CSS classes line-0, line-1 and so on. */
 export function chart(label: string, times: number[], lines: Line[]): Piece {
-    const width = innerWidth < 700 ? 370 : 1120; // So that its words are as large as others.
+    const width = innerWidth < 700 ? 370 : 1120; // Keeps the labels at the page's font size.
     const first = times[0] ?? 0;
     const last = times.at(-1) ?? 1;
     const most = Math.max(1, ...lines.flatMap(line => line.values.map(value => value ?? 0)));
@@ -37,7 +37,7 @@ export function chart(label: string, times: number[], lines: Line[]): Piece {
         ]));
 }
 
-/** The same without words, as small as a line of text. */
+/** A sparkline: a chart without labels, one text line high. */
 export function spark(values: (number | null)[]): Piece {
     const most = Math.max(1, ...values.map(value => value ?? 0));
     const times = values.map((_, index) => index);
@@ -50,7 +50,7 @@ function end(times: number[], values: (number | null)[], x: (at: number) => numb
     return value === null || value === undefined ? null : h("circle", { class: `dot line-${index}`, cx: x(times.at(-1)!), cy: y(value), r: 4 });
 }
 
-/** Ends where nothing was known, and begins again. */
+/** Builds an SVG path, with gaps for missing values. */
 function route(times: number[], values: (number | null)[], x: (at: number) => number, y: (value: number) => number): string {
     let path = "";
     let isDrawing = false;

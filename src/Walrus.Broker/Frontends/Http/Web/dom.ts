@@ -1,4 +1,4 @@
-// Pages say what is to be seen, as plain objects, and this changes the document where it differs: what has the focus keeps it, and text stays text, whatever it holds.
+// A minimal virtual DOM. It patches only differences, preserves the focus and never interprets text as HTML.
 
 export type Child = Piece | string | number | null | undefined | false | readonly Child[];
 export type Props = Record<string, unknown>;
@@ -7,12 +7,15 @@ export interface Piece { tag: string; props: Props; children: (Piece | string)[]
 const svg = "http://www.w3.org/2000/svg";
 const shown = new WeakMap<Node, Piece>();
 
-/** An element. Props are attributes; `on…` are handlers, `style` holds CSS properties, `key` tells neighbours apart, and `value` and `checked` are set when they change here. */
+/**
+ * Creates a virtual element. Props are attributes, except for `on…` (handlers), `style` (CSS properties), `key` (identity among
+ * siblings), and `value` and `checked` (set only when they change).
+ */
 export function h(tag: string, props: Props | null, ...children: Child[]): Piece {
     return { tag, props: props ?? {}, children: flat(children) };
 }
 
-/** Shows the content in the element, in place of what was there. */
+/** Renders content into an element, replacing its previous content. */
 export function show(into: Element, ...content: Child[]): void {
     update(into, flat(content));
 }
@@ -86,7 +89,7 @@ function create(child: Piece | string, parent: Element): Node {
 function change(element: Element, piece: Piece): void {
     const before = shown.get(element)?.props ?? {};
     shown.set(element, piece);
-    update(element, piece.children); // First, because a select takes a value only when it has the option.
+    update(element, piece.children); // Children first: a select accepts a value only if the option exists.
     for (const name of new Set([...Object.keys(before), ...Object.keys(piece.props)])) {
         const value = piece.props[name];
         if (value !== before[name] || name === "style") {

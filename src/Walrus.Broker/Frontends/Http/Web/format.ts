@@ -1,4 +1,4 @@
-// Numbers, times and values for people.
+// Display formatting for numbers, times and record values.
 
 const whole = new Intl.NumberFormat("en-US");
 const clock = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit", second: "2-digit" });
@@ -84,7 +84,7 @@ export function json(text: string): Token[] | null {
     return tokens;
 }
 
-/** The bytes as a table of hexadecimal numbers, sixteen a line. */
+/** Formats a hex dump with 16 bytes per line. */
 export function hex(data: Uint8Array): string {
     const lines: string[] = [];
     for (let at = 0; at < data.length; at += 16) {

@@ -7,7 +7,7 @@ import { field, form, incomplete, link, messagesLink, topicLink, type Frame, typ
 const linesMax = 5;
 const keyOf = (group: Group): string => `${group.topic} ${group.group} ${group.kafka}`;
 
-/** Who is behind? */
+/** Lists consumer groups and their lag. */
 export class GroupsPage implements Page {
     readonly title = "Groups";
     #find: string;
@@ -24,7 +24,7 @@ export class GroupsPage implements Page {
 
     view([groups]: [Groups | Failure | undefined]): Child {
         if (groups === undefined || "error" in groups) {
-            return h("p", { class: "wait" }, groups?.error ?? "Asking who is behind…");
+            return h("p", { class: "wait" }, groups?.error ?? "Loading consumer groups…");
         }
 
         const behind = groups.groups.filter(group => group.lag > 0).length;
@@ -40,7 +40,7 @@ export class GroupsPage implements Page {
                         this.frame.refresh();
                     },
                 })),
-            groups.total === 0 && h("p", { class: "wait" }, this.#find ? "No group and no topic has that in its name." : "A consumer makes its group with its first read."),
+            groups.total === 0 && h("p", { class: "wait" }, this.#find ? "No groups or topics match." : "A group is created when its first consumer reads."),
             groups.groups.length > 0 && this.#chart(groups),
             groups.groups.length > 0 && h("div", { class: "card table" }, h("table", null,
                 h("thead", null, h("tr", null, h("th", null, "Group"), h("th", null, "Topic"), h("th", { class: "wide" }, "Last hour"), h("th", { class: "number" }, "Lag"), h("th", { class: "number" }, "Behind"), h("th", { class: "number wide" }, "In flight"), h("th", { class: "number wide" }, "Members"))),
@@ -98,21 +98,21 @@ export class GroupsPage implements Page {
                     h("td", { class: "number" }, number(at.lag)),
                     h("td", { class: "number" }, group.kafka ? "—" : number(at.in_flight)))))),
             this.frame.session.may_change && h("p", { class: "actions" }, group.kafka
-                ? h("small", null, "Its own clients keep this group’s place: kafka-consumer-groups --reset-offsets moves it.")
-                : h("button", { onclick: () => this.frame.ask(this.#move(group)) }, "Move the group…")),
+                ? h("small", null, "To reset the offsets of a Kafka group, use kafka-consumer-groups --reset-offsets.")
+                : h("button", { onclick: () => this.frame.ask(this.#move(group)) }, "Reset offsets…")),
         ];
     }
 
     #move(group: Group): Piece {
         const places = [["end", "the end: skip what is left"], ["start", "the start: read everything again"], ["time", "a time"], ["offset", "an offset"]];
         const now = group.partitions.map(at => `${at.partition}: ${number(at.position)}`).slice(0, 8).join(", ");
-        return form(`Move ${group.group}`, [
-            h("p", null, `It is at ${group.partitions.length === 1 ? `offset ${number(group.partitions[0]!.position)}` : now} of ${group.topic}. What its consumers have at the moment is handed out again.`),
+        return form(`Reset the offsets of ${group.group}`, [
+            h("p", null, `The group is at ${group.partitions.length === 1 ? `offset ${number(group.partitions[0]!.position)}` : now} of ${group.topic}. In-flight messages may be redelivered.`),
             field("Partitions", h("select", { name: "partition" }, h("option", { value: "" }, "all"), group.partitions.map(at => h("option", { value: at.partition }, at.partition)))),
             field("To", h("select", { name: "place" }, places.map(([value, text]) => h("option", { value }, text)))),
-            field("Time", h("input", { name: "time", type: "datetime-local", step: "1", value: local(Date.now() - 3_600_000) }), "counts for “a time”"),
-            field("Offset", h("input", { name: "offset", inputmode: "numeric", pattern: "[0-9]*", value: String(Math.min(...group.partitions.map(at => at.position))) }), "counts for “an offset”"),
-        ], "Move", values => this.#moveTo(group, values), this.frame);
+            field("Time", h("input", { name: "time", type: "datetime-local", step: "1", value: local(Date.now() - 3_600_000) }), "used with “a time”"),
+            field("Offset", h("input", { name: "offset", inputmode: "numeric", pattern: "[0-9]*", value: String(Math.min(...group.partitions.map(at => at.position))) }), "used with “an offset”"),
+        ], "Reset", values => this.#moveTo(group, values), this.frame);
     }
 
     async #moveTo(group: Group, values: FormData): Promise<void> {
@@ -127,15 +127,15 @@ export class GroupsPage implements Page {
             }
         }
 
-        this.frame.tell(`${group.group} has moved`);
+        this.frame.tell(`The offsets of ${group.group} were reset`);
     }
 
-    /** The offset of the first entry since then. */
+    /** Finds the offset of the first record at or after a time. */
     async #placeAt(topic: string, partition: number, time: string): Promise<string> {
         const found = await ask<Entries>(path(["topics", topic, "entries"], { partition, time: new Date(time).getTime(), limit: 1, value_bytes: 0 }));
         return String(found.entries[0]?.offset ?? found.next);
     }
 }
 
-/** As a field for a time takes it. */
+/** Formats a time for a datetime-local input. */
 const local = (at: number): string => new Date(at - new Date(at).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);

@@ -11,7 +11,7 @@ const colouredChars = 200_000;
 
 type Form = "json" | "text" | "hex";
 
-/** What is in this topic? */
+/** Browses, searches and produces the records of a topic. */
 export class MessagesPage implements Page {
     readonly title = "Messages";
     #topic: string;
@@ -145,7 +145,7 @@ export class MessagesPage implements Page {
 
     #more(): Child {
         return this.#next !== null && !this.#atEnd && this.#work === null && this.#entries.length > 0
-            ? h("button", { class: "more", onclick: () => void this.#load(this.#next!) }, this.#contains === "" ? "Newer" : "Search on") : null;
+            ? h("button", { class: "more", onclick: () => void this.#load(this.#next!) }, this.#contains === "" ? "Newer" : "Continue search") : null;
     }
 
     #detail(entry: Entry): Piece {
@@ -176,7 +176,7 @@ export class MessagesPage implements Page {
                 this.frame.session.may_change && !isCut && h("button", { onclick: () => this.frame.ask(this.#send(entry)) }, "Send again…")));
     }
 
-    /** Begins anew with what is chosen now. */
+    /** Reloads the list with the current filters. */
     #ask(from = this.#from): void {
         this.#from = from;
         this.#chosen = null;
@@ -196,7 +196,7 @@ export class MessagesPage implements Page {
         return path(["topics", this.#topic, "entries"], { partition: this.#partition, contains: this.#contains, ...place.startsWith("t") ? { time: place.slice(1) } : { from: place }, ...more });
     }
 
-    /** Reads a page, or searches until one is full: the node answers in pieces, so that it can be seen how far it is. */
+    /** Loads one page. A search may take several requests, and shows its progress between them. */
     async #load(next: number | null = null): Promise<void> {
         this.#work?.abort();
         const work = this.#work = new AbortController();
@@ -252,7 +252,7 @@ export class MessagesPage implements Page {
         this.frame.refresh();
     }
 
-    /** New messages come by themselves until this is pressed again. */
+    /** Toggles live tailing. */
     #follow(): void {
         this.#isLive = !this.#isLive;
         this.#work?.abort();
@@ -323,7 +323,7 @@ export class MessagesPage implements Page {
         return document.querySelectorAll<HTMLElement>("button.entry")[this.#entries.findIndex(entry => entry.offset === offset)];
     }
 
-    /** Arrow keys go from message to message. */
+    /** Arrow keys move the selection. */
     #walk(event: KeyboardEvent): void {
         const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
         const buttons = [...document.querySelectorAll<HTMLElement>("button.entry")];
@@ -340,11 +340,11 @@ export class MessagesPage implements Page {
             await navigator.clipboard.writeText(text);
             this.frame.tell(`${what} was copied`);
         } catch {
-            this.frame.tell("The browser lets pages copy over https only, or from this machine", true);
+            this.frame.tell("The clipboard is available only over HTTPS or on localhost", true);
         }
     }
 
-    /** Saves what is listed as lines of JSON, with whole values. */
+    /** Downloads the listed records as JSON Lines, with untruncated values. */
     async #save(): Promise<void> {
         const wanted = new Set(this.#entries.map(entry => entry.offset));
         const lines: string[] = [];
@@ -376,8 +376,8 @@ export class MessagesPage implements Page {
         return form(entry === null ? "New message" : "Send again", [
             field("Topic", h("input", { name: "topic", list: "topics", required: true, value: this.#topic, spellcheck: "false" })),
             field("Key", h("input", { name: "key", value: entry?.key?.text ?? "", spellcheck: "false", autocomplete: "off" }), "messages of one key stay in order"),
-            isText ? field("Value", h("textarea", { name: "value", rows: 10, spellcheck: "false", value: entry?.value.text ?? "" })) : h("p", null, `Its value is no text, and goes as it is: ${count(entry.value.bytes, "byte")}.`),
-            field("Headers", h("textarea", { name: "headers", rows: 2, spellcheck: "false", value: headers }), "one a line, as name: value"),
+            isText ? field("Value", h("textarea", { name: "value", rows: 10, spellcheck: "false", value: entry?.value.text ?? "" })) : h("p", null, `The binary value is sent unchanged: ${count(entry.value.bytes, "byte")}.`),
+            field("Headers", h("textarea", { name: "headers", rows: 2, spellcheck: "false", value: headers }), "one per line, as name: value"),
         ], "Send", async values => {
             const key = String(values.get("key"));
             const place = await ask<{ partition: number; offset: number }>(path(["topics", String(values.get("topic"))]) + "/entries", {
@@ -396,7 +396,7 @@ export class MessagesPage implements Page {
     }
 }
 
-const preview = (value: Bytes): string => value.text ?? `${count(value.bytes, "byte")} that are no text`;
+const preview = (value: Bytes): string => value.text ?? `${count(value.bytes, "byte")} of binary data`;
 
 function data(value: Bytes): Uint8Array {
     return value.text !== null ? new TextEncoder().encode(value.text) : Uint8Array.from(atob(value.base64 ?? ""), char => char.charCodeAt(0));

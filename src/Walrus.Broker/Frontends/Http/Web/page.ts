@@ -2,12 +2,12 @@ import { h, type Child, type Piece } from "./dom.js";
 import type { Node, Partition, Segment, Session } from "./api.js";
 import { count, number } from "./format.js";
 
-/** What a page may ask of what is around it. */
+/** The services that the application shell provides to a page. */
 export interface Frame {
     session: Session;
-    /** Shows the page again, and follows other documents if it names others now. */
+    /** Renders the page again and updates its subscriptions. */
     refresh(): void;
-    /** Tells for a moment that something was done, or was not. */
+    /** Shows a brief success or error notification. */
     tell(text: string, isBad?: boolean): void;
     /** Opens a dialog; null closes it. */
     ask(content: Piece | null): void;
@@ -17,9 +17,9 @@ export interface Frame {
 
 export interface Page {
     title: string;
-    /** Documents to follow. */
+    /** The API documents to subscribe to. */
     documents(): string[];
-    /** What is to be seen; a document that has not come yet is undefined. */
+    /** Renders the page. A document that has not loaded yet is undefined. */
     view(documents: unknown[]): Child;
     leave?(): void;
 }
@@ -32,12 +32,12 @@ export const topicLink = (topic: string): string => `/topics?name=${encodeURICom
 export const messagesLink = (topic: string, partition = 0, from: string | number = ""): string =>
     `/messages?topic=${encodeURIComponent(topic)}&partition=${partition}${from === "" ? "" : `&from=${from}`}`;
 
-/** Nodes have colours and numbers, never colours alone. */
+/** A node's colour class. For accessibility, always show the node's number too. */
 export const colour = (node: number): string => `node-${(node - 1) % 8}`;
 
 export const badge = (node: number): Piece => h("span", { class: `badge ${colour(node)}`, "aria-hidden": "true" }, node);
 
-/** A partition as the chain of its segments, wide by entries; the open one is hatched. `chosen` dims what that node neither leads nor holds. */
+/** Draws a partition's segments, sized by record count. Segments without a replica on the `chosen` node are dimmed. */
 export function ribbon(topic: string, partition: Partition, nodes: Node[], chosen: number | null, go: (to: string) => void): Piece {
     const name = (id: number): string => nodes.find(node => node.id === id)?.name ?? `node ${id}`;
     const segments = partition.segments.filter(segment => segment.status !== "sealed" || segment.entries > 0);
@@ -57,7 +57,7 @@ export function ribbon(topic: string, partition: Partition, nodes: Node[], chose
             key: segment.segment,
             class: `segment ${colour(segment.leader)} ${segment.status}${all === 0 ? " empty" : ""}${isDim ? " dim" : isHeld ? " held" : ""}`,
             style: { "flex-grow": String(Math.max(segment.entries, all / 60, 1)) },
-            title: `Segment ${segment.segment}, ${segment.status}: ${count(segment.entries, "entry", "entries")} from offset ${number(segment.base)}\nled by ${name(segment.leader)}, copies on ${segment.replicas.map(name).join(", ")}`,
+            title: `Segment ${segment.segment}, ${segment.status}: ${count(segment.entries, "entry", "entries")} from offset ${number(segment.base)}\nled by ${name(segment.leader)}, replicas on ${segment.replicas.map(name).join(", ")}`,
             onclick: () => go(messagesLink(topic, partition.partition, segment.base)),
         }, segment.leader);
     }
@@ -67,10 +67,10 @@ export function ribbon(topic: string, partition: Partition, nodes: Node[], chose
 export const incomplete = (items: string): Piece =>
     h("p", { class: "fair", role: "status" }, `Some nodes are unreachable, so the list of ${items} may be incomplete.`);
 
-/** A field with its name. */
+/** A labelled form field. */
 export const field = (name: string, input: Piece, hint?: string): Piece => h("label", { class: "field" }, h("span", null, name), input, hint ? h("small", null, hint) : null);
 
-/** A dialog with a form: the last button does it, Escape leaves it. */
+/** A form dialog with Cancel and submit buttons. */
 export function form(title: string, content: Child, action: string, submit: (values: FormData) => Promise<void>, frame: Frame, isDangerous = false): Piece {
     return h("form", {
         method: "dialog",

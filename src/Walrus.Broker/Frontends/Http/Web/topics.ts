@@ -3,7 +3,7 @@ import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count, duration, number, rate } from "./format.js";
 import { field, form, incomplete, link, messagesLink, ribbon, topicLink, type Frame, type Page } from "./page.js";
 
-/** All topics. */
+/** The topic list. */
 export class TopicsPage implements Page {
     readonly title = "Topics";
     #find: string;
@@ -19,7 +19,7 @@ export class TopicsPage implements Page {
 
     view([topics]: [Topics | Failure | undefined]): Child {
         if (topics === undefined || "error" in topics) {
-            return h("p", { class: "wait" }, topics?.error ?? "Looking for topics…");
+            return h("p", { class: "wait" }, topics?.error ?? "Loading topics…");
         }
 
         return [
@@ -34,7 +34,7 @@ export class TopicsPage implements Page {
                     },
                 }),
                 this.frame.session.may_change && h("button", { class: "primary", onclick: () => this.frame.ask(this.#create()) }, "New topic")),
-            topics.total === 0 ? h("p", { class: "wait" }, this.#find ? "No topic has that in its name." : "There is no topic yet.")
+            topics.total === 0 ? h("p", { class: "wait" }, this.#find ? "No topics match." : "There is no topic yet.")
                 : h("div", { class: "card table" }, h("table", null,
                     h("thead", null, h("tr", null, h("th", null, "Topic"), h("th", { class: "number wide" }, "Partitions"), h("th", { class: "number" }, "Entries"), h("th", { class: "number wide" }, "Sealed"), h("th", { class: "number" }, "Rate"), h("th", { class: "number wide" }, "Groups"))),
                     h("tbody", null, topics.topics.map(topic => h("tr", { key: topic.id },
@@ -67,15 +67,15 @@ export class TopicsPage implements Page {
 }
 
 const names: [string, string, (value: number | string) => string][] = [
-    ["replication_factor", "Copies", value => String(value)],
-    ["acks", "Acknowledged by", value => ({ none: "nobody", leader: "the leader", quorum: "most copies" })[String(value)] ?? String(value)],
-    ["segment_entries", "Segment ends after", value => count(Number(value), "entry", "entries")],
+    ["replication_factor", "Replication factor", value => String(value)],
+    ["acks", "Acknowledged by", value => ({ none: "nobody", leader: "the leader", quorum: "a majority of replicas" })[String(value)] ?? String(value)],
+    ["segment_entries", "Segment rolls over after", value => count(Number(value), "entry", "entries")],
     ["segment_bytes", "or after", value => bytes(Number(value))],
-    ["retention_age", "Entries are kept for", value => Number(value) === 0 ? "ever" : duration(Number(value))],
-    ["retention_bytes", "Bytes of a partition that are kept", value => Number(value) === 0 ? "all" : bytes(Number(value))],
+    ["retention_age", "Retention time", value => Number(value) === 0 ? "ever" : duration(Number(value))],
+    ["retention_bytes", "Retention bytes per partition", value => Number(value) === 0 ? "all" : bytes(Number(value))],
 ];
 
-/** One topic. */
+/** The details and settings of one topic. */
 export class TopicPage implements Page {
     readonly title: string;
 
@@ -89,7 +89,7 @@ export class TopicPage implements Page {
 
     view([topic, groups, cluster]: [Topic | Failure | undefined, Groups | Failure | undefined, Cluster | Failure | undefined]): Child {
         if (topic === undefined || "error" in topic) {
-            return h("p", { class: "wait" }, topic?.error ?? "Looking at the topic…");
+            return h("p", { class: "wait" }, topic?.error ?? "Loading the topic…");
         }
 
         const nodes = cluster && "cluster" in cluster ? cluster.cluster.nodes : [];
@@ -112,18 +112,18 @@ export class TopicPage implements Page {
                     ? h("dl", { class: "card" }, groups.groups.map(group => h("div", { key: `${group.group} ${group.kafka}` },
                         h("dt", null, link(`/groups?find=${encodeURIComponent(group.group)}`, null, group.group)),
                         h("dd", null, group.lag === 0 ? "not behind" : `${number(group.lag)} behind`))))
-                    : h("p", { class: "wait" }, "No group reads it."))),
+                    : h("p", { class: "wait" }, "No consumer group reads this topic."))),
         ];
     }
 
     #configure(own: Settings, all: Settings): Piece {
         return form(`Settings of ${this.name}`, [
-            h("p", null, "An empty field follows the default of the cluster."),
-            field("Copies", h("input", { name: "replication_factor", type: "number", min: 1, max: 7, value: own["replication_factor"] ?? "", placeholder: all["replication_factor"] })),
-            field("Acknowledged by", h("select", { name: "acks", value: own["acks"] ?? "" }, [["", "default"], ["quorum", "most copies"], ["leader", "the leader"], ["none", "nobody"]].map(([value, text]) => h("option", { value }, text)))),
-            field("Entries of a segment", h("input", { name: "segment_entries", type: "number", min: 1, value: own["segment_entries"] ?? "", placeholder: all["segment_entries"] })),
-            field("Milliseconds that entries are kept", h("input", { name: "retention_age", type: "number", min: 0, value: own["retention_age"] ?? "", placeholder: all["retention_age"] }), "0 for ever"),
-            field("Bytes of a partition that are kept", h("input", { name: "retention_bytes", type: "number", min: 0, value: own["retention_bytes"] ?? "", placeholder: all["retention_bytes"] }), "0 for all"),
+            h("p", null, "An empty field uses the cluster default."),
+            field("Replication factor", h("input", { name: "replication_factor", type: "number", min: 1, max: 7, value: own["replication_factor"] ?? "", placeholder: all["replication_factor"] })),
+            field("Acknowledged by", h("select", { name: "acks", value: own["acks"] ?? "" }, [["", "default"], ["quorum", "a majority of replicas"], ["leader", "the leader"], ["none", "nobody"]].map(([value, text]) => h("option", { value }, text)))),
+            field("Entries per segment", h("input", { name: "segment_entries", type: "number", min: 1, value: own["segment_entries"] ?? "", placeholder: all["segment_entries"] })),
+            field("Retention time (ms)", h("input", { name: "retention_age", type: "number", min: 0, value: own["retention_age"] ?? "", placeholder: all["retention_age"] }), "0 means unlimited"),
+            field("Retention bytes per partition", h("input", { name: "retention_bytes", type: "number", min: 0, value: own["retention_bytes"] ?? "", placeholder: all["retention_bytes"] }), "0 means unlimited"),
         ], "Save", async values => {
             const changed = Object.fromEntries([...values].map(([name, value]) => [name, value === "" ? null : name === "acks" ? value : Number(value)] as const).filter(([name, value]) => value !== (own[name] ?? null)));
             if (Object.keys(changed).length > 0) {
@@ -134,11 +134,11 @@ export class TopicPage implements Page {
 
     #delete(topic: Topic): Piece {
         return form(`Delete ${topic.name}?`, [
-            h("p", null, `${count(topic.entries, "entry", "entries")} will be gone for ever, on all nodes.`),
-            field("Its name, to be sure", h("input", { name: "name", required: true, autocomplete: "off", spellcheck: "false" })),
-        ], "Delete for ever", async values => {
+            h("p", null, `${count(topic.entries, "entry", "entries")} will be deleted permanently from all nodes.`),
+            field("Type the topic name to confirm", h("input", { name: "name", required: true, autocomplete: "off", spellcheck: "false" })),
+        ], "Delete permanently", async values => {
             if (values.get("name") !== topic.name) {
-                throw new Error("That is not its name.");
+                throw new Error("The name does not match.");
             }
 
             await ask(path(["topics", topic.name]), { method: "DELETE" });

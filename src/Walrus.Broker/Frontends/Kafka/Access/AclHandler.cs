@@ -13,7 +13,6 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
 {
     private const string UserKind = "User:";
 
-    /// <summary>Whether it is a request for this.</summary>
     public static bool Takes(object request) => request is DescribeAclsRequest or CreateAclsRequest or DeleteAclsRequest or DescribeScramUsersRequest or AlterScramUsersRequest;
 
     /// <summary>Executes an authorized request.</summary>
@@ -27,7 +26,7 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
         DeleteAclsRequest delete => await DeleteAsync(call, delete),
         DescribeScramUsersRequest describe => Describe(describe),
         AlterScramUsersRequest alter => await AlterAsync(call, alter),
-        _ => throw new InvalidOperationException($"{call.Fields} is nothing about users and grants."),
+        _ => throw new InvalidOperationException($"{call.Fields} is not an ACL or SCRAM request."),
     });
 
     private async Task<CreateAclsAnswer> CreateAsync(KafkaCall call, CreateAclsRequest request)

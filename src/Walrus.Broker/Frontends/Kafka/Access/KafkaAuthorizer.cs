@@ -9,7 +9,7 @@ namespace Walrus.Broker.Frontends.Kafka.Access;
 /// Authenticates and authorizes every Kafka request, so handlers need not know about grants. A relayed request was authorized by the
 /// node that received it.
 /// </summary>
-internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext context, SecurityContext door, AccessService updater)
+internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext context, SecurityContext security, AccessService updater)
 {
     /// <summary>The APIs that are handled here.</summary>
     public static IReadOnlyList<ApiKey> Keys { get; } =
@@ -17,20 +17,20 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.DescribeAcls, ApiKey.CreateAcls, ApiKey.DeleteAcls, ApiKey.DescribeUserScramCredentials, ApiKey.AlterUserScramCredentials,
     ];
 
-    private readonly KafkaLogin _login = new(door.Desk);
-    private readonly AclHandler _acls = new(context, updater, door.Audit);
+    private readonly KafkaLogin _login = new(security.Authenticator);
+    private readonly AclHandler _acls = new(context, updater, security.Audit);
     private readonly FilteredDispatch _filtered = new(requests, context.Options.CreatesTopics);
 
     /// <inheritdoc cref="Authorizer.RequestBytesMax"/>
-    public int RequestBytesMax(ClientSession session, int limit) => door.Gate.RequestBytesMax(session, limit);
+    public int RequestBytesMax(ClientSession session, int limit) => security.Authorizer.RequestBytesMax(session, limit);
 
-    public FlowControl Flow => door.Flow;
+    public FlowControl Flow => security.Flow;
 
     /// <inheritdoc cref="IKafkaHandler.HandleAsync"/>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
         ClientSession session = call.Session;
-        AccessTable table = door.Gate.Table;
+        AccessTable table = security.Authorizer.Table;
         switch (call.Fields)
         {
             case SaslHandshakeRequest or SaslAuthenticateRequest:
@@ -42,7 +42,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         if (session.NeedsLogin(table))
         {
             // Kafka has no error code for this, and also closes the connection.
-            door.Audit.NotLoggedIn(session, call.Header.Range.Key.ToString());
+            security.Audit.NotLoggedIn(session, call.Header.Range.Key.ToString());
             return new ValueTask<KafkaReply>(new KafkaReply(null) { EndsConnection = true });
         }
 
@@ -55,7 +55,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
     {
         if (RefusedWhole(call.Fields, call.Header.Version, may) is { } refused)
         {
-            door.Audit.Refused(call.Session, call.Header.Range.Key.ToString());
+            security.Audit.Refused(call.Session, call.Header.Range.Key.ToString());
             return new KafkaReply(refused);
         }
 
@@ -68,7 +68,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         (object allowed, Func<IKafkaAnswer, IKafkaAnswer>? add) = KafkaRequestFilter.Split(call.Fields, may, ids);
         if (add is not null)
         {
-            door.Audit.Refused(call.Session, $"{call.Header.Range.Key} for some items of its request");
+            security.Audit.Refused(call.Session, $"{call.Header.Range.Key} for some items of its request");
         }
 
         KafkaReply reply = await _filtered.HandleAsync(call, allowed, may);

@@ -5,32 +5,32 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
 
-/// <summary>SaslHandshake and SaslAuthenticate: a Kafka client logs in as one of the text protocol does.</summary>
-internal sealed class KafkaLogin(Authenticator desk)
+/// <summary>Handles SaslHandshake and SaslAuthenticate.</summary>
+internal sealed class KafkaLogin(Authenticator authenticator)
 {
-    /// <summary>Takes the next step. A login that fails ends the connection, as Kafka's does.</summary>
+    /// <summary>Performs the next SASL step. As in Kafka, a failed login closes the connection.</summary>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call) => call.Fields is SaslHandshakeRequest handshake
         ? new ValueTask<KafkaReply>(Begin(call.Session, handshake))
-        : GoOnAsync(call.Session, ((SaslAuthenticateRequest)call.Fields).Token);
+        : AuthenticateAsync(call.Session, ((SaslAuthenticateRequest)call.Fields).Token);
 
     private KafkaReply Begin(ClientSession session, SaslHandshakeRequest request)
     {
-        string[] offered = [.. desk.Mechanisms.Where(mechanism => session.IsSecure || !Authenticator.NeedsTls(mechanism))];
-        session.Login = offered.Contains(request.Mechanism, StringComparer.Ordinal) ? desk.Begin(request.Mechanism) : null;
+        string[] offered = [.. authenticator.Mechanisms.Where(mechanism => session.IsSecure || !Authenticator.NeedsTls(mechanism))];
+        session.Login = offered.Contains(request.Mechanism, StringComparer.Ordinal) ? authenticator.Begin(request.Mechanism) : null;
         session.SendsBareTokens = session.Login is not null && request.IsBare;
         return session.Login is null
             ? new KafkaReply(new SaslHandshakeAnswer(KafkaError.UnsupportedSaslMechanism, offered)) { EndsConnection = true }
             : new KafkaReply(new SaslHandshakeAnswer(KafkaError.None, offered));
     }
 
-    private async ValueTask<KafkaReply> GoOnAsync(ClientSession session, ReadOnlyMemory<byte> token)
+    private async ValueTask<KafkaReply> AuthenticateAsync(ClientSession session, ReadOnlyMemory<byte> token)
     {
         if (session.Login is null)
         {
             return new KafkaReply(new SaslAuthenticateAnswer(KafkaError.IllegalSaslState, default)) { EndsConnection = true };
         }
 
-        LoginStep step = await desk.NextAsync(session, token.ToArray());
+        LoginStep step = await authenticator.NextAsync(session, token.ToArray());
         session.SendsBareTokens = session.SendsBareTokens && step.State == LoginState.GoesOn;
         return step.State == LoginState.Failed
             ? new KafkaReply(new SaslAuthenticateAnswer(KafkaError.SaslAuthenticationFailed, default, AccessErrors.WrongNameOrPassword)) { EndsConnection = true }

@@ -3,10 +3,10 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
 
-/// <summary>What one client may do, at the moment of one request.</summary>
+/// <summary>Evaluates one client's permissions against a snapshot of the ACLs.</summary>
 internal readonly record struct KafkaRights(ClientSession Session, AccessTable Table)
 {
-    /// <summary>What Kafka's tools show of a topic.</summary>
+    /// <summary>The operations that Kafka reports in a topic's authorized operations.</summary>
     private static readonly Operation[] OfTopics = [Operation.Read, Operation.Write, Operation.Create, Operation.Delete, Operation.Alter, Operation.Describe, Operation.DescribeConfigs, Operation.AlterConfigs];
 
     private static readonly Operation[] OfCluster =
@@ -26,7 +26,7 @@ internal readonly record struct KafkaRights(ClientSession Session, AccessTable T
 
     public bool AnyTopic(Operation operation) => Session.MayAny(Table, operation, ResourceKind.Topic);
 
-    /// <summary>A bit for each operation that is allowed.</summary>
+    /// <summary>Returns Kafka's authorized-operations bit field.</summary>
     public int BitsOf(string topic)
     {
         KafkaRights may = this;

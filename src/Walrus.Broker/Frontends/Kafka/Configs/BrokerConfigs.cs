@@ -4,12 +4,10 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Configs;
 
-/// <summary>What tools ask of a broker's settings, by Kafka's names. Pure.</summary>
+/// <summary>Reports the node's configuration under Kafka's broker config names.</summary>
 internal static class BrokerConfigs
 {
-    /// <summary>
-    /// The settings of a node, in the order of names. They are given when it starts, or belong to the whole cluster (<c>walrus-cli cluster defaults</c>).
-    /// </summary>
+    /// <summary>Returns the read-only broker configs, sorted by name.</summary>
     public static IEnumerable<DescribedConfig> Describe(TopicSettings defaults, KafkaOptions options)
     {
         yield return Of("auto.create.topics.enable", options.CreatesTopics ? "true" : "false", ConfigType.Boolean);
@@ -19,7 +17,7 @@ internal static class BrokerConfigs
         yield return Of("group.initial.rebalance.delay.ms", Text((long)options.FirstRebalanceDelay.TotalMilliseconds), ConfigType.Int);
         yield return Of("group.max.session.timeout.ms", Text((long)KafkaLimits.SessionTimeoutMax.TotalMilliseconds), ConfigType.Int);
         yield return Of("group.min.session.timeout.ms", Text((long)KafkaLimits.SessionTimeoutMin.TotalMilliseconds), ConfigType.Int);
-        yield return Of("inter.broker.protocol.version", "3.9", ConfigType.Text); // Tools tell from it what they may ask.
+        yield return Of("inter.broker.protocol.version", "3.9", ConfigType.Text); // Admin tools use this value for feature detection.
         yield return Of("log.cleanup.policy", "delete", ConfigType.List);
         yield return Of("log.retention.bytes", Text(defaults.Retention.BytesMax ?? -1), ConfigType.Long);
         yield return Of("log.retention.ms", Text((long?)defaults.Retention.AgeMax?.TotalMilliseconds ?? -1), ConfigType.Long);

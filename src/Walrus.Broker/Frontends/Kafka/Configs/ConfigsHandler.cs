@@ -56,7 +56,7 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
         if (changes.Type != ConfigResource.Topic)
         {
             return (KafkaError.InvalidRequest, changes.Type == ConfigResource.Broker
-                ? "a broker's settings are given when it starts (walrus --help); defaults of topics belong to the cluster (walrus-cli cluster defaults)"
+                ? "broker configs are read-only: use startup flags (walrus --help), or `walrus-cli cluster defaults` for topic defaults"
                 : NotMine(changes.Type, changes.Name));
         }
 
@@ -81,14 +81,14 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
         (TopicMetadata? topic, KafkaError error) = await context.FindAsync(new TopicReference(Guid.Empty, name));
         return topic is { IsInternal: false } ? (topic, KafkaError.None, null)
             : TopicName.TryParse(name, out _) ? (null, error == KafkaError.None ? KafkaError.InvalidTopic : error, null)
-            : (null, KafkaError.InvalidTopic, "no topic can have this name");
+            : (null, KafkaError.InvalidTopic, "the topic name is invalid");
     }
 
-    /// <summary>The empty name stands for all brokers.</summary>
+    /// <summary>Whether the query targets this broker. An empty name means the cluster-wide broker defaults.</summary>
     private bool IsOwn(ConfigQuery query) =>
         query.Type == ConfigResource.Broker && (query.Name.Length == 0 || query.Name == context.View.Own.Node.Value.ToString(CultureInfo.InvariantCulture));
 
-    private static string NotMine(ConfigResource type, string name) => type == ConfigResource.Broker ? $"this is not broker '{name}'" : $"there are no settings of kind {(sbyte)type}";
+    private static string NotMine(ConfigResource type, string name) => type == ConfigResource.Broker ? $"this is not broker '{name}'; send the request to that broker" : $"unsupported config resource type {(sbyte)type}";
 
     private static DescribedConfig[] Wanted(ConfigQuery query, IEnumerable<DescribedConfig> all) =>
         query.Keys is { Count: > 0 } keys ? [.. all.Where(config => keys.Contains(config.Name, StringComparer.Ordinal))] : [.. all];

@@ -4,10 +4,7 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Configs;
 
-/// <summary>The end of a change: a configuration, or why there is none.</summary>
-/// <param name="Configuration">Null beside an error.</param>
-/// <param name="Error">None when it may be so.</param>
-/// <param name="Reason">For people.</param>
+/// <summary>The result of a config change: the new configuration, or an error code and message.</summary>
 internal readonly record struct ConfigOutcome(TopicConfiguration? Configuration, KafkaError Error, string? Reason = null)
 {
     public static ConfigOutcome Refuse(KafkaError error, string reason) => new(null, error, reason);
@@ -20,18 +17,15 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
 {
     private const long Unlimited = -1;
 
-    /// <summary>What holds for a topic; all settings, in the order of names.</summary>
+    /// <summary>Returns all effective configs of a topic, sorted by name.</summary>
     public IEnumerable<DescribedConfig> Describe(TopicConfiguration own) => TopicConfig.All.Values.Select(config => Describe(config, own));
 
-    /// <summary>The configuration of a topic after changes: all of them or none.</summary>
-    /// <param name="own">What it has now.</param>
-    /// <param name="changes">The changes.</param>
-    /// <param name="replacesAll">What is not named takes its default again.</param>
+    /// <summary>Applies changes atomically. With <paramref name="replacesAll"/>, omitted configs revert to their defaults.</summary>
     public ConfigOutcome Change(TopicConfiguration own, IReadOnlyList<ConfigChange> changes, bool replacesAll)
     {
         if (changes.Select(static change => change.Name).Distinct(StringComparer.Ordinal).Count() < changes.Count)
         {
-            return ConfigOutcome.Refuse(KafkaError.InvalidRequest, "a setting is named twice");
+            return ConfigOutcome.Refuse(KafkaError.InvalidRequest, "the request contains duplicate config names");
         }
 
         TopicConfiguration after = replacesAll
@@ -53,14 +47,11 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
             : new ConfigOutcome(after, KafkaError.None);
     }
 
-    /// <summary>Bytes of the largest batch that a topic takes.</summary>
-    public static int MessageBytesMax(TopicConfiguration own, int nodeDefault) => own.Kept.MessageBytesMax ?? nodeDefault;
-
     private ConfigOutcome Change(TopicConfiguration own, ConfigChange change)
     {
         if (!TopicConfig.All.TryGetValue(change.Name, out TopicConfig? config))
         {
-            return ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"Unknown setting of a topic: '{change.Name}'");
+            return ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"Unknown topic config name: '{change.Name}'");
         }
 
         if (change.Operation == ConfigOperation.Delete)
@@ -77,7 +68,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
         {
             if (config.Type != ConfigType.List)
             {
-                return ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"'{change.Name}' is no list: {change.Operation} is not allowed");
+                return ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"'{change.Name}' is not a list: {change.Operation} is not allowed");
             }
 
             string[] present = TopicConfig.Split(Describe(config, own).Value!);
@@ -86,7 +77,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax)
         }
 
         return change.Operation > ConfigOperation.Subtract || change.Operation < ConfigOperation.Set
-            ? ConfigOutcome.Refuse(KafkaError.Unknown, $"there is no operation {(sbyte)change.Operation}")
+            ? ConfigOutcome.Refuse(KafkaError.Unknown, $"unknown config operation {(sbyte)change.Operation}")
             : config.Normalize(value) is { } valid ? Set(own, config, valid)
             : ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"Invalid value '{value}' for {config.Name}: must be {config.Rule}");
     }

@@ -10,18 +10,20 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Connections;
 
 /// <summary>
-/// A client that speaks Kafka: one loop reads requests, another sends answers in their order. Batches of a producer are handed over without waiting for one
-/// another; everything else is carried out when what came before has ended, as Kafka does it.
+/// Serves one Kafka connection. One loop reads requests, and another writes responses in request order. Consecutive Produce requests are
+/// pipelined. As in Kafka, any other request waits for the preceding ones.
 /// </summary>
 internal sealed partial class KafkaConnection : IFrameIdleTarget
 {
-    /// <summary>Requests whose answers are not sent yet; more are not read. Java sends five at a time, librdkafka as many as there are.</summary>
+    /// <summary>
+    /// Reading pauses at this many in-flight requests. The Java client sends at most five, but librdkafka sends many more.
+    /// </summary>
     private const int InFlightMax = 64;
 
     private readonly Channel<Pending> _pending = Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
-    private readonly AnswerBuffer _answers = new();
-    private readonly InFlightBatches _openBatches = new();
-    private readonly EpochRequestGuard _epochQuestions = new();
+    private readonly AnswerBuffer _responses = new();
+    private readonly InFlightBatches _inFlightBatches = new();
+    private readonly EpochRequestGuard _epochGuard = new();
     private readonly KafkaRequestReader _requests;
     private readonly Stream _output;
     private readonly KafkaConnectionServices _services;
@@ -34,9 +36,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private Task _begun = Task.CompletedTask;
     private bool _isProducing;
 
-    /// <summary>
-    /// A connection over two streams, which may be one, and stay their owner's. <paramref name="aborted"/> is cancelled when the connection is lost.
-    /// </summary>
+    /// <summary>The caller keeps ownership of the streams. <paramref name="aborted"/> is cancelled when the connection is lost.</summary>
     public KafkaConnection(Stream input, Stream output, KafkaConnectionServices services, ClientOrigin client, ClientSession session, CancellationToken aborted)
     {
         _requests = new KafkaRequestReader(input, services.Time, services.Probe)
@@ -58,7 +58,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         ? since
         : _requests.MidFrameSince;
 
-    /// <summary>No more requests are read; those in flight are finished and answered. From any thread.</summary>
+    /// <summary>Stops reading requests. In-flight requests still get their responses. Thread-safe.</summary>
     public void Stop() => _hurry.Cancel();
 
     /// <inheritdoc/>
@@ -68,7 +68,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         Stop();
     }
 
-    /// <summary>Serves until the client has gone, sends what cannot be followed, or <see cref="Stop"/>.</summary>
+    /// <summary>Runs until the client disconnects, violates the protocol, or <see cref="Stop"/> is called.</summary>
     /// <exception cref="IOException">The client reset the connection.</exception>
     public async Task RunAsync()
     {
@@ -89,7 +89,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
     }
 
-    /// <summary>The next request; null when there is none, and what waits for the client ends when it has left.</summary>
+    /// <summary>Returns the next request, or null at the end. A disconnect cancels the client's pending requests.</summary>
     private async ValueTask<ReadOnlyMemory<byte>?> ReadAsync()
     {
         try
@@ -121,7 +121,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         return null;
     }
 
-    /// <summary>Begins a request. False when the stream cannot be followed any more.</summary>
+    /// <summary>Starts a request. Returns false if the connection must be closed.</summary>
     private async ValueTask<bool> StartAsync(ReadOnlyMemory<byte> body)
     {
         bool isBare = _session.SendsBareTokens;
@@ -149,7 +149,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         _isProducing = isProduce;
         if (isProduce)
         {
-            await _services.AppendRoom();
+            await _services.WaitForCapacity();
         }
 
         long startedAt = _services.Time.GetTimestamp();
@@ -159,12 +159,13 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             Memory = _requests.Memory,
             Session = _session,
             Responses = _services.Flow.Memory.Responses,
-            InFlightBatches = _openBatches,
-            EpochRequestGuard = _epochQuestions,
+            InFlightBatches = _inFlightBatches,
+            EpochRequestGuard = _epochGuard,
         };
         Task<KafkaReply> reply = HandleAsync(call, lease);
         Pending pending = new(header, reply, startedAt, isBare);
-        Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : reply; // What a consumer does not take is in memory once, however much it asks for.
+        // Waiting for the send limits a connection to one buffered Fetch response.
+        Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : reply;
         _begun = _begun.IsCompleted ? ended : Task.WhenAll(_begun, ended);
         await _pending.Writer.WriteAsync(pending);
         if (header.Range.Key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)
@@ -218,7 +219,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             {
                 await ForgetAsync(pending.Reply);
             }
-            else if (!await AnswerAsync(pending))
+            else if (!await RespondAsync(pending))
             {
                 isBroken = true;
                 Stop();
@@ -228,7 +229,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
     }
 
-    /// <summary>Sees a request to its end whose answer goes nowhere.</summary>
+    /// <summary>Waits for a request whose response cannot be sent, and releases its buffers.</summary>
     private static async ValueTask ForgetAsync(Task<KafkaReply> reply)
     {
         await ((Task)reply).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -238,8 +239,8 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
     }
 
-    /// <summary>False when no further answer is to be sent.</summary>
-    private async ValueTask<bool> AnswerAsync(Pending pending)
+    /// <summary>Writes one response. Returns false if the connection must be closed.</summary>
+    private async ValueTask<bool> RespondAsync(Pending pending)
     {
         try
         {
@@ -252,14 +253,14 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
                 {
                     AddBare(reply.Answer as SaslAuthenticateAnswer);
                 }
-                else if (reply.Answer is { } answer)
+                else if (reply.Answer is { } response)
                 {
-                    Add(pending.Header, answer);
+                    Add(pending.Header, response);
                 }
 
-                if (reply.EndsConnection || _answers.Borrows || _answers.Length > _services.AnswersTogetherMax || !_pending.Reader.TryPeek(out Pending? next) || !next.Reply.IsCompleted)
+                if (reply.EndsConnection || _responses.Borrows || _responses.Length > _services.CoalescedBytesMax || !_pending.Reader.TryPeek(out Pending? next) || !next.Reply.IsCompleted)
                 {
-                    await SendAsync(); // Else they leave together with the next.
+                    await SendAsync(); // Otherwise the response is coalesced with the next one.
                 }
             }
 
@@ -267,7 +268,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
         catch (Exception gone) when (gone is OperationCanceledException or IOException or ObjectDisposedException)
         {
-            return false; // The client has left.
+            return false; // The client disconnected.
         }
         catch (Exception defect)
         {
@@ -276,55 +277,55 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
     }
 
-    /// <summary>A login that fails this way is told by the end of the connection.</summary>
-    private void AddBare(SaslAuthenticateAnswer? answer)
+    /// <summary>Writes a raw SASL token (SaslHandshake v0). A failure is reported only by closing the connection.</summary>
+    private void AddBare(SaslAuthenticateAnswer? response)
     {
-        if (answer is { Error: KafkaError.None })
+        if (response is { Error: KafkaError.None })
         {
-            _answers.Begin();
-            new KafkaWriter(_answers, 0, isFlexible: false).Raw(answer.Token.Span);
-            _answers.End();
+            _responses.Begin();
+            new KafkaWriter(_responses, 0, isFlexible: false).Raw(response.Token.Span);
+            _responses.End();
         }
     }
 
-    private void Add(RequestHeader header, IKafkaAnswer answer)
+    private void Add(RequestHeader header, IKafkaAnswer response)
     {
-        _answers.Begin();
-        header.WriteAnswerHead(_answers);
+        _responses.Begin();
+        header.WriteAnswerHead(_responses);
         short version = header.Range.Serves(header.Version) ? header.Version : (short)0;
-        answer.Write(new KafkaWriter(_answers, version, header.Range.IsFlexible(version)));
-        _answers.End();
+        response.Write(new KafkaWriter(_responses, version, header.Range.IsFlexible(version)));
+        _responses.End();
     }
 
     private async ValueTask SendAsync()
     {
-        _services.Probe.BytesSent(_answers.Length);
-        using MemoryLease? encoded = _answers.OwnBytes > ClientMemory.UncountedBytes ? _services.Flow.Memory.Responses.Charge(_answers.OwnBytes) : null;
+        _services.Probe.BytesSent(_responses.Length);
+        using MemoryLease? encoded = _responses.OwnBytes > ClientMemory.UncountedBytes ? _services.Flow.Memory.Responses.Charge(_responses.OwnBytes) : null;
         Volatile.Write(ref _sendingSince, _services.Time.GetTimestamp());
-        foreach (ReadOnlyMemory<byte> piece in _answers.Pieces())
+        foreach (ReadOnlyMemory<byte> piece in _responses.Pieces())
         {
             await _output.WriteAsync(piece, _idle.Token);
         }
 
         Volatile.Write(ref _sendingSince, IFrameIdleTarget.NotInFrame);
-        _answers.Clear();
+        _responses.Clear();
     }
 
-    [LoggerMessage(1600, LogLevel.Warning, "A Kafka client at {Client} sent a request of {Length} bytes; the connection is closed")]
+    [LoggerMessage(1600, LogLevel.Warning, "A Kafka client at {Client} sent a request with the invalid or excessive length {Length}; the connection is closed")]
     private static partial void LogBadLength(ILogger logger, string client, int length);
 
-    [LoggerMessage(1601, LogLevel.Warning, "A Kafka client at {Client} asked for API {Key} in version {Version}, which is not offered; the connection is closed. Clients that do not ask for versions first need a setting for Kafka 2.8 or older")]
+    [LoggerMessage(1601, LogLevel.Warning, "A Kafka client at {Client} sent unsupported API {Key} version {Version}; the connection is closed. Configure clients that skip ApiVersions for Kafka 2.8 or older")]
     private static partial void LogNotOffered(ILogger logger, string client, short key, short version);
 
-    [LoggerMessage(1602, LogLevel.Warning, "A Kafka client at {Client} sent {Key} {Version} with fields that cannot be read; the connection is closed")]
+    [LoggerMessage(1602, LogLevel.Warning, "A Kafka client at {Client} sent a malformed {Key} v{Version} request; the connection is closed")]
     private static partial void LogUnreadable(ILogger logger, string client, ApiKey key, short version);
 
-    [LoggerMessage(1603, LogLevel.Error, "{Key} {Version} of a Kafka client ended with an unexpected exception; the connection is closed")]
+    [LoggerMessage(1603, LogLevel.Error, "A Kafka {Key} v{Version} request failed with an unexpected exception; the connection is closed")]
     private static partial void LogFailed(ILogger logger, ApiKey key, short version, Exception defect);
 
     private sealed record Pending(RequestHeader Header, Task<KafkaReply> Reply, long StartedAt, bool IsBare)
     {
-        /// <summary>Completes when the answer has left, or never will.</summary>
+        /// <summary>Completes when the response has been written or abandoned.</summary>
         public TaskCompletionSource Sent { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

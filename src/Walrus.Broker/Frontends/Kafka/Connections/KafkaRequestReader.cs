@@ -7,8 +7,8 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Connections;
 
 /// <summary>
-/// Reads whole requests. Small ones come together into a buffer that the connection keeps; the rest of a large one is received to its end, and no further, into
-/// memory that it has for itself, so that next to nothing is moved. Memory grows with what has come, not with what was announced.
+/// Reads length-prefixed Kafka requests. Small requests share a per-connection buffer. A large request is received directly into its own
+/// pooled buffer, which grows with the bytes received instead of trusting the declared length.
 /// </summary>
 internal sealed class KafkaRequestReader(Stream input, TimeProvider time, ConnectionProbe probe)
 {
@@ -30,20 +30,20 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
     /// <summary>Awaited with a request's API and length before its body is received.</summary>
     public Func<ApiKey, int, ValueTask<MemoryLease?>> AdmitAsync { get; init; } = static (_, _) => default;
 
-    /// <summary>What the request lies in, if it is a large one: batches in it may hold it.</summary>
+    /// <summary>The reference-counted buffer of the current request. Null for a small request.</summary>
     public RequestMemory? Memory { get; private set; }
 
     /// <summary>See <see cref="IFrameIdleTarget.MidFrameSince"/>. A trickle is no progress while others wait for the memory.</summary>
     public long MidFrameSince => _lease is { IsContended: true } ? Volatile.Read(ref _admittedAt) : Volatile.Read(ref _midFrameSince);
 
-    /// <summary>The length that no request may have, after <see cref="NextAsync"/> gave null for it.</summary>
+    /// <summary>The invalid request length, if that is why <see cref="NextAsync"/> returned null.</summary>
     public int? BadLength { get; private set; }
 
     /// <summary>
-    /// The next request, without its length; good until the next call. Null when the client sends no more, or a length that no request may have.
+    /// Returns the next request without its length prefix, valid until the next call. Returns null at the end of the stream or for an
+    /// invalid length.
     /// </summary>
     /// <exception cref="IOException">The client reset the connection.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<ReadOnlyMemory<byte>?> NextAsync(CancellationToken cancellationToken)
     {
         LetGo();
@@ -87,7 +87,7 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
     /// <summary>Transfers the last request's share of the memory budget to the caller.</summary>
     public MemoryLease? TakeLease() => Interlocked.Exchange(ref _lease, null);
 
-    /// <summary>The request that <see cref="NextAsync"/> gave last is looked at no more.</summary>
+    /// <summary>Releases the buffer and the memory lease of the last request.</summary>
     public void LetGo()
     {
         Memory?.LetGo();
@@ -95,7 +95,7 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
         TakeLease()?.Dispose();
     }
 
-    /// <summary>Has at least <paramref name="bytes"/> in the kept buffer; false when the client sends no more.</summary>
+    /// <summary>Buffers at least <paramref name="bytes"/> bytes. Returns false at the end of the stream.</summary>
     private async ValueTask<bool> FillAsync(int bytes, bool isBegun, CancellationToken cancellationToken)
     {
         if (_from == _to)

@@ -4,7 +4,9 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Connections;
 
-/// <summary>Applies byte quotas to Produce and Fetch. As in KIP-219, a response is not delayed and reports the next request's wait.</summary>
+/// <summary>
+/// Applies byte quotas to Produce and Fetch. As in KIP-219, a response is not delayed and reports the next request's wait.
+/// </summary>
 internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quotas, TimeProvider time)
 {
     /// <summary>Keeps a client that ignores the throttle time, and has a short <c>fetch.max.wait.ms</c>, from spinning.</summary>
@@ -30,7 +32,7 @@ internal sealed class KafkaThrottle(KafkaAuthorizer requests, QuotaTracker quota
     {
         long began = time.GetTimestamp();
         using CancellationTokenSource timeout = new(fetch.WaitMax > FetchWaitMin ? fetch.WaitMax : FetchWaitMin, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.Hurry);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.StopWaiting);
         await quotas.WaitAsync(call.Session, QuotaKind.Fetch, either.Token);
         if (quotas.Record(call.Session, QuotaKind.Fetch, 0) is { TotalMilliseconds: >= 1 } throttle)
         {

@@ -4,17 +4,17 @@ using Walrus.Storage;
 namespace Walrus.Broker.Frontends.Kafka.Connections;
 
 /// <summary>
-/// What a large request lies in: the connection holds it until the request is begun, and the engine until the batches in it are stored. Pooled memory, which
-/// grows while the request comes.
+/// The pooled, reference-counted buffer of a large request. The connection holds it until the request has started, and the storage engine
+/// until the request's batches are written.
 /// </summary>
 internal sealed class RequestMemory(int bytes) : IBatchMemory
 {
     private int _holders = 1;
 
-    /// <summary>At least as many bytes as were asked for.</summary>
+    /// <summary>The buffer, which may be larger than requested.</summary>
     public byte[] Bytes { get; private set; } = ArrayPool<byte>.Shared.Rent(bytes);
 
-    /// <summary>Goes on in larger memory. Before others hold it.</summary>
+    /// <summary>Moves the content to a larger buffer. Allowed only before the buffer is shared.</summary>
     public void Grow(int to)
     {
         byte[] larger = ArrayPool<byte>.Shared.Rent(to);

@@ -6,7 +6,7 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Groups;
 
-/// <summary>FindCoordinator: the node that leads the partition of the group.</summary>
+/// <summary>Handles FindCoordinator. A group's coordinator is the leader of its partition of the internal group topic.</summary>
 internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers brokers) : IKafkaHandler
 {
     /// <inheritdoc/>
@@ -38,8 +38,8 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
             new FoundCoordinator(key, KafkaError.None, brokers.Of(node, client)),
         FindCoordinatorRequest.Group => new FoundCoordinator(key, KafkaError.CoordinatorNotAvailable, null, "the group's coordinator is changing"),
 
-        // Any node tells that there are no transactions.
+        // Returns this node, whose InitProducerId then rejects the transactional ID.
         FindCoordinatorRequest.Transaction => new FoundCoordinator(key, KafkaError.None, brokers.Of(context.View.State.FindNode(context.View.Own.Node)!, client)),
-        _ => new FoundCoordinator(key, KafkaError.InvalidRequest, null, "only groups have a coordinator here"),
+        _ => new FoundCoordinator(key, KafkaError.InvalidRequest, null, "unsupported coordinator key type"),
     };
 }

@@ -5,7 +5,7 @@ using Walrus.Kafka.Groups;
 
 namespace Walrus.Broker.Frontends.Kafka.Groups;
 
-/// <summary>OffsetCommit, OffsetFetch and OffsetDelete: where groups have come to.</summary>
+/// <summary>Handles OffsetCommit, OffsetFetch and OffsetDelete.</summary>
 internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups) : IKafkaHandler
 {
     /// <inheritdoc/>
@@ -14,13 +14,13 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
     {
-        OffsetCommitRequest commit => await CommitAsync(commit, call.Hurry),
-        OffsetFetchRequest fetch => new OffsetFetchAnswer(await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, call.Hurry)))),
-        OffsetDeleteRequest delete => await DeleteAsync(delete, call.Hurry),
-        _ => throw new InvalidOperationException($"{call.Fields} has nothing to do with positions."),
+        OffsetCommitRequest commit => await CommitAsync(commit, call.StopWaiting),
+        OffsetFetchRequest fetch => new OffsetFetchAnswer(await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, call.StopWaiting)))),
+        OffsetDeleteRequest delete => await DeleteAsync(delete, call.StopWaiting),
+        _ => throw new InvalidOperationException($"{call.Fields} is not a group offset request."),
     });
 
-    private async Task<IKafkaAnswer> CommitAsync(OffsetCommitRequest request, CancellationToken hurry)
+    private async Task<IKafkaAnswer> CommitAsync(OffsetCommitRequest request, CancellationToken stopWaiting)
     {
         if (!await ResolveAsync(request.Topics, static position => position.Partition))
         {
@@ -28,12 +28,12 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         }
 
         List<KeyValuePair<PositionKey, GroupPosition>> positions = [];
-        List<TopicItems<PartitionError>> judged = [];
+        List<TopicItems<PartitionError>> validated = [];
         foreach (TopicItems<CommittedPosition> topic in request.Topics)
         {
             TopicMetadata? known = Find(topic.Topic);
-            judged.Add(new TopicItems<PartitionError>(topic.Topic, [.. topic.Partitions.Select(position => new PartitionError(position.Partition, Judge(known, position)))]));
-            positions.AddRange(topic.Partitions.Where(position => Judge(known, position) == KafkaError.None).Select(position =>
+            validated.Add(new TopicItems<PartitionError>(topic.Topic, [.. topic.Partitions.Select(position => new PartitionError(position.Partition, Validate(known, position)))]));
+            positions.AddRange(topic.Partitions.Where(position => Validate(known, position) == KafkaError.None).Select(position =>
                 KeyValuePair.Create(new PositionKey(known!.Id, position.Partition), new GroupPosition(position.Offset, position.LeaderEpoch, position.Metadata ?? ""))));
         }
 
@@ -41,29 +41,29 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
             request.Group,
             (table, now, effects, _) => Answer(table.Commit(request.Group, request.Member, positions, now, effects)),
             Answer,
-            hurry);
+            stopWaiting);
 
-        OffsetCommitAnswer Answer(KafkaError error) => new(error == KafkaError.None ? judged :
+        OffsetCommitAnswer Answer(KafkaError error) => new(error == KafkaError.None ? validated :
         [
-            .. judged.Select(topic => new TopicItems<PartitionError>(
+            .. validated.Select(topic => new TopicItems<PartitionError>(
                 topic.Topic, [.. topic.Partitions.Select(partition => partition.Error == KafkaError.None ? partition with { Error = error } : partition)])),
         ]);
     }
 
-    private static KafkaError Judge(TopicMetadata? topic, in CommittedPosition position) =>
+    private static KafkaError Validate(TopicMetadata? topic, in CommittedPosition position) =>
         topic?.Find(new PartitionNumber(position.Partition)) is null ? KafkaError.UnknownTopicOrPartition
         : position.Metadata?.Length > KafkaLimits.OffsetMetadataBytesMax ? KafkaError.OffsetMetadataTooLarge
         : KafkaError.None;
 
-    private async Task<GroupPositions> FetchAsync(GroupPositionsQuery query, CancellationToken hurry)
+    private async Task<GroupPositions> FetchAsync(GroupPositionsQuery query, CancellationToken stopWaiting)
     {
         ClusterMetadata state = context.View.State;
-        IKafkaAnswer answer = await groups.AskAsync(
+        IKafkaAnswer response = await groups.AskAsync(
             query.Group,
             (table, _, _, _) => new OffsetFetchAnswer([new GroupPositions(query.Group, KafkaError.None, Positions(query, table.PositionsOf(query.Group), state))]),
             _ => new OffsetFetchAnswer([CoordinatorErrors.Unavailable(query)]),
-            hurry);
-        return ((OffsetFetchAnswer)answer).Groups[0];
+            stopWaiting);
+        return ((OffsetFetchAnswer)response).Groups[0];
     }
 
     private static TopicItems<CommittedPosition>[] Positions(GroupPositionsQuery query, IReadOnlyDictionary<PositionKey, GroupPosition> known, ClusterMetadata state)
@@ -90,7 +90,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
 
     private static CommittedPosition Of(int partition, in GroupPosition position) => new(partition, position.Offset, position.LeaderEpoch, position.Metadata);
 
-    private async Task<IKafkaAnswer> DeleteAsync(OffsetDeleteRequest request, CancellationToken hurry)
+    private async Task<IKafkaAnswer> DeleteAsync(OffsetDeleteRequest request, CancellationToken stopWaiting)
     {
         if (!await ResolveAsync(request.Topics, static partition => partition))
         {
@@ -117,7 +117,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
                 ]);
             },
             static error => new OffsetDeleteAnswer(error, []),
-            hurry);
+            stopWaiting);
     }
 
     /// <summary>Catches up with the metadata, once, if a partition is unknown here. False if its existence stays uncertain.</summary>

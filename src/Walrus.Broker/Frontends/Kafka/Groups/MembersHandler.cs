@@ -21,7 +21,7 @@ internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
                 return null;
             },
             error => new JoinGroupAnswer(error) { MemberId = join.MemberId },
-            call.Hurry),
+            call.StopWaiting),
         SyncGroupRequest sync => groups.AskAsync(
             sync.Group,
             (table, now, effects, asker) =>
@@ -30,11 +30,11 @@ internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
                 return null;
             },
             SyncGroupAnswer.Failed,
-            call.Hurry),
+            call.StopWaiting),
         HeartbeatRequest heartbeat => groups.AskAsync(
-            heartbeat.Group, (table, now, _, _) => new HeartbeatAnswer(table.Heartbeat(heartbeat, now)), static error => new HeartbeatAnswer(error), call.Hurry),
+            heartbeat.Group, (table, now, _, _) => new HeartbeatAnswer(table.Heartbeat(heartbeat, now)), static error => new HeartbeatAnswer(error), call.StopWaiting),
         LeaveGroupRequest leave => groups.AskAsync(
-            leave.Group, (table, now, effects, _) => table.Leave(leave, now, effects), static error => new LeaveGroupAnswer(error, []), call.Hurry),
-        _ => throw new InvalidOperationException($"{call.Fields} is nothing that members ask."),
+            leave.Group, (table, now, effects, _) => table.Leave(leave, now, effects), static error => new LeaveGroupAnswer(error, []), call.StopWaiting),
+        _ => throw new InvalidOperationException($"{call.Fields} is not a group membership request."),
     }));
 }

@@ -15,7 +15,7 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher, TimeProvider time)
 
     public async ValueTask<BrokerError?> CommitAsync(string group, IReadOnlyList<TopicItems<CommittedPosition>> positions)
     {
-        // The first question for a coordinator makes the topic of groups.
+        // The first FindCoordinator request creates the internal group topic.
         _ = await ExecuteAsync(ApiKey.FindCoordinator, to => to.Text(group));
         OffsetCommitRequest request = new(group, new MemberReference("", null, -1), positions);
         KafkaError error = KafkaError.NotCoordinator;
@@ -37,27 +37,27 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher, TimeProvider time)
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        byte[] bytes = request.Payload.ToArray(); // Members may wait for one another for minutes.
+        byte[] bytes = request.Payload.ToArray(); // Copied, because a JoinGroup can wait for minutes.
         int hostBytes = bytes.Length > 0 ? bytes[0] + 1 : 1;
         if (bytes.Length < hostBytes || !RequestHeader.TryRead(bytes.AsMemory(hostBytes), out RequestHeader header, out KafkaReader from))
         {
-            return PeerReply.Refuse(GroupRelay.NotReady, "The request of a Kafka client cannot be carried out here.");
+            return PeerReply.Refuse(GroupRelay.NotReady, "The forwarded Kafka request has an invalid or unsupported header.");
         }
 
         object? fields = RequestReading.Read(header.Range.Key, ref from);
         if (fields is null || from.IsBroken)
         {
-            return PeerReply.Refuse(GroupRelay.NotReady, "The request of a Kafka client cannot be read.");
+            return PeerReply.Refuse(GroupRelay.NotReady, "The forwarded Kafka request is malformed.");
         }
 
         ClientOrigin client = new(null, null) { HostText = Encoding.UTF8.GetString(bytes, 1, hostBytes - 1) };
         KafkaReply reply = await dispatcher.HandleAsync(new KafkaCall(header, fields, client, cancellationToken, cancellationToken) { IsRelayed = true, Session = new ClientSession(client.HostText, isSecure: false) });
-        ArrayBufferWriter<byte> answer = new();
-        reply.Answer!.Write(new KafkaWriter(answer, header.Version, header.Range.IsFlexible(header.Version)));
-        return PeerReply.Answer(new PeerPayload(answer.WrittenMemory));
+        ArrayBufferWriter<byte> response = new();
+        reply.Answer!.Write(new KafkaWriter(response, header.Version, header.Range.IsFlexible(header.Version)));
+        return PeerReply.Answer(new PeerPayload(response.WrittenMemory));
     }
 
-    /// <summary>The fields of the answer to a request that this node itself makes.</summary>
+    /// <summary>Executes a request that this node originates, and returns the encoded response body.</summary>
     private async ValueTask<byte[]> ExecuteAsync(ApiKey key, WriteFields write)
     {
         RequestHeader header = new(ApiVersionTable.Find((short)key)!.Value, key == ApiKey.OffsetCommit ? CommitVersion : (short)0, 0, null);
@@ -71,11 +71,10 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher, TimeProvider time)
             Frame = frame.WrittenMemory,
             Session = new ClientSession(client.HostText, isSecure: false),
         });
-        ArrayBufferWriter<byte> answer = new();
-        reply.Answer!.Write(new KafkaWriter(answer, header.Version, isFlexible: false));
-        return answer.WrittenSpan.ToArray();
+        ArrayBufferWriter<byte> response = new();
+        reply.Answer!.Write(new KafkaWriter(response, header.Version, isFlexible: false));
+        return response.WrittenSpan.ToArray();
     }
 
-    /// <summary>Writes the fields of a request.</summary>
     private delegate void WriteFields(KafkaWriter to);
 }

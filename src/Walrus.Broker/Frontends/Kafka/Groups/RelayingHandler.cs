@@ -5,13 +5,12 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Groups;
 
-/// <summary>Routes group requests to their coordinator. Serves them here only after this node is confirmed as that.</summary>
-/// <param name="here">Carries them out on this node; it refuses those of other coordinators.</param>
-/// <param name="context">Has the relay to other nodes, and tells which node coordinates a group.</param>
-/// <param name="departure">Tells when members are to leave this node.</param>
-internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, ControlledShutdown departure) : IKafkaHandler
+/// <summary>
+/// Routes group requests to their coordinator. The wrapped handler runs only after this node is confirmed as the coordinator.
+/// </summary>
+internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, ControlledShutdown shutdown) : IKafkaHandler
 {
-    /// <summary>Longer than a member may take to join again: its answer comes when all have.</summary>
+    /// <summary>Added to the rebalance timeout, because a JoinGroup response arrives only after all members have rejoined.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(10);
 
     /// <inheritdoc/>
@@ -24,7 +23,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     /// <inheritdoc/>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
-        if (!call.IsRelayed && departure.FindRefusal(call.Fields) is { } refusal)
+        if (!call.IsRelayed && shutdown.FindRefusal(call.Fields) is { } refusal)
         {
             return new ValueTask<KafkaReply>(new KafkaReply(refusal));
         }
@@ -51,7 +50,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     private async ValueTask<KafkaReply> ConfirmAndHandleAsync(KafkaCall call, bool mayRelay)
     {
         IReadOnlyList<string> groups = GroupsOf(call.Fields);
-        KafkaError error = await Groups.ConfirmAsync(groups, call.Hurry);
+        KafkaError error = await Groups.ConfirmAsync(groups, call.StopWaiting);
         return error == KafkaError.None ? await here.HandleAsync(call)
             : mayRelay && groups is [var group] && CoordinatorOf(group) is var next && next != Own
                 ? await RouteAsync(next, call, TimeoutOf(call), mayRelay: false)
@@ -99,37 +98,37 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
         return from.IsBroken ? (TAnswer)(await ConfirmAndHandleAsync(part, mayRelay: false)).Answer! : response;
     }
 
-    /// <summary>A request about groups of several coordinators: each is asked about its own.</summary>
+    /// <summary>Splits a request that names groups of several coordinators, and merges the responses.</summary>
     private async ValueTask<KafkaReply> SplitAsync(KafkaCall call) => new(call.Fields switch
     {
-        DescribeGroupsRequest describe => new DescribeGroupsAnswer(await AskEachAsync(
+        DescribeGroupsRequest describe => new DescribeGroupsAnswer(await ScatterAsync(
             call, describe.Groups, static group => group, groups => describe with { Groups = groups }, DescribeGroupsAnswer.Read, static answer => answer.Groups)),
-        DeleteGroupsRequest delete => new DeleteGroupsAnswer(await AskEachAsync(
+        DeleteGroupsRequest delete => new DeleteGroupsAnswer(await ScatterAsync(
             call, delete.Groups, static group => group, static groups => new DeleteGroupsRequest(groups), DeleteGroupsAnswer.Read, static answer => answer.Groups)),
-        OffsetFetchRequest fetch => new OffsetFetchAnswer(await AskEachAsync(
+        OffsetFetchRequest fetch => new OffsetFetchAnswer(await ScatterAsync(
             call, fetch.Groups, static query => query.Group, static queries => new OffsetFetchRequest(queries), OffsetFetchAnswer.Read, static answer => answer.Groups)),
-        _ => throw new InvalidOperationException($"{call.Fields} is about one group."),
+        _ => throw new InvalidOperationException($"{call.Fields} names only one group and cannot be split."),
     });
 
-    /// <summary>What the coordinators say of the items, in the order of the items.</summary>
-    private async Task<TSaid[]> AskEachAsync<TItem, TAnswer, TSaid>(
-        KafkaCall call, IReadOnlyList<TItem> items, Func<TItem, string> groupOf, Func<TItem[], IKafkaRequest> requestOf, ReadItem<TAnswer> read, Func<TAnswer, IReadOnlyList<TSaid>> partsOf)
+    /// <summary>Sends each coordinator its items, and returns the results in the original order.</summary>
+    private async Task<TResult[]> ScatterAsync<TItem, TAnswer, TResult>(
+        KafkaCall call, IReadOnlyList<TItem> items, Func<TItem, string> groupOf, Func<TItem[], IKafkaRequest> requestOf, ReadItem<TAnswer> read, Func<TAnswer, IReadOnlyList<TResult>> partsOf)
         where TAnswer : class
     {
-        TSaid[] said = new TSaid[items.Count];
+        TResult[] results = new TResult[items.Count];
         await Task.WhenAll(Enumerable.Range(0, items.Count).GroupBy(index => CoordinatorOf(groupOf(items[index]))).Select(async indexes =>
         {
             IKafkaRequest request = requestOf([.. indexes.Select(index => items[index])]);
             TAnswer response = await RoutePartAsync(indexes.Key, call, request, read);
-            foreach ((int index, TSaid one) in indexes.Zip(partsOf(response)))
+            foreach ((int index, TResult one) in indexes.Zip(partsOf(response)))
             {
-                said[index] = one;
+                results[index] = one;
             }
         }));
-        return said;
+        return results;
     }
 
-    /// <summary>Lists are of one node's own groups: tools ask all nodes for them.</summary>
+    /// <summary>Returns the groups that a request names. ListGroups names none, because clients send it to every broker.</summary>
     private static IReadOnlyList<string> GroupsOf(object request) => request switch
     {
         JoinGroupRequest join => [join.Group],
@@ -149,7 +148,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, KafkaContext context, 
     {
         public ValueTask<KafkaReply> RunLocallyAsync(TimeSpan timeout) => handler.ConfirmAndHandleAsync(call, mayRelay);
 
-        public ValueTask<NodeAnswer> ForwardAsync(NodeId coordinator, TimeSpan timeout) => relay.ForwardAsync(coordinator, call.Client.HostText, call.Frame, timeout, call.Hurry);
+        public ValueTask<NodeAnswer> ForwardAsync(NodeId coordinator, TimeSpan timeout) => relay.ForwardAsync(coordinator, call.Client.HostText, call.Frame, timeout, call.StopWaiting);
 
         public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload) => new(new RelayedAnswer(payload.ToArray()));
     }

@@ -4,7 +4,7 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Records;
 
-/// <summary>DeleteRecords: partitions begin later, at any offset.</summary>
+/// <summary>Handles DeleteRecords by advancing log start offsets.</summary>
 internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
 {
     /// <inheritdoc/>
@@ -20,7 +20,7 @@ internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
                 new TopicReference(Guid.Empty, topic.Topic), KafkaError.NotLeader, topic.Partitions.Select(static item => item.Partition));
             NewStart[] starts = found is null
                 ? [.. topic.Partitions.Select(before => new NewStart(before.Partition, -1, error))]
-                : await Task.WhenAll(topic.Partitions.Select(before => JudgeAsync(found, before, call.Left)));
+                : await Task.WhenAll(topic.Partitions.Select(before => ValidateAsync(found, before, call.Left)));
             if (found is not null && starts.Any(static start => start.Error == KafkaError.None))
             {
                 starts = await AdvanceAsync(found, starts);
@@ -32,7 +32,7 @@ internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
         return new KafkaReply(new DeleteRecordsAnswer(answers));
     }
 
-    private async Task<NewStart> JudgeAsync(TopicMetadata topic, RecordsBefore asked, CancellationToken cancellationToken)
+    private async Task<NewStart> ValidateAsync(TopicMetadata topic, RecordsBefore asked, CancellationToken cancellationToken)
     {
         const long All = -1;
         if (topic.IsInternal || topic.Find(new PartitionNumber(asked.Partition)) is null)

@@ -3,19 +3,18 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Records;
 
-/// <summary>What leader epochs tell consumers (KIP-320): each segment has one, so the metadata knows where each ended. Pure.</summary>
+/// <summary>
+/// Leader epoch lookups for truncation detection (KIP-320). Each segment has one epoch, so the metadata has every epoch's end offset.
+/// </summary>
 internal static class Epochs
 {
-    /// <summary>The leader epoch as Kafka's clients know it: theirs begin at 0, and some count on that.</summary>
+    /// <summary>Returns a segment's leader epoch in Kafka's numbering. Some clients rely on epochs starting at 0.</summary>
     public static int NumberOf(SegmentMetadata segment) => segment.LeaderEpoch.Value - LeaderEpoch.First.Value;
 
     /// <summary>
-    /// Where an epoch ended: the newest one that is not above <paramref name="epoch"/>, with its end. Below all that are kept it is the start, to which the
-    /// client goes back then. Null above all.
+    /// Returns the largest epoch not above <paramref name="epoch"/>, with its end offset. An epoch older than all retained segments ends at
+    /// the log start offset. Returns null for a negative or future epoch.
     /// </summary>
-    /// <param name="partition">The chain of segments.</param>
-    /// <param name="epoch">The epoch that is asked for.</param>
-    /// <param name="logEnd">The end of the leader's log.</param>
     public static (int Epoch, Offset End)? FindEnd(PartitionMetadata partition, int epoch, Offset logEnd)
     {
         if (epoch > NumberOf(partition.Last) || epoch < 0)
@@ -43,8 +42,7 @@ internal static class Epochs
     }
 
     /// <summary>
-    /// Whether a client may go on with the leader epoch that it knows. An older one is no fault: leadership rotates, and any node serves. A newer one, after
-    /// this node has caught up, never was.
+    /// Rejects a client's leader epoch only if it is in the future. A stale epoch is accepted, because any node can serve the request.
     /// </summary>
     public static KafkaError Check(PartitionMetadata partition, int known) => known > NumberOf(partition.Last) ? KafkaError.UnknownLeaderEpoch : KafkaError.None;
 }

@@ -8,10 +8,10 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka.Records;
 
-/// <summary>Fetch: stored batches of many partitions, from this node's copies or others', at once or when there is enough.</summary>
+/// <summary>Handles Fetch, with long polling. Batches come from a local or a remote replica.</summary>
 internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
 {
-    /// <summary>The first version whose clients know zstd.</summary>
+    /// <summary>The first Fetch version that supports zstd.</summary>
     private const short ZstdFrom = 10;
 
     /// <summary>How long an empty response with an unavailable partition is delayed. The Java consumer retries without a backoff.</summary>
@@ -26,7 +26,8 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
         FetchRequest request = (FetchRequest)call.Fields;
         if (request.Session != 0 && request.SessionEpoch > 0)
         {
-            return new KafkaReply(new FetchAnswer(KafkaError.FetchSessionNotFound, [], request.IsReadCommitted)); // Every answer says that there is no session.
+            // This broker never creates fetch sessions.
+            return new KafkaReply(new FetchAnswer(KafkaError.FetchSessionNotFound, [], request.IsReadCommitted));
         }
 
         long began = context.Time.GetTimestamp();
@@ -45,21 +46,21 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
 
             TimeSpan waitMax = run.HasUnavailable && request.WaitMax > UnavailableWaitMax ? UnavailableWaitMax : request.WaitMax;
             TimeSpan left = waitMax - context.Time.GetElapsedTime(began);
-            if (run.IsEnough || left <= TimeSpan.Zero || call.Hurry.IsCancellationRequested)
+            if (run.IsEnough || left <= TimeSpan.Zero || call.StopWaiting.IsCancellationRequested)
             {
                 return new KafkaReply(run.Answer, run);
             }
 
             run.Dispose();
-            await WaitAsync(run.Waiting, left, call.Hurry);
+            await WaitAsync(run.Waiting, left, call.StopWaiting);
         }
     }
 
     /// <summary>Waits until one of the offsets has records or the timeout expires.</summary>
-    private async Task WaitAsync(IReadOnlyList<(PartitionId Partition, Offset From)> offsets, TimeSpan left, CancellationToken hurry)
+    private async Task WaitAsync(IReadOnlyList<(PartitionId Partition, Offset From)> offsets, TimeSpan left, CancellationToken stopWaiting)
     {
         using CancellationTokenSource timeout = new(left, context.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, hurry);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopWaiting);
         Task[] waits = [.. offsets.Select(at => context.Services.Fetch.WaitAsync(at.Partition, at.From, either.Token))];
         await Task.WhenAny(waits.Length > 0 ? waits : [Task.Delay(Timeout.InfiniteTimeSpan, context.Time, either.Token)]);
         await either.CancelAsync();
@@ -67,11 +68,10 @@ internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
     }
 }
 
-/// <summary>One pass over all partitions of a Fetch. Holds the record buffers until it is disposed.</summary>
-/// <param name="context">Where it reads.</param>
-/// <param name="request">What is wanted.</param>
-/// <param name="areStored">The client knows all codecs: batches stay compressed as their producers did it.</param>
-/// <param name="budget">Limits the records in all responses together.</param>
+/// <summary>
+/// One pass over all partitions of a Fetch. Holds the record buffers until it is disposed. With <paramref name="areStored"/>, batches keep
+/// the producer's compression.
+/// </summary>
 internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool areStored, ByteBudget? budget) : IDisposable
 {
     private readonly List<PooledValues> _lent = [];
@@ -82,7 +82,6 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
     private long _heldBytes;
     private bool _isUrgent;
 
-    /// <summary>The response.</summary>
     public FetchAnswer Answer => new(KafkaError.None, _topics, request.IsReadCommitted);
 
     /// <summary>Offsets that have no committed record yet.</summary>
@@ -94,7 +93,7 @@ internal sealed class FetchRun(KafkaContext context, FetchRequest request, bool 
     /// <summary>Whether to respond now: there are enough bytes, a definite error, or nothing to wait for.</summary>
     public bool IsEnough => _isUrgent || _bytes >= request.BytesMin || (_waiting.Count == 0 && !HasUnavailable);
 
-    /// <summary>Reads the partitions in the order of the request: clients change it each time, so that none starves.</summary>
+    /// <summary>Reads the partitions in request order. Clients rotate that order, so no partition starves.</summary>
     public async ValueTask ReadAsync(CancellationToken cancellationToken)
     {
         foreach (FetchTopic topic in request.Topics)

@@ -4,27 +4,27 @@ using Walrus.Storage;
 namespace Walrus.Broker.Frontends.Kafka.Records;
 
 /// <summary>
-/// The last batch that a connection has sent to each partition, until it is acknowledged. A leader may see the batch behind it first, or alone. That is no
-/// gap in the producer's numbers, and must not be answered as one: librdkafka then begins a new epoch in all its partitions, and batches that it sends again
-/// are stored twice. Thread-safe.
+/// Tracks the last unacknowledged batch per partition on one connection. A leader can receive the following batch first. That must not
+/// produce OUT_OF_ORDER_SEQUENCE_NUMBER, because librdkafka would bump its epoch for all partitions and its retries would be stored twice.
+/// Thread-safe.
 /// </summary>
 internal sealed class InFlightBatches
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<PartitionId, ProducerStamp> _next = [];
 
-    /// <summary>Notes a batch. True when it continues one that is still on its way, or has failed.</summary>
+    /// <summary>Records a batch. Returns true if it directly follows a batch that is in flight or has failed.</summary>
     public bool Add(PartitionId partition, in ProducerStamp stamp, int count)
     {
         lock (_gate)
         {
-            bool followsOpen = _next.TryGetValue(partition, out ProducerStamp next) && next == stamp;
+            bool followsInFlight = _next.TryGetValue(partition, out ProducerStamp next) && next == stamp;
             _next[partition] = Behind(stamp, count);
-            return followsOpen;
+            return followsInFlight;
         }
     }
 
-    /// <summary>The batch is stored.</summary>
+    /// <summary>Stops tracking a batch that was acknowledged.</summary>
     public void Acknowledge(PartitionId partition, in ProducerStamp stamp, int count)
     {
         lock (_gate)

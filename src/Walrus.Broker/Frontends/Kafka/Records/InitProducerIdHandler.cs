@@ -4,7 +4,7 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Records;
 
-/// <summary>InitProducerId: an id for a producer whose retries are recognised. There are no transactions.</summary>
+/// <summary>Handles InitProducerId for idempotent producers. Transactions are not supported.</summary>
 internal sealed class InitProducerIdHandler(ProduceService produce) : IKafkaHandler
 {
     /// <inheritdoc/>

@@ -6,14 +6,14 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka.Records;
 
-/// <summary>Produce: batches are checked, and handed over as they are, to whichever node leads.</summary>
+/// <summary>Handles Produce: validates each batch and routes it to the partition leader without re-encoding it.</summary>
 internal sealed class ProduceHandler(KafkaContext context, ProduceService produce) : IKafkaHandler
 {
     private const short AcksAll = -1;
     private const short AcksLeader = 1;
     private const short AcksNone = 0;
 
-    // Where a batch says how it is compressed, and the first version whose readers know zstd.
+    // The position and mask of the compression codec in a batch header, and the first Produce version that supports zstd.
     private const int CompressionAt = 22;
     private const byte CompressionBits = 0b111;
     private const byte Zstd = 4;
@@ -22,9 +22,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.Produce];
 
-    /// <summary>
-    /// Everything is handed over before the first wait, so the request's memory is free then, and batches of one connection keep their order.
-    /// </summary>
+    /// <summary>Submits all batches before the first await. This preserves their order and lets the connection reuse its buffer.</summary>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
         ProduceRequest request = (ProduceRequest)call.Fields;
@@ -35,10 +33,10 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             stored[i] = [.. topic.Partitions.Select(partition => Store(call, request, topic.Topic, partition))];
         }
 
-        return AnswerAsync(request, stored);
+        return RespondAsync(request, stored);
     }
 
-    private static async ValueTask<KafkaReply> AnswerAsync(ProduceRequest request, Task<ProducedPartition>[][] stored)
+    private static async ValueTask<KafkaReply> RespondAsync(ProduceRequest request, Task<ProducedPartition>[][] stored)
     {
         TopicItems<ProducedPartition>[] topics = new TopicItems<ProducedPartition>[stored.Length];
         for (int i = 0; i < topics.Length; i++)
@@ -71,12 +69,12 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
 
         if (call.Header.Version < ZstdFrom && partition.Records is { Length: > CompressionAt } packed && (packed.Span[CompressionAt] & CompressionBits) == Zstd)
         {
-            return Refuse(partition, KafkaError.UnsupportedCompression, "zstd needs version 7 of Produce");
+            return Refuse(partition, KafkaError.UnsupportedCompression, "zstd requires Produce version 7 or later");
         }
 
         if (partition.Records is not { } records)
         {
-            return Refuse(partition, KafkaError.InvalidRecord, "there is no batch");
+            return Refuse(partition, KafkaError.InvalidRecord, "the request has no record batch for this partition");
         }
 
         if (request.Acks is not (AcksAll or AcksLeader or AcksNone))
@@ -102,15 +100,15 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         PartitionId partition, BatchAppend append, InFlightBatches? open, PartitionMetadata chain, long appendTime)
     {
         (ProducerStamp? stamp, int count) = (append.Batch.Producer, append.Batch.Count);
-        bool followsOpen = stamp is not null && open?.Add(partition, stamp.Value, count) == true;
+        bool followsInFlight = stamp is not null && open?.Add(partition, stamp.Value, count) == true;
 
         // A cut-off leader could still acknowledge acks=1, but the majority would discard those records.
         RoutedAppend end = context.View.IsCutOffFrom(chain)
             ? new RoutedAppend(RouteFate.Unavailable, default, Reachability.CutOffReason)
-            : await produce.AppendUnlessCutOffAsync(partition, append with { TakesUnknownProducers = !followsOpen, IsFromKafka = true });
-        if (end.Fate == RouteFate.OutOfOrder && followsOpen)
+            : await produce.AppendUnlessCutOffAsync(partition, append with { TakesUnknownProducers = !followsInFlight, IsFromKafka = true });
+        if (end.Fate == RouteFate.OutOfOrder && followsInFlight)
         {
-            end = new RoutedAppend(RouteFate.Unavailable, default, "the batch before it is not stored yet");
+            end = new RoutedAppend(RouteFate.Unavailable, default, "the producer's previous batch is not stored yet");
         }
 
         if (end.Fate != RouteFate.Acknowledged)
@@ -137,7 +135,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         Task.FromResult(new ProducedPartition(partition.Partition, error) { Reason = reason });
 
     /// <summary>
-    /// What the client does next depends on the number: it repeats what was not stored, and what may have been, and a producer's repeats are recognised.
+    /// Maps an append failure to a Kafka error. Transient failures get retriable codes, and idempotence deduplicates the retries.
     /// </summary>
     private static KafkaError ErrorOf(RouteFate fate) => fate switch
     {
@@ -147,7 +145,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         RouteFate.OutOfOrder => KafkaError.OutOfOrderSequence,
         RouteFate.Fenced => KafkaError.InvalidProducerEpoch,
         RouteFate.TooManyProducers => KafkaError.NotEnoughReplicas,
-        RouteFate.UnknownProducer => KafkaError.NotEnoughReplicas, // Its first batch is still on its way to another leader: when that has ended, any number will do.
+        RouteFate.UnknownProducer => KafkaError.NotEnoughReplicas, // The producer's previous batch is still in flight to another leader.
         _ => KafkaError.StorageError,
     };
 

@@ -3,7 +3,7 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Topics;
 
-/// <summary>The nodes of the cluster as Kafka's clients are told of them.</summary>
+/// <summary>Builds the broker list of Kafka responses.</summary>
 internal sealed class Brokers(KafkaContext context)
 {
     private readonly RecentNodes _recent = new(context.Time);
@@ -31,6 +31,5 @@ internal sealed class Brokers(KafkaContext context)
         return new KafkaBroker((int)node.Id.Value, address.Host, address.Port);
     }
 
-    /// <summary>The node's id, as Kafka has it.</summary>
     public static int IdOf(NodeId node) => (int)Math.Min(node.Value, int.MaxValue);
 }

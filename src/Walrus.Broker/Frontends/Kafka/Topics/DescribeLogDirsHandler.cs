@@ -3,7 +3,7 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Topics;
 
-/// <summary>DescribeLogDirs: what this node's copies take, and how much room there is.</summary>
+/// <summary>Handles DescribeLogDirs: reports the sizes of the local replicas and the free disk space.</summary>
 internal sealed class DescribeLogDirsHandler(KafkaContext context) : IKafkaHandler
 {
     /// <inheritdoc/>

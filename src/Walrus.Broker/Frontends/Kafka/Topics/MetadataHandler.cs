@@ -4,10 +4,10 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Topics;
 
-/// <summary>Metadata and DescribeCluster: nodes, topics, leaders.</summary>
+/// <summary>Handles Metadata and DescribeCluster.</summary>
 internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, TopicCreation creation) : IKafkaHandler
 {
-    // Bits of the operations that every client may do while there are no access lists, as Kafka counts them.
+    // Authorized-operations bit fields with every operation allowed. The authorizer narrows them for an authenticated user.
     private const int AllTopicRights = 0b1101_1111_1000;
     private const int AllClusterRights = 0b1_1111_1010_0000;
     private const short IdsFrom = 12;
@@ -79,7 +79,7 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         if (error == KafkaError.UnknownTopicOrPartition && reference.Name is not null && mayCreate && context.Options.CreatesTopics
             && !KafkaNames.IsReserved(reference.Name))
         {
-            // The client asks again until the topic is there.
+            // Automatic topic creation. The client retries after LEADER_NOT_AVAILABLE.
             CreatedTopic made = await creation.CreateAsync(new NewTopic(reference.Name, -1, -1, [], []), onlyChecks: false);
             bool isPending = made.Error is KafkaError.None or KafkaError.TopicAlreadyExists or KafkaError.RequestTimedOut;
             error = isPending ? KafkaError.LeaderNotAvailable : made.Error;

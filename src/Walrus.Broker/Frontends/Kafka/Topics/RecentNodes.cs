@@ -3,18 +3,17 @@ using System.Collections.Concurrent;
 namespace Walrus.Broker.Frontends.Kafka.Topics;
 
 /// <summary>
-/// Which nodes Kafka's clients are told of: those that answer, and those that have only just fallen silent. A client gives up all that it has with a broker
-/// that is not in the list any more, and librdkafka stands still for a second then; one that merely does not answer costs it nothing, because its partitions
-/// are named with another node. Thread-safe.
+/// Keeps an unreachable node in the broker list for a grace period. Clients discard all state for a broker that leaves the list, which
+/// stalls librdkafka for a second. A listed broker that leads no partition costs them nothing. Thread-safe.
 /// </summary>
 internal sealed class RecentNodes(TimeProvider time)
 {
-    /// <summary>How long a silent node stays in the list: Kafka's <c>broker.session.timeout.ms</c>.</summary>
+    /// <summary>The grace period, equal to Kafka's default <c>broker.session.timeout.ms</c>.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(9);
 
     private readonly ConcurrentDictionary<NodeId, long> _silentSince = new();
 
-    /// <summary>Whether a node is in the list, given whether it answers now.</summary>
+    /// <summary>Whether to list the node, given its current liveness.</summary>
     public bool Has(NodeId node, bool isLive)
     {
         if (isLive)

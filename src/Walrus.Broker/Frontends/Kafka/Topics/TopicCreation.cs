@@ -7,29 +7,27 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Topics;
 
-/// <summary>Makes topics, and gives them more partitions, as Kafka's clients ask for it.</summary>
+/// <summary>Applies Kafka's validation rules to CreateTopics and CreatePartitions items, then calls <see cref="TopicService"/>.</summary>
 internal sealed class TopicCreation(KafkaContext context)
 {
     private const int Unspecified = -1;
 
-    /// <summary>Makes a topic; refused where Kafka refuses it, too.</summary>
-    /// <param name="topic">What is asked for.</param>
-    /// <param name="onlyChecks">Nothing is made.</param>
+    /// <summary>Creates a topic. <paramref name="onlyChecks"/> is Kafka's <c>validate_only</c>.</summary>
     public async ValueTask<CreatedTopic> CreateAsync(NewTopic topic, bool onlyChecks)
     {
         if (!KafkaNames.IsValid(topic.Name) || !TopicName.TryParse(topic.Name, out TopicName name))
         {
-            return Refuse(topic, KafkaError.InvalidTopic, "a topic's name has 1 to 249 letters, digits, '.', '_' and '-'");
+            return Refuse(topic, KafkaError.InvalidTopic, "a topic name must consist of 1 to 249 letters, digits, '.', '_' and '-'");
         }
 
         if (name.IsReserved)
         {
-            return Refuse(topic, KafkaError.InvalidTopic, "names that begin with '__walrus_' are those of the broker's own topics");
+            return Refuse(topic, KafkaError.InvalidTopic, "names that begin with '__walrus_' are reserved for internal topics");
         }
 
         if ((await context.Topics.FindAsync(name)).Topic is not null)
         {
-            return Refuse(topic, KafkaError.TopicAlreadyExists, $"topic '{name}' is there already");
+            return Refuse(topic, KafkaError.TopicAlreadyExists, $"topic '{name}' already exists");
         }
 
         if (KafkaNames.IsReserved(topic.Name))
@@ -39,7 +37,7 @@ internal sealed class TopicCreation(KafkaContext context)
 
         if (context.View.State.Topics.Values.FirstOrDefault(other => KafkaNames.Collide(other.Name.Value, topic.Name)) is { } twin)
         {
-            return Refuse(topic, KafkaError.InvalidTopic, $"metrics could not tell it from topic '{twin.Name}': '.' and '_' are the same there");
+            return Refuse(topic, KafkaError.InvalidTopic, $"the name collides with topic '{twin.Name}', because metric names do not distinguish '.' from '_'");
         }
 
         if (topic.Configs.FirstOrDefault(static config => config.Value is null).Name is { } empty)
@@ -53,7 +51,6 @@ internal sealed class TopicCreation(KafkaContext context)
             : await CreatePlacedAsync(name, topic, configuration, onlyChecks);
     }
 
-    /// <summary>Gives a topic more partitions.</summary>
     public async ValueTask<TopicOutcome> GrowAsync(GrowingTopic growing, bool onlyChecks)
     {
         (TopicMetadata? topic, KafkaError error) = await context.FindAsync(new TopicReference(Guid.Empty, growing.Name));
@@ -66,13 +63,13 @@ internal sealed class TopicCreation(KafkaContext context)
         int more = growing.Count - present;
         if (more <= 0 || growing.Count > Limits.TopicPartitionsMax)
         {
-            return new TopicOutcome(growing.Name, KafkaError.InvalidPartitions, $"the topic has {present} partitions; it can have more, up to {Limits.TopicPartitionsMax}, and never fewer");
+            return new TopicOutcome(growing.Name, KafkaError.InvalidPartitions, $"the topic has {present} partitions; the new count must be higher, and at most {Limits.TopicPartitionsMax}");
         }
 
         ImmutableArray<SegmentAssignment>? assigned = null;
         if (growing.Assignments is { } wanted && (wanted.Count != more || (assigned = Assign([.. wanted])) is null))
         {
-            return new TopicOutcome(growing.Name, KafkaError.InvalidReplicaAssignment, "each new partition needs nodes that are there, as many as the others have");
+            return new TopicOutcome(growing.Name, KafkaError.InvalidReplicaAssignment, "assign the same number of distinct, active brokers to each new partition");
         }
 
         if (onlyChecks)
@@ -88,12 +85,12 @@ internal sealed class TopicCreation(KafkaContext context)
     {
         if (topic.Partitions != Unspecified || topic.Replicas != Unspecified)
         {
-            return Refuse(topic, KafkaError.InvalidRequest, "nodes are named, so the numbers of partitions and replicas are to be -1");
+            return Refuse(topic, KafkaError.InvalidRequest, "with a replica assignment, the partition count and the replication factor must be -1");
         }
 
         ReplicaAssignment[] ordered = [.. topic.Assignments.OrderBy(static assignment => assignment.Partition)];
         return !ordered.Select(static assignment => assignment.Partition).SequenceEqual(Enumerable.Range(0, ordered.Length)) || Assign([.. ordered.Select(static assignment => assignment.Nodes)]) is not { } places
-            ? Refuse(topic, KafkaError.InvalidReplicaAssignment, "partitions count from 0 without gaps, each with as many nodes as the others, which are there")
+            ? Refuse(topic, KafkaError.InvalidReplicaAssignment, "number the partitions consecutively from 0, and assign the same number of distinct, active brokers to each")
             : await SubmitAsync(topic, new TopicDefinition(name, places.Length)
             {
                 Configuration = configuration with { ReplicationFactor = places[0].Replicas.Count },
@@ -107,13 +104,13 @@ internal sealed class TopicCreation(KafkaContext context)
         int partitions = topic.Partitions == Unspecified ? context.Options.Partitions : topic.Partitions;
         if (partitions is < 1 or > Limits.TopicPartitionsMax)
         {
-            return Refuse(topic, KafkaError.InvalidPartitions, $"a topic has 1 to {Limits.TopicPartitionsMax} partitions");
+            return Refuse(topic, KafkaError.InvalidPartitions, $"the partition count must be from 1 to {Limits.TopicPartitionsMax}");
         }
 
         int nodes = context.View.State.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
         if (topic.Replicas != Unspecified && (topic.Replicas < 1 || topic.Replicas > Math.Min(nodes, Limits.ReplicationFactorMax)))
         {
-            return Refuse(topic, KafkaError.InvalidReplicationFactor, $"there are {nodes} nodes for {topic.Replicas} replicas");
+            return Refuse(topic, KafkaError.InvalidReplicationFactor, $"replication factor {topic.Replicas} is invalid for a cluster of {nodes} active brokers");
         }
 
         configuration = configuration with { ReplicationFactor = topic.Replicas == Unspecified ? null : topic.Replicas };
@@ -144,16 +141,16 @@ internal sealed class TopicCreation(KafkaContext context)
     }
 
     /// <summary>
-    /// Places partitions where a client wants them, the first node of each as its leader. Null when one of them is not there, or some have more than others.
+    /// Converts a manual replica assignment; each partition's first node becomes its leader. Returns null if the assignment is invalid.
     /// </summary>
     private ImmutableArray<SegmentAssignment>? Assign(IReadOnlyList<IReadOnlyList<int>> nodes)
     {
         ImmutableArray<SegmentAssignment>.Builder places = ImmutableArray.CreateBuilder<SegmentAssignment>(nodes.Count);
         foreach (IReadOnlyList<int> wanted in nodes)
         {
-            bool isSound = wanted.Count == nodes[0].Count && wanted.Count is > 0 and <= Limits.ReplicationFactorMax && wanted.Distinct().Count() == wanted.Count
+            bool isValid = wanted.Count == nodes[0].Count && wanted.Count is > 0 and <= Limits.ReplicationFactorMax && wanted.Distinct().Count() == wanted.Count
                 && wanted.All(node => context.View.State.FindNode(new NodeId(node)) is { Status: NodeStatus.Alive });
-            if (!isSound || ReplicaSet.TryCreate(wanted.Select(static node => new NodeId(node))) is not { } replicas)
+            if (!isValid || ReplicaSet.TryCreate(wanted.Select(static node => new NodeId(node))) is not { } replicas)
             {
                 return null;
             }

@@ -4,10 +4,10 @@ using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Topics;
 
-/// <summary>CreateTopics, DeleteTopics and CreatePartitions. Any node carries them out.</summary>
+/// <summary>Handles CreateTopics, DeleteTopics and CreatePartitions. Any node accepts them, not only the controller.</summary>
 internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation) : IKafkaHandler
 {
-    // Kafka's own bound for one request.
+    // Kafka has the same limit per request.
     private const int PartitionsAtOnceMax = 10_000;
 
     /// <inheritdoc/>
@@ -19,7 +19,7 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         CreateTopicsRequest create => await CreateAsync(create),
         DeleteTopicsRequest delete => await DeleteAsync(delete),
         CreatePartitionsRequest grow => await GrowAsync(grow),
-        _ => throw new InvalidOperationException($"{call.Fields} changes no topics."),
+        _ => throw new InvalidOperationException($"{call.Fields} is not a topic admin request."),
     });
 
     private async ValueTask<CreateTopicsAnswer> CreateAsync(CreateTopicsRequest request)
@@ -29,8 +29,8 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         List<CreatedTopic> created = [];
         foreach (NewTopic topic in request.Topics.DistinctBy(static topic => topic.Name, StringComparer.Ordinal))
         {
-            created.Add(twice.Contains(topic.Name) ? new CreatedTopic(topic.Name, KafkaError.InvalidRequest) { Reason = "named twice" }
-                : isTooMuch ? new CreatedTopic(topic.Name, KafkaError.PolicyViolation) { Reason = $"a request makes fewer than {PartitionsAtOnceMax} partitions" }
+            created.Add(twice.Contains(topic.Name) ? new CreatedTopic(topic.Name, KafkaError.InvalidRequest) { Reason = "the request names this topic more than once" }
+                : isTooMuch ? new CreatedTopic(topic.Name, KafkaError.PolicyViolation) { Reason = $"one request must create fewer than {PartitionsAtOnceMax} partitions" }
                 : request.Timeout == TimeSpan.Zero && !request.OnlyChecks ? new CreatedTopic(topic.Name, KafkaError.RequestTimedOut)
                 : await creation.CreateAsync(topic, request.OnlyChecks));
         }
@@ -43,7 +43,7 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         List<DeletedTopic> deleted = [];
         foreach (IGrouping<TopicReference, TopicReference> named in request.Topics.GroupBy(static topic => topic))
         {
-            deleted.Add(named.Count() > 1 || named.Key.Name is null == (named.Key.Id == Guid.Empty) ? new DeletedTopic(named.Key, KafkaError.InvalidRequest, "a topic is named once, by its name or by its id")
+            deleted.Add(named.Count() > 1 || named.Key.Name is null == (named.Key.Id == Guid.Empty) ? new DeletedTopic(named.Key, KafkaError.InvalidRequest, "specify each topic once, either by name or by ID")
                 : request.Timeout == TimeSpan.Zero ? new DeletedTopic(named.Key, KafkaError.RequestTimedOut)
                 : await DeleteAsync(named.Key));
         }
@@ -69,7 +69,7 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         List<TopicOutcome> outcomes = [];
         foreach (GrowingTopic topic in request.Topics.DistinctBy(static topic => topic.Name, StringComparer.Ordinal))
         {
-            outcomes.Add(twice.Contains(topic.Name) ? new TopicOutcome(topic.Name, KafkaError.InvalidRequest, "named twice")
+            outcomes.Add(twice.Contains(topic.Name) ? new TopicOutcome(topic.Name, KafkaError.InvalidRequest, "the request names this topic more than once")
                 : request.Timeout == TimeSpan.Zero && !request.OnlyChecks ? new TopicOutcome(topic.Name, KafkaError.RequestTimedOut)
                 : await creation.GrowAsync(topic, request.OnlyChecks));
         }

@@ -5,18 +5,18 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Native.Commands;
 
-/// <summary>The commands of a node behind their gate: what connections ask.</summary>
-internal sealed class AuthorizingDispatcher(CommandDispatcher commands, SecurityContext door)
+/// <summary>Handles AUTH, and authorizes every other native command before dispatching it.</summary>
+internal sealed class AuthorizingDispatcher(CommandDispatcher commands, SecurityContext security)
 {
     /// <inheritdoc cref="Authorizer.RequestBytesMax"/>
-    public int RequestBytesMax(ClientSession session, int limit) => door.Gate.RequestBytesMax(session, limit);
+    public int RequestBytesMax(ClientSession session, int limit) => security.Authorizer.RequestBytesMax(session, limit);
 
-    public FlowControl Flow => door.Flow;
+    public FlowControl Flow => security.Flow;
 
-    /// <summary>Carries out a request of a client, or says why it may not have it.</summary>
+    /// <summary>Dispatches a request, or returns an authentication or authorization error.</summary>
     public ValueTask<Reply> DispatchAsync(ClientSession session, in Request request, CancellationToken left)
     {
-        if (door.Gate.Authorize(session, request.Kind, request.Topic, request.Group?.Group) is { } refusal)
+        if (security.Authorizer.Authorize(session, request.Kind, request.Topic, request.Group?.Group) is { } refusal)
         {
             return new ValueTask<Reply>(Reply.Of(refusal));
         }
@@ -33,14 +33,14 @@ internal sealed class AuthorizingDispatcher(CommandDispatcher commands, Security
                 return Reply.Error(AccessErrors.NeedsTls);
             }
 
-            session.Login = door.Desk.Begin(mechanism);
+            session.Login = security.Authenticator.Begin(mechanism);
             if (session.Login is null)
             {
-                return Reply.Error(AccessErrors.UnknownMechanism(door.Desk.Mechanisms));
+                return Reply.Error(AccessErrors.UnknownMechanism(security.Authenticator.Mechanisms));
             }
         }
 
-        LoginStep step = await door.Desk.NextAsync(session, login.Message);
+        LoginStep step = await security.Authenticator.NextAsync(session, login.Message);
         return step.State switch
         {
             LoginState.GoesOn => Reply.Entry(Encoding.ASCII.GetBytes($"{LoginWords.Continue} {Convert.ToBase64String(step.Token)}")),

@@ -4,14 +4,16 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Native.Commands;
 
-/// <summary>Finds the handler of a request.</summary>
+/// <summary>Routes a native request to its handler, after checking that the cluster's format level supports it.</summary>
 internal sealed class CommandDispatcher
 {
     private readonly ICommandHandler?[] _handlers = new ICommandHandler?[Enum.GetValues<RequestKind>().Length];
 
     private readonly Func<FormatLevel> _level;
 
-    /// <summary>Takes at most one handler per kind. <paramref name="level"/> says what the cluster may hold; the newest unless given.</summary>
+    /// <summary>
+    /// Accepts at most one handler per command. <paramref name="level"/> returns the cluster's format level; the default is the newest.
+    /// </summary>
     public CommandDispatcher(IEnumerable<ICommandHandler> handlers, Func<FormatLevel>? level = null)
     {
         _level = level ?? (static () => FormatLevel.Newest);
@@ -36,7 +38,7 @@ internal sealed class CommandDispatcher
 
         if (request.Kind is RequestKind.Append or RequestKind.Read or RequestKind.Save or RequestKind.Restore && _level() == FormatLevel.First)
         {
-            return new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownCommand)); // Builds of that level cannot take ready batches from another node.
+            return new ValueTask<Reply>(Reply.Error(ErrorTexts.UnknownCommand)); // Level 0 nodes cannot accept forwarded record batches.
         }
 
         if (request.Group is { } group && GroupAdminService.CheckName(group.Group, _level()) is { } invalid)

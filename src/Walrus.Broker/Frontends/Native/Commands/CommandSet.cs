@@ -7,15 +7,15 @@ namespace Walrus.Broker.Frontends.Native.Commands;
 /// <summary>Connects the native command handlers to the services.</summary>
 internal static class CommandSet
 {
-    public static CommandDispatcher Create(ClusterNode node, BrokerServices services, SecurityContext door) => new(
+    public static CommandDispatcher Create(ClusterNode node, BrokerServices services, SecurityContext security) => new(
         [
             new ProduceCommands(services.Log.Produce),
             new FetchCommands(services.Log.Fetch),
             new DeliveryCommands(services.Deliveries),
-            new GroupCommands(services.Groups, door.Gate),
-            new TopicCommands(services.Log.Topics, node.View, door.Gate),
+            new GroupCommands(services.Groups, security.Authorizer),
+            new TopicCommands(services.Log.Topics, node.View, security.Authorizer),
             new ClusterCommands(services, node),
-            new AccessCommands(services.Access, services.Log.Lookup, node.View, door.Audit),
+            new AccessCommands(services.Access, services.Log.Lookup, node.View, security.Audit),
         ],
         () => node.View.State.Level);
 }

@@ -11,7 +11,7 @@ namespace Walrus.Broker.Frontends.Native.Commands;
 /// <summary>Encodes the METRICS response, which describes the metadata Raft group.</summary>
 internal static class RaftMetrics
 {
-    /// <summary>The document for a status; addresses are an extra field, which clients skip.</summary>
+    /// <summary>Encodes the Raft status. <c>raft_addr</c> is an additional field that clients ignore.</summary>
     public static Reply Describe(RaftStatus status, ClusterMetadata state)
     {
         MemberSet members = status.Members;
@@ -51,7 +51,7 @@ internal static class RaftMetrics
 
     private static Dictionary<long, LogPositionDocument> Matched(RaftStatus status)
     {
-        // For a moment a node may be a member twice, with the store that it has lost and with its present one: what that has counts.
+        // After a disk replacement, a node can briefly be a member with both its old and its new store. The new store wins.
         Dictionary<long, LogPositionDocument> matched = [];
         foreach (FollowerStatus follower in status.Followers.OrderBy(follower => RaftMember.StoreOf(follower.Id)))
         {

@@ -9,13 +9,13 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Native.Commands;
 
-/// <summary>An answer that waits for its turn to be written. Its memory is its own, or held for it until then.</summary>
+/// <summary>A native response that has not been written yet. It owns or retains its buffers until then.</summary>
 internal readonly struct Reply
 {
     private readonly Form _form;
     private readonly ReadOnlyMemory<byte> _bytes;
-    private readonly object? _more; // The message of an error, entries, or the holder of the bytes.
-    private readonly long _number; // The next index, or the bytes of entries.
+    private readonly object? _more; // The error message, the delivered records, or the owner of the buffer.
+    private readonly long _number; // The next index, the segment's base offset, or the size of the delivered records.
 
     private Reply(Form form, ReadOnlyMemory<byte> bytes = default, object? more = null, long number = 0)
     {
@@ -36,13 +36,10 @@ internal readonly struct Reply
         Error,
     }
 
-    /// <summary><c>OK</c></summary>
     public static Reply Ok => new(Form.Ok);
 
-    /// <summary><c>EMPTY</c></summary>
     public static Reply Empty => new(Form.Empty);
 
-    /// <summary>How it ended.</summary>
     public ReplyOutcome Outcome => _form switch
     {
         Form.Empty => ReplyOutcome.Empty,
@@ -50,7 +47,7 @@ internal readonly struct Reply
         _ => ReplyOutcome.Ok,
     };
 
-    /// <summary>Bytes of memory that it holds until written, about.</summary>
+    /// <summary>The approximate memory that the response holds, in bytes.</summary>
     public int Bytes => Limits.ReplyBytesMin + _form switch
     {
         Form.Delivered => (int)_number,
@@ -58,23 +55,21 @@ internal readonly struct Reply
         _ => _bytes.Length,
     };
 
-    /// <summary><c>OK payload</c></summary>
     public static Reply Entry(ReadOnlyMemory<byte> payload) => new(Form.Entry, payload);
 
-    /// <summary><c>OK next payload</c></summary>
     public static Reply Fetched(long next, ReadOnlyMemory<byte> payload) => new(Form.Fetched, payload, number: next);
 
-    /// <summary><c>OK base batches</c>, whose bytes are held until they are written.</summary>
+    /// <summary>The READ response, <c>OK base batches</c>. The pooled buffer is released after writing.</summary>
     public static Reply Batches(Offset segmentBase, ReadOnlyMemory<byte> batches, PooledValues? lent) => new(Form.Fetched, batches, lent, segmentBase.Value);
 
-    /// <summary><c>OK</c> and entries of a group, whose payloads <paramref name="lender"/> lends until it is disposed.</summary>
+    /// <summary>The TAKE or RECEIVE response. <paramref name="lender"/> owns the payloads and is disposed after writing.</summary>
     public static Reply Delivered(IReadOnlyList<DeliveredEntry> entries, IDisposable lender) =>
         new(Form.Delivered, more: new Delivery(entries, lender), number: DeliveredEntries.Measure(entries));
 
-    /// <summary>A JSON object without a word before it.</summary>
+    /// <summary>A bare JSON response, without the <c>OK</c> prefix.</summary>
     public static Reply Json(ReadOnlyMemory<byte> utf8) => new(Form.Json, utf8);
 
-    /// <summary><c>ERR message</c>; line ends in the message become blanks, as an answer is one line.</summary>
+    /// <summary>An <c>ERR</c> response. Line breaks in the message become spaces.</summary>
     public static Reply Error(string message) => new(Form.Error, more: message.ReplaceLineEndings(" "));
 
     public static Reply Json<T>(T document, JsonTypeInfo<T> type) => Json(JsonSerializer.SerializeToUtf8Bytes(document, type));
@@ -94,7 +89,7 @@ internal readonly struct Reply
     public static ValueTask<Reply> JsonAsync<T>(ValueTask<Result<T>> operation, JsonTypeInfo<T> type) =>
         OfAsync(operation, document => Json(document, type));
 
-    /// <summary>Writes the whole frame; once, as it then gives back what was lent.</summary>
+    /// <summary>Writes the frame and releases the pooled buffers. Call it only once.</summary>
     public void WriteTo(IBufferWriter<byte> output)
     {
         switch (_form)

@@ -40,7 +40,7 @@ internal sealed class TopicCommands(TopicService topics, IClusterView view, Auth
         topics.TrimAsync(request.Topic, request.Partition, request.Segment, request.Index),
         trim => trim.HasFreed ? Reply.Ok : NothingFreed(request.Topic, trim.Before, request.Partition));
 
-    /// <summary>On a full disk a plain OK would be taken for room that was made.</summary>
+    /// <summary>Explains a trim that had no effect. On a full disk, a plain OK would suggest that space was freed.</summary>
     private static Reply NothingFreed(TopicName name, PartitionMetadata partition, int number)
     {
         string later = partition.Last.Base > partition.Start ? $"TRIM {name} {partition.Last.Number} {number} frees all sealed segments; " : "";

@@ -4,7 +4,7 @@ using Walrus.Broker.Security;
 
 namespace Walrus.Broker.Frontends.Native.Connections;
 
-/// <summary>One client: a reading loop and a writing loop over one window. Knows pipes only, no sockets.</summary>
+/// <summary>Serves one native connection with a read loop and a write loop, which share a <see cref="RequestWindow"/>.</summary>
 internal sealed class ClientConnection : IFrameIdleTarget
 {
     private readonly ConnectionServices _services;
@@ -12,8 +12,8 @@ internal sealed class ClientConnection : IFrameIdleTarget
     private readonly ReplyWriter _writer;
 
     /// <summary>
-    /// A connection over <paramref name="transport"/>, whose pipes its owner completes. <paramref name="left"/> is cancelled when the client sends nothing
-    /// more: what waits for it then ends. <paramref name="onHalfFrame"/> is called whenever the rest of a frame is waited for.
+    /// The caller completes the pipes. <paramref name="left"/> is cancelled when the client disconnects. <paramref name="onHalfFrame"/> is
+    /// called before each wait for the rest of a frame.
     /// </summary>
     public ClientConnection(IDuplexPipe transport, ConnectionServices services, ClientSession session, CancellationToken left, Action? onHalfFrame = null)
     {
@@ -23,7 +23,6 @@ internal sealed class ClientConnection : IFrameIdleTarget
         _writer = new ReplyWriter(transport.Output, window, services, session) { OnDefect = _reader.Stop };
     }
 
-    /// <summary>For the watch over half frames.</summary>
     public IFrameIdleTarget IdleTarget => this;
 
     public long MidFrameSince => IsBlockingOthers ? _writer.FlushingSince : _reader.MidFrameSince;
@@ -44,12 +43,12 @@ internal sealed class ClientConnection : IFrameIdleTarget
         }
     }
 
-    /// <summary>No more requests are read; those in flight are finished and answered. From any thread.</summary>
+    /// <summary>Stops reading requests. In-flight requests still get their responses. Thread-safe.</summary>
     public void Stop() => _reader.Stop();
 
-    /// <summary>Serves until the peer has gone or <see cref="Stop"/>, and every request in flight has ended.</summary>
-    /// <exception cref="IOException">The peer reset the connection.</exception>
-    /// <exception cref="InvalidOperationException">A defect: a request ended with an unexpected exception, which is the inner one.</exception>
+    /// <summary>Runs until the client disconnects or <see cref="Stop"/> is called, and all in-flight requests have completed.</summary>
+    /// <exception cref="IOException">The client reset the connection.</exception>
+    /// <exception cref="InvalidOperationException">A handler threw the inner exception, which indicates a bug.</exception>
     public async Task RunAsync()
     {
         Task writing = _writer.RunAsync();

@@ -40,16 +40,16 @@ internal sealed class NativeFlowControl(FlowControl flow, ClientSession session,
     public MemoryLease? TakeFrame() => _frame is null ? null : Interlocked.Exchange(ref _frame, null);
 
     /// <summary>Waits until a request may start. Returns the memory that it holds until its response is written.</summary>
-    public ValueTask<MemoryLease?> AdmitAsync(in RequestCost demand, MemoryLease? frame)
+    public ValueTask<MemoryLease?> AdmitAsync(in RequestCost cost, MemoryLease? frame)
     {
-        if (demand.ReadsRecords)
+        if (cost.ReadsRecords)
         {
             frame?.Dispose();
             return WaitAsync(flow.AdmitReadAsync(session, window.RecordBytesExpected, _stopping.Token));
         }
 
-        return demand.Effect == Effect.Append && flow.Quotas.QuotaOf(session, QuotaKind.Produce) is not null
-            ? ThrottleAsync(demand.RequestBytes, frame)
+        return cost.Effect == Effect.Append && flow.Quotas.QuotaOf(session, QuotaKind.Produce) is not null
+            ? ThrottleAsync(cost.RequestBytes, frame)
             : new ValueTask<MemoryLease?>(frame);
     }
 

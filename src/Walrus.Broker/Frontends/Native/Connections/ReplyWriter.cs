@@ -9,45 +9,45 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Frontends.Native.Connections;
 
 /// <summary>
-/// The writing loop of a connection: awaits the requests in flight in their order and writes their answers, many per flush. When the
-/// peer is gone it goes on awaiting, without writing, so that nothing that was started is left unobserved.
+/// The write loop of a native connection. It awaits requests in order and writes many responses per flush. After a disconnect it still
+/// awaits the remaining requests, so that none is left unobserved.
 /// </summary>
 internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, ConnectionServices services, ClientSession session)
 {
-    // Handed to the socket at the latest when so much is gathered, so that it sends while more is written.
+    // Flushes at this size at the latest, so that sending overlaps with encoding.
     private const int FlushBytes = 32 * 1024;
 
     private bool _isBroken;
     private long _flushingSince = IFrameIdleTarget.NotInFrame;
 
-    // Answers that are alike are counted together, before the client can have them. Each count has to look its metric up by two tags.
+    // Consecutive responses with the same command and outcome are counted together, which saves a tagged metric lookup for each.
     private (RequestKind Kind, ReplyOutcome Outcome) _alike;
     private int _uncounted;
 
     /// <summary>When the current flush began, or <see cref="IFrameIdleTarget.NotInFrame"/>.</summary>
     public long FlushingSince => Volatile.Read(ref _flushingSince);
 
-    /// <summary>The first defect that a request met; it closes the connection, as its answer is missing.</summary>
+    /// <summary>The first unexpected exception from a handler. The connection must close, because a response is missing.</summary>
     public Exception? Defect { get; private set; }
 
-    /// <summary>Raised once when a defect was met: the reader should stop.</summary>
+    /// <summary>Called after an unexpected exception, to stop the read loop.</summary>
     public Action? OnDefect { get; init; }
 
-    /// <summary>Gives up waiting for a peer that does not read: answers that it has not taken are dropped. From any thread.</summary>
+    /// <summary>Stops waiting for a client that does not read, and drops the unsent responses. Thread-safe.</summary>
     public void Abandon() => output.CancelPendingFlush();
 
     /// <summary>Writes until the window is drained.</summary>
     public async Task RunAsync()
     {
-        // The waiting is done here and not in a method of its own, which would be an object for each answer that is waited for.
+        // The awaits are inline because a separate async method would allocate for each response.
         while (!window.IsDrained)
         {
             while (window.TryTake(out PendingReply pending))
             {
                 if (!pending.Reply.IsCompleted && HasUnsent)
                 {
-                    // Earlier answers must not wait for this one. But requests that shared a flush of the journal end one after another on the
-                    // thread that runs this: it is let go on with them first, so that their answers leave together and not each by itself.
+                    // Flush the earlier responses instead of holding them for this one. Yield first: requests that shared a journal flush
+                    // complete one after another on this thread, and their responses should be sent together.
                     await Task.Yield();
                     await (pending.Reply.IsCompleted ? default : FlushAsync());
                 }
@@ -81,12 +81,12 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
 
     private bool HasUnsent => !_isBroken && output.UnflushedBytes > 0;
 
-    /// <summary>Gives the bytes of memory that the answer held.</summary>
+    /// <summary>Writes a response and returns the bytes of memory that it held.</summary>
     private int Write(in PendingReply pending, in Reply reply)
     {
         if (_alike != (pending.RequestCost.Kind, reply.Outcome))
         {
-            CountAnswers();
+            CountResponses();
             _alike = (pending.RequestCost.Kind, reply.Outcome);
         }
 
@@ -105,7 +105,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
         return reply.Bytes;
     }
 
-    /// <summary>The order of answers is lost with this one, so nothing more is written.</summary>
+    /// <summary>Stops writing. Responses are matched by order, so none may follow a missing one.</summary>
     private void Break(Exception defect)
     {
         _isBroken = true;
@@ -113,7 +113,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
         OnDefect?.Invoke();
     }
 
-    private void CountAnswers()
+    private void CountResponses()
     {
         if (_uncounted > 0)
         {
@@ -124,7 +124,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
 
     private async ValueTask FlushAsync()
     {
-        CountAnswers();
+        CountResponses();
         if (!HasUnsent)
         {
             return;
@@ -140,7 +140,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException or InvalidOperationException)
         {
-            // The peer reset the connection: no answer can be sent.
+            // The client reset the connection.
             _isBroken = true;
         }
 

@@ -2,32 +2,32 @@ using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Native.Connections;
 
-/// <summary>What a request does, as far as its order among the others of its connection is concerned.</summary>
+/// <summary>Classifies a request for ordering against the other requests of its connection.</summary>
 internal enum Effect
 {
-    /// <summary>Nothing: an answer that is known already.</summary>
+    /// <summary>An invalid request, whose response is already known.</summary>
     None,
 
-    /// <summary>Appends to a topic. Any number of them run together and keep their order by themselves.</summary>
+    /// <summary>Appends to a topic. Appends run concurrently, and the router preserves their order.</summary>
     Append,
 
-    /// <summary>Moves the topic's shared cursor or one of its groups. Any number of them run together and take turns by themselves.</summary>
+    /// <summary>
+    /// Advances a topic's shared cursor or a consumer group. These run concurrently, and the coordinator serializes them.
+    /// </summary>
     CursorRead,
 
-    /// <summary>Looks at a topic, at once: it must see the appends before it.</summary>
+    /// <summary>Reads a topic, and must observe the connection's earlier appends.</summary>
     TopicView,
 
-    /// <summary>Concerns everything: runs after all before it and before all behind it.</summary>
+    /// <summary>A barrier: starts after the earlier requests and blocks the later ones.</summary>
     Exclusive,
 }
 
-/// <summary>What a request asks of its connection's window.</summary>
-/// <param name="Kind">The command.</param>
-/// <param name="Topic">The topic concerned; <c>default</c> when none is.</param>
-/// <param name="RequestBytes">Bytes of the frame.</param>
+/// <summary>
+/// The properties of a request that <see cref="RequestWindow"/> needs for admission. <c>RequestBytes</c> is the frame size.
+/// </summary>
 internal readonly record struct RequestCost(RequestKind Kind, TopicName Topic, int RequestBytes)
 {
-    /// <summary>See <see cref="Connections.Effect"/>.</summary>
     public Effect Effect => Kind switch
     {
         RequestKind.Put or RequestKind.Produce or RequestKind.Append => Effect.Append,
@@ -40,6 +40,6 @@ internal readonly record struct RequestCost(RequestKind Kind, TopicName Topic, i
     /// <summary>True if the response counts against the fetch quota.</summary>
     public bool ReadsRecords => Kind is RequestKind.Get or RequestKind.Take or RequestKind.Receive or RequestKind.Fetch or RequestKind.Read;
 
-    /// <summary>Whether the answer holds entries, whose size is not known in advance.</summary>
+    /// <summary>Whether the response can contain records, so that its size is unknown in advance.</summary>
     public bool BringsEntries => Effect == Effect.CursorRead || Kind is RequestKind.Fetch or RequestKind.Read;
 }

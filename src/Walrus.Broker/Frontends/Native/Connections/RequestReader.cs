@@ -10,8 +10,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Frontends.Native.Connections;
 
 /// <summary>
-/// The reading loop of a connection: cuts frames, admits them to the window in order and starts them. It waits where the window has no
-/// room, and so stops reading from a client that does not read its answers. A frame that waits stays in the pipe and costs nothing more.
+/// The read loop of a native connection. It parses frames, admits them to the window in order and dispatches them. It stops reading while
+/// the window is full, which applies back pressure to a client that does not read its responses.
 /// </summary>
 internal sealed class RequestReader(PipeReader input, RequestWindow window, ConnectionServices services, ClientSession session, Action? onHalfFrame, CancellationToken left) : IFrameIdleTarget
 {
@@ -22,19 +22,21 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
     private volatile bool _isStopping;
     private volatile bool _isIdleExpired;
 
-    /// <summary>After <see cref="RunAsync"/>: true when it ended because the peer stood still in the middle of a frame.</summary>
+    /// <summary>True if <see cref="RunAsync"/> ended because the client stalled in the middle of a frame.</summary>
     public bool IsIdleExpired => _isIdleExpired;
 
     public long MidFrameSince => _flow.ContendedSince ?? Volatile.Read(ref _midFrameSince);
 
-    /// <summary>Reads until the peer closes, the stream cannot be followed any more, or <see cref="Stop"/>. Completes the window in any case.</summary>
+    /// <summary>
+    /// Reads until the client disconnects, framing is lost, or <see cref="Stop"/> is called. Always completes the window.
+    /// </summary>
     public async Task RunAsync()
     {
-        // The waiting is done here and not in a method of its own, which would be an object for each time that it waits.
+        // The awaits are inline because a separate async method would allocate for each read.
         try
         {
-            bool goesOn = true;
-            while (goesOn)
+            bool keepsReading = true;
+            while (keepsReading)
             {
                 Volatile.Write(ref _midFrameSince, _frames.IsMidFrame ? services.Time.GetTimestamp() : IFrameIdleTarget.NotInFrame);
                 ValueTask<ReadResult> reading = input.ReadAsync();
@@ -47,9 +49,9 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
                 Volatile.Write(ref _midFrameSince, IFrameIdleTarget.NotInFrame);
                 long received = read.Buffer.Length - _bytesKept;
                 services.Probe.BytesReceived(received);
-                goesOn = await ConsumeAsync(read.Buffer);
-                goesOn &= !IsAtEnd(read);
-                if (goesOn && _bytesKept > 0)
+                keepsReading = await ConsumeAsync(read.Buffer);
+                keepsReading &= !IsAtEnd(read);
+                if (keepsReading && _bytesKept > 0)
                 {
                     await _flow.AdmitFrameAsync(_bytesKept + _frames.BytesMissing);
                 }
@@ -62,7 +64,7 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
         }
     }
 
-    /// <summary>Frames that have arrived whole are still served; nothing is read any more. From any thread.</summary>
+    /// <summary>Stops reading. Frames that have fully arrived are still served. Thread-safe.</summary>
     public void Stop()
     {
         _isStopping = true;
@@ -76,7 +78,7 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
         input.CancelPendingRead();
     }
 
-    /// <summary>Whether nothing more is to be read, after what has come was served.</summary>
+    /// <summary>Whether the read loop should end after this read.</summary>
     private bool IsAtEnd(in ReadResult read)
     {
         if (_isIdleExpired && _frames.IsMidFrame)
@@ -89,25 +91,25 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
         return read.IsCompleted || _isStopping;
     }
 
-    /// <summary>Serves every whole frame in the buffer and gives the memory back to the pipe. False when the stream cannot be followed.</summary>
+    /// <summary>Dispatches every complete frame in the buffer and advances the pipe. Returns false after a fatal framing error.</summary>
     private async ValueTask<bool> ConsumeAsync(ReadOnlySequence<byte> buffer)
     {
-        bool goesOn = true;
+        bool keepsReading = true;
         FrameReadStatus status;
-        while ((status = _frames.TryRead(ref buffer, LimitOfNextFrame(buffer), out ReadOnlySequence<byte> body)) != FrameReadStatus.NeedMore && goesOn)
+        while ((status = _frames.TryRead(ref buffer, LimitOfNextFrame(buffer), out ReadOnlySequence<byte> body)) != FrameReadStatus.NeedMore && keepsReading)
         {
-            goesOn = status != FrameReadStatus.Fatal;
+            keepsReading = status != FrameReadStatus.Fatal;
             Request request = Parse(status, body);
-            RequestCost demand = new(request.Kind, request.Topic, (int)body.Length);
+            RequestCost cost = new(request.Kind, request.Topic, (int)body.Length);
             MemoryLease? lease = _flow.TakeFrame();
-            while (!window.TryAdmit(demand))
+            while (!window.TryAdmit(cost))
             {
                 window.Added.Raise();
                 await window.Progress.WaitAsync();
             }
 
-            lease = await _flow.AdmitAsync(demand, lease);
-            if (demand.Effect == Effect.Append)
+            lease = await _flow.AdmitAsync(cost, lease);
+            if (cost.Effect == Effect.Append)
             {
                 await WaitForRoomAsync();
             }
@@ -115,23 +117,23 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
             long startedAt = services.Time.GetTimestamp();
             ValueTask<Reply> reply = request.Kind == RequestKind.Auth ? await LogInAsync(request) : Start(request);
             bool isLongPoll = !reply.IsCompleted && request.Group?.Wait > TimeSpan.Zero;
-            window.Add(isLongPoll && lease is not null ? _flow.ReleaseIfIdleAsync(reply, lease) : reply, demand, startedAt, lease);
+            window.Add(isLongPoll && lease is not null ? _flow.ReleaseIfIdleAsync(reply, lease) : reply, cost, startedAt, lease);
             if (request.Kind is RequestKind.Take or RequestKind.Receive)
             {
-                window.Added.Raise(); // The next one reads half a megabyte on this thread: meanwhile this one's answer can leave on another.
+                window.Added.Raise(); // Start sending now: the next request may occupy this thread with a large read.
             }
         }
 
         _bytesKept = buffer.Length;
         input.AdvanceTo(buffer.Start, buffer.End);
         window.Added.Raise();
-        return goesOn;
+        return keepsReading;
     }
 
-    /// <summary>Appends of all connections together are bounded too, by the engine. What is started already must not wait for it.</summary>
+    /// <summary>Waits for the node-wide append limit. Wakes the write loop first, so that earlier responses are not delayed.</summary>
     private ValueTask WaitForRoomAsync()
     {
-        ValueTask room = services.AppendRoom();
+        ValueTask room = services.WaitForCapacity();
         if (!room.IsCompleted)
         {
             window.Added.Raise();
@@ -178,7 +180,7 @@ internal sealed class RequestReader(PipeReader input, RequestWindow window, Conn
         return new ValueTask<Reply>(reply);
     }
 
-    /// <summary>A defect in a handler ends up with the responder, like one that comes later: the requests before it are still answered.</summary>
+    /// <summary>Converts a synchronous handler exception to a failed task, so that earlier requests still get their responses.</summary>
     private ValueTask<Reply> Start(in Request request)
     {
         try

@@ -4,8 +4,8 @@ using Walrus.Broker.Memory;
 namespace Walrus.Broker.Frontends.Native.Connections;
 
 /// <summary>
-/// The requests of one connection in flight, in order. The reader of the connection admits and adds, the responder takes and retires;
-/// both may run at once. Decides only: the two loops await <see cref="Progress"/> and <see cref="Added"/> themselves.
+/// The bounded, ordered queue of one connection's in-flight requests. The read loop admits and adds requests while the write loop takes and
+/// retires them. No method waits: the loops await <see cref="Progress"/> and <see cref="Added"/>.
 /// </summary>
 internal sealed class RequestWindow(WindowLimits limits)
 {
@@ -22,10 +22,12 @@ internal sealed class RequestWindow(WindowLimits limits)
     private int _entryBytesExpected = Math.Max(limits.EntryBytesMax, Limits.ReplyBytesMin);
     private bool _isComplete;
 
-    /// <summary>Raised after requests were retired; awaited by the reader, which goes on elsewhere so that the responder can flush first.</summary>
+    /// <summary>
+    /// Wakes the read loop after a request is retired. The loop resumes on another thread, so the write loop can flush first.
+    /// </summary>
     public WakeSignal Progress { get; } = new(runsWaiterInline: false);
 
-    /// <summary>Raised by the reader after adding; the responder goes on within the call, which saves a thread hop per round trip.</summary>
+    /// <summary>Wakes the write loop after requests are added. The loop resumes inline, which saves a thread hop per round trip.</summary>
     public WakeSignal Added { get; } = new(runsWaiterInline: true);
 
     /// <summary>The expected size of the next response with records, estimated from the last ones.</summary>
@@ -44,47 +46,47 @@ internal sealed class RequestWindow(WindowLimits limits)
     }
 
     /// <summary>
-    /// Takes room for a request. False when it must wait: for room, or for the effect of an earlier one. Ask again after <see cref="Progress"/>.
-    /// A request that finds the window empty is always admitted, whatever its size.
+    /// Reserves capacity for a request. Returns false if the window is full or an earlier request conflicts; retry after
+    /// <see cref="Progress"/>. An empty window admits a request of any size.
     /// </summary>
-    public bool TryAdmit(in RequestCost demand)
+    public bool TryAdmit(in RequestCost cost)
     {
         lock (_gate)
         {
-            if (_requests > 0 && !HasRoom(demand))
+            if (_requests > 0 && !HasRoom(cost))
             {
                 return false;
             }
 
             _requests++;
             _peak = Math.Max(_peak, _requests);
-            _requestBytes += demand.RequestBytes;
-            _cursorReads += demand.Effect == Effect.CursorRead ? 1 : 0;
-            _order.Started(demand);
+            _requestBytes += cost.RequestBytes;
+            _cursorReads += cost.Effect == Effect.CursorRead ? 1 : 0;
+            _order.Started(cost);
             return true;
         }
     }
 
-    /// <summary>Puts an admitted request behind those before it. Raise <see cref="Added"/> afterwards, once for as many as there are.</summary>
-    public void Add(ValueTask<Reply> reply, in RequestCost demand, long startedAt, MemoryLease? lease = null)
+    /// <summary>Enqueues an admitted request. The caller must raise <see cref="Added"/>, once for any number of requests.</summary>
+    public void Add(ValueTask<Reply> reply, in RequestCost cost, long startedAt, MemoryLease? lease = null)
     {
         lock (_gate)
         {
-            int reserved = demand.BringsEntries ? _entryBytesExpected : Limits.ReplyBytesMin;
+            int reserved = cost.BringsEntries ? _entryBytesExpected : Limits.ReplyBytesMin;
             if (reply.IsCompletedSuccessfully)
             {
-                // Known already: it counts as it is. A pooled task gives its result once, hence the new wrapping.
+                // Reserve the actual size. A pooled ValueTask can be consumed only once, so the result is wrapped again.
                 Reply known = reply.Result;
                 reply = new ValueTask<Reply>(known);
                 reserved = known.Bytes;
             }
 
             _replyBytes += reserved;
-            _queue.Enqueue(new PendingReply(reply, demand, reserved, startedAt, lease));
+            _queue.Enqueue(new PendingReply(reply, cost, reserved, startedAt, lease));
         }
     }
 
-    /// <summary>The oldest request not yet taken.</summary>
+    /// <summary>Dequeues the oldest request.</summary>
     public bool TryTake(out PendingReply pending)
     {
         lock (_gate)
@@ -93,7 +95,7 @@ internal sealed class RequestWindow(WindowLimits limits)
         }
     }
 
-    /// <summary>The request's answer is written (or was dropped); <paramref name="replyBytes"/> is what it had.</summary>
+    /// <summary>Releases a request's capacity after its response of <paramref name="replyBytes"/> bytes was written or dropped.</summary>
     public void Retire(in PendingReply pending, int replyBytes)
     {
         lock (_gate)
@@ -105,7 +107,7 @@ internal sealed class RequestWindow(WindowLimits limits)
             _cursorReads -= pending.RequestCost.Effect == Effect.CursorRead ? 1 : 0;
             if (pending.RequestCost.BringsEntries)
             {
-                // Half of the last estimate at least: one short answer among long ones must not open the window wide.
+                // The estimate at most halves, so that one small response cannot admit many large ones.
                 _entryBytesExpected = Math.Max(Math.Max(replyBytes, _entryBytesExpected / 2), Limits.ReplyBytesMin);
             }
 
@@ -118,7 +120,7 @@ internal sealed class RequestWindow(WindowLimits limits)
         Progress.Raise();
     }
 
-    /// <summary>The reader adds nothing any more. Raises <see cref="Added"/>.</summary>
+    /// <summary>Signals that no more requests will be added.</summary>
     public void Complete()
     {
         lock (_gate)
@@ -129,7 +131,7 @@ internal sealed class RequestWindow(WindowLimits limits)
         Added.Raise();
     }
 
-    /// <summary>True when nothing is left to take and nothing will come.</summary>
+    /// <summary>True when the window is completed and its queue is empty.</summary>
     public bool IsDrained
     {
         get
@@ -141,16 +143,16 @@ internal sealed class RequestWindow(WindowLimits limits)
         }
     }
 
-    private bool HasRoom(in RequestCost demand)
+    private bool HasRoom(in RequestCost cost)
     {
         return _requests < limits.RequestsMax
-            && (long)_requestBytes + demand.RequestBytes <= limits.RequestBytesMax
-            && (demand.Effect != Effect.CursorRead || _cursorReads < limits.CursorReadsMax)
-            && _replyBytes + (demand.BringsEntries ? _entryBytesExpected : Limits.ReplyBytesMin) <= limits.ReplyBytesMax
-            && _order.MayStart(demand);
+            && (long)_requestBytes + cost.RequestBytes <= limits.RequestBytesMax
+            && (cost.Effect != Effect.CursorRead || _cursorReads < limits.CursorReadsMax)
+            && _replyBytes + (cost.BringsEntries ? _entryBytesExpected : Limits.ReplyBytesMin) <= limits.ReplyBytesMax
+            && _order.MayStart(cost);
     }
 
-    /// <summary>A connection that was busy once must not keep its queue for ever: there may be thousands of them.</summary>
+    /// <summary>Releases an oversized queue after a burst, because a node can have thousands of connections.</summary>
     private void ShrinkQueue()
     {
         if (_queue.Capacity > QueueKept && _peak < _queue.Capacity / 4)

@@ -3,9 +3,8 @@ using System.Runtime.InteropServices;
 namespace Walrus.Broker.Frontends.Native.Connections;
 
 /// <summary>
-/// The rule that makes the requests of one connection take effect in order although many run at once: per topic, appends run together
-/// and cursor reads run together, but one kind waits for the other; a view waits for appends; an exclusive one waits for all and all
-/// wait for it. Holds the effects that are still pending, so its size is bounded by the window's. Not for concurrent use.
+/// Makes the pipelined requests of one connection take effect in order. Per topic, appends and cursor reads exclude each other, and other
+/// reads wait for appends. An exclusive request is a barrier for all topics. Not thread-safe.
 /// </summary>
 internal sealed class TopicOrder
 {
@@ -13,46 +12,44 @@ internal sealed class TopicOrder
     private int _pending;
     private int _exclusive;
 
-    /// <summary>True when <paramref name="demand"/> may start now.</summary>
-    public bool MayStart(in RequestCost demand)
+    /// <summary>True when <paramref name="cost"/> may start now.</summary>
+    public bool MayStart(in RequestCost cost)
     {
         if (_exclusive > 0)
         {
-            return demand.Effect == Effect.None;
+            return cost.Effect == Effect.None;
         }
 
-        return demand.Effect switch
+        return cost.Effect switch
         {
             Effect.None => true,
             Effect.Exclusive => _pending == 0,
-            Effect.Append => _pending == 0 || PendingOf(demand.Topic).CursorReads == 0,
-            _ => _pending == 0 || PendingOf(demand.Topic).Appends == 0,
+            Effect.Append => _pending == 0 || PendingOf(cost.Topic).CursorReads == 0,
+            _ => _pending == 0 || PendingOf(cost.Topic).Appends == 0,
         };
     }
 
-    /// <summary>The request started.</summary>
-    public void Started(in RequestCost demand) => Change(demand, 1);
+    public void Started(in RequestCost cost) => Change(cost, 1);
 
-    /// <summary>Its effect is complete.</summary>
-    public void Finished(in RequestCost demand) => Change(demand, -1);
+    public void Finished(in RequestCost cost) => Change(cost, -1);
 
     private Pending PendingOf(TopicName topic) => _topics.GetValueOrDefault(topic);
 
-    private void Change(in RequestCost demand, int by)
+    private void Change(in RequestCost cost, int by)
     {
-        switch (demand.Effect)
+        switch (cost.Effect)
         {
             case Effect.Exclusive:
                 _exclusive += by;
                 break;
             case Effect.Append or Effect.CursorRead:
                 _pending += by;
-                ref Pending topic = ref CollectionsMarshal.GetValueRefOrAddDefault(_topics, demand.Topic, out _);
-                topic.Appends += demand.Effect == Effect.Append ? by : 0;
-                topic.CursorReads += demand.Effect == Effect.CursorRead ? by : 0;
+                ref Pending topic = ref CollectionsMarshal.GetValueRefOrAddDefault(_topics, cost.Topic, out _);
+                topic.Appends += cost.Effect == Effect.Append ? by : 0;
+                topic.CursorReads += cost.Effect == Effect.CursorRead ? by : 0;
                 if (topic is { Appends: 0, CursorReads: 0 })
                 {
-                    _topics.Remove(demand.Topic);
+                    _topics.Remove(cost.Topic);
                 }
 
                 break;

@@ -1,6 +1,6 @@
 namespace Walrus.Broker.Frontends.Native.Connections;
 
-/// <summary>How much of one connection may be in flight. The defaults are the platform's; tests use small ones.</summary>
+/// <summary>The limits on one connection's in-flight requests. Tests override them with small values.</summary>
 internal sealed record WindowLimits
 {
     /// <inheritdoc cref="Limits.RequestsInFlightMax"/>
@@ -15,6 +15,6 @@ internal sealed record WindowLimits
     /// <inheritdoc cref="Limits.ReplyBytesInFlightMax"/>
     public int ReplyBytesMax { get; init; } = Limits.ReplyBytesInFlightMax;
 
-    /// <summary>What a cursor read is expected to bring before the first has come: the largest entry there can be.</summary>
+    /// <summary>The initial size estimate for a response with records.</summary>
     public int EntryBytesMax { get; init; } = Limits.FrameBytesDefault;
 }

@@ -50,7 +50,7 @@ internal sealed class ChangingMembership : NodeMembership
 
     public override MemberSet Founders => Plan.Record.Phase == NodePhase.Founding ? MemberSet.OfVoters([.. _setting.World.Plan.Founders.Select(founder => new NodeId(founder))]) : MemberSet.Empty;
 
-    public override Exception? Dismissed => _dismissal.Told is { IsCompletedSuccessfully: true } told && !_setting.Mistake.StaysWhenRemoved ? told.Result : null;
+    public override Exception? Dismissed => _dismissal.Evicted is { IsCompletedSuccessfully: true } told && !_setting.Mistake.StaysWhenRemoved ? told.Result : null;
 
     public override bool IsIn => _group is not null;
 
