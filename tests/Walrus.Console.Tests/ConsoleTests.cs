@@ -59,6 +59,21 @@ public sealed class ConsoleTests(Scene scene)
     }
 
     [SkippableFact]
+    [Trait("Run", "long")]
+    public async Task Topics_WithoutAMajority_ShowThatTheListMayBeIncomplete()
+    {
+        Skip.If(Browser.Missing is not null, Browser.Missing);
+        await using Visitor visitor = await scene.VisitAsync("/topics", node: 1);
+        await visitor.SeesAsync("orders");
+
+        scene.Cluster.Pause(1);
+        await visitor.SeesAsync("may be incomplete");
+        scene.Cluster.Resume(1);
+        await visitor.SeesNoMoreAsync("may be incomplete");
+        await scene.Cluster.WaitForCopiesAsync();
+    }
+
+    [SkippableFact]
     public async Task Messages_OfAnyTextAndTopicsOfAnyName_AreShownAsTheyAre()
     {
         Skip.If(Browser.Missing is not null, Browser.Missing);

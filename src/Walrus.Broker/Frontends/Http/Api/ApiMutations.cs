@@ -145,7 +145,14 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             return Encoding.UTF8.GetBytes(text);
         }
 
-        byte[] bytes = new byte[base64?.Length ?? 0];
-        return base64 is null ? null : Convert.TryFromBase64String(base64, bytes, out int length) ? bytes.AsMemory(0, length) : throw new ApiException(400, "a field is not valid base64");
+        if (base64 is null)
+        {
+            return null; // In a conditional expression, null would convert to an empty Memory<byte>.
+        }
+
+        byte[] bytes = new byte[base64.Length];
+        return Convert.TryFromBase64String(base64, bytes, out int length)
+            ? bytes.AsMemory(0, length)
+            : throw new ApiException(400, "a field is not valid base64");
     }
 }
