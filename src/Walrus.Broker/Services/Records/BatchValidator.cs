@@ -5,15 +5,13 @@ using Walrus.Storage;
 namespace Walrus.Broker.Services;
 
 /// <summary>Validates record batches against the batch format and the topic's settings, for all front ends.</summary>
-internal sealed class BatchValidator(TimeProvider time)
+internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
 {
     public const string TimestampType = "message.timestamp.type";
     public const string LogAppendTime = "LogAppendTime";
 
     private const string AheadMax = "message.timestamp.after.max.ms";
     private const long AheadMillisecondsDefault = 3_600_000;
-
-    private readonly BatchIntake _intake = new();
 
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
     public BatchValidation Validate(TopicConfiguration topic, ReadOnlyMemory<byte> batch, int defaultBytesMax)
@@ -25,7 +23,7 @@ internal sealed class BatchValidator(TimeProvider time)
         }
 
         IntakeRules rules = RulesOf(topic, time.GetUtcNow());
-        IntakeResult result = _intake.Take(batch, rules);
+        IntakeResult result = intake.Take(batch, rules);
         return result.Fault == IntakeFault.None
             ? new BatchValidation(IntakeFault.None, null) { Batch = result.Batch, AppendTime = rules.AppendTime }
             : new BatchValidation(result.Fault, Describe(result.Fault)) { RejectedRecords = [.. result.Refused] };

@@ -2,6 +2,7 @@ using System.Buffers;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Protocol;
+using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
@@ -11,7 +12,7 @@ internal sealed class ProduceService(
 {
     private static readonly TimeSpan CutOffCheckInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly BatchValidator _validator = new(time);
+    private readonly BatchValidator _validator = new(new BatchIntake(), time);
     private readonly ProducerIds _ids = new(metadata);
     private readonly PendingLookupQueue _lookups = new();
     private readonly PartitionRotation _valueRotation = new();
