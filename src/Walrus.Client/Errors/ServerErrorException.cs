@@ -12,7 +12,7 @@ public class ServerErrorException : WalrusException
     public ServerErrorException(string message)
         : base(message)
     {
-        Code = ServerErrors.Classify(Message);
+        Code = ServerErrors.Classify(message ?? string.Empty);
     }
 
     private protected ServerErrorException(string message, ServerErrorCode code)

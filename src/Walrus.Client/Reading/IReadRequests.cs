@@ -7,9 +7,9 @@ internal interface IReadRequests
 {
     bool IsConnected { get; }
 
-    Task<TopicState> StateAsync(string topic, CancellationToken cancellationToken);
+    Task<TopicState> StateAsync(string topic, CancellationToken cancellationToken = default);
 
-    ValueTask<ReadOnlyMemory<byte>?> GetAsync(string topic, CancellationToken cancellationToken);
+    ValueTask<ReadOnlyMemory<byte>?> GetAsync(string topic, CancellationToken cancellationToken = default);
 
     ValueTask<FetchedEntry?> FetchAsync(
         TopicName topic, TopicId id, SegmentNumber segment, long index, int partition, CancellationToken cancellationToken);
