@@ -53,7 +53,7 @@ public sealed class ConnectingTests
                 server.Listen();
             }
 
-            time.Advance(TimeSpan.FromMilliseconds(200));
+            time.TryAdvanceToNext().ShouldBeTrue();
         }
 
         FakePeer peer = await server.AcceptAsync();
