@@ -18,7 +18,7 @@ FROM ${RUNTIME_IMAGE}
 # The user that Microsoft's images have for this (1654). By number: Kubernetes can then see that it is not root.
 ARG APP_UID=1654
 COPY --from=build /app /opt/walrus
-COPY --chmod=755 eng/ready /opt/walrus/ready
+COPY --chmod=755 eng/healthcheck /opt/walrus/ready
 # Made here, so that a new named volume belongs to the user.
 COPY --from=build --chown=${APP_UID}:${APP_UID} /empty /data
 ENV PATH=/opt/walrus:$PATH HOME=/tmp DOTNET_NOLOGO=1

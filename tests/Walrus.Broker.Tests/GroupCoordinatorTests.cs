@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using Walrus.Client;
-using Walrus.ClusterTests.Kafka.Recorded;
+using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests;

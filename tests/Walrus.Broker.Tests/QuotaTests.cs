@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Walrus.Broker.Tests.Outages;
 using Walrus.Client;
-using Walrus.ClusterTests.Kafka.Recorded;
+using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Kafka;
 using Walrus.Protocol;
 using static Walrus.Broker.Tests.Outages.WireCluster;

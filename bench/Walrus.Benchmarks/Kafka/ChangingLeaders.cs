@@ -1,7 +1,7 @@
 using System.Globalization;
 using Walrus.Benchmarks.Cluster;
 using Walrus.Client;
-using Walrus.ClusterTests.Kafka.Traffic;
+using Walrus.EndToEnd.Tests.Kafka.Traffic;
 
 namespace Walrus.Benchmarks.Kafka;
 

@@ -10,11 +10,11 @@ internal static class WaitRules
     /// <summary>Files that pause for real: they watch other processes, which tell nothing by themselves, or go easy on the machine.</summary>
     public static readonly IReadOnlySet<string> MayPause = new HashSet<string>(StringComparer.Ordinal)
     {
-        "tests/Walrus.ClusterTests/Clusters/Eventually.cs",
-        "tests/Walrus.ClusterTests/Load/GroupWorker.cs",
-        "tests/Walrus.ClusterTests/Load/HistoryReader.cs",
-        "tests/Walrus.ClusterTests/Load/SequenceWriter.cs",
-        "tests/Walrus.ClusterTests/Load/SharedConsumer.cs",
+        "tests/Walrus.EndToEnd.Tests/Clusters/Eventually.cs",
+        "tests/Walrus.EndToEnd.Tests/Load/GroupWorker.cs",
+        "tests/Walrus.EndToEnd.Tests/Load/HistoryReader.cs",
+        "tests/Walrus.EndToEnd.Tests/Load/SequenceWriter.cs",
+        "tests/Walrus.EndToEnd.Tests/Load/SharedConsumer.cs",
         "tests/Walrus.Simulation/Cluster/ClusterCampaign.cs",
         "tests/Walrus.Testing/Transcripts/Transcript.cs",
     };

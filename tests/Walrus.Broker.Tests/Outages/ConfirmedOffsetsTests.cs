@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Walrus.ClusterTests.Kafka.Recorded;
+using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Kafka;
 using static Walrus.Broker.Tests.Outages.WireCluster;
 

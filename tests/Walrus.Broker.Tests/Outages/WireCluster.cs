@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Walrus.ClusterTests.Kafka.Recorded;
+using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Kafka;
 using Walrus.Testing;
 using Walrus.Testing.Network;

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Walrus.Broker.Frontends.Kafka;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Security;
-using Walrus.ClusterTests.Kafka.Recorded;
+using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Kafka;
 using Walrus.Kafka.Tests.Layouts;
 

@@ -1,0 +1,193 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Walrus.Client;
+using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.Testing.Processes;
+
+namespace Walrus.EndToEnd.Tests.Kafka;
+
+/// <summary>The client that .NET programs have for Kafka, unchanged, at the address that people know.</summary>
+public sealed class ConfluentTests
+{
+    private const int Entries = 200;
+
+    [Theory]
+    [InlineData(CompressionType.None)]
+    [InlineData(CompressionType.Gzip)]
+    [InlineData(CompressionType.Snappy)]
+    [InlineData(CompressionType.Lz4)]
+    [InlineData(CompressionType.Zstd)]
+    public async Task Consumer_OfWhatAnIdempotentProducerCompressed_ReadsAllInOrder(CompressionType codec)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        await ProduceAsync(cluster, "orders", Entries, codec);
+        using IConsumer<string, string> consumer = Consumer(cluster, "readers");
+        consumer.Subscribe("orders");
+        List<ConsumeResult<string, string>> read = Read(consumer, Entries);
+        read.Select(entry => entry.Message.Value).ShouldBe(Enumerable.Range(0, Entries).Select(number => $"value {number}"));
+        read.Select(entry => entry.Offset.Value).ShouldBe(Enumerable.Range(0, Entries).Select(number => (long)number));
+        consumer.Close();
+    }
+
+    [Fact]
+    public async Task Group_OfThreeWhoseMemberDies_ReadsEverythingAllTheSame()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        using IAdminClient admin = Admin(cluster);
+        await admin.CreateTopicsAsync([new TopicSpecification { Name = "jobs", NumPartitions = 6, ReplicationFactor = 3 }]);
+        ConcurrentDictionary<string, int> read = [];
+        using CancellationTokenSource dead = new();
+        using CancellationTokenSource done = new(Patience.Step);
+        Task[] members =
+        [
+            Task.Run(() => Work(cluster, read, dead.Token)),
+            Task.Run(() => Work(cluster, read, done.Token)),
+            Task.Run(() => Work(cluster, read, done.Token)),
+        ];
+        await ProduceAsync(cluster, "jobs", Entries, CompressionType.None);
+        await Eventually.SoAsync(() => Task.FromResult(!read.IsEmpty), "the group reads", () => cluster.Logs);
+        await dead.CancelAsync(); // It says nothing any more, and has not said that it leaves.
+        await ProduceAsync(cluster, "jobs", Entries, CompressionType.None, first: Entries);
+        await Eventually.SoAsync(() => Task.FromResult(read.Count == 2 * Entries), "the others read what it would have read", () => $"{read.Count} were read\n{cluster.Logs}");
+        await done.CancelAsync();
+        await Task.WhenAll(members);
+    }
+
+    [Fact]
+    public async Task TextClientAndKafkaClient_OfOneTopic_ReadEachOthersEntries()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        await using WalrusClient client = cluster[1].Connect();
+        await client.RegisterAsync("shared");
+        await client.PutAsync("shared", "from text");
+        using (IProducer<string?, string?> producer = new ProducerBuilder<string?, string?>(Settings(cluster)).Build())
+        {
+            await producer.ProduceAsync("shared", new Message<string?, string?> { Key = "key", Value = "from kafka", Headers = [new Header("trace", [1, 2])] });
+            await producer.ProduceAsync("shared", new Message<string?, string?> { Key = "key", Value = null });
+        }
+
+        List<string> texts = [];
+        await foreach (LogEntry entry in client.ReadAsync("shared", ReadFrom.Start))
+        {
+            texts.Add(Encoding.UTF8.GetString(entry.Payload.Span));
+        }
+
+        texts.ShouldBe(["from text", "from kafka", ""]);
+        using IConsumer<string, string> consumer = Consumer(cluster, "both");
+        consumer.Subscribe("shared");
+        List<ConsumeResult<string, string>> read = Read(consumer, 3);
+        read.Select(entry => (entry.Message.Key, entry.Message.Value)).ShouldBe([(null!, "from text"), ("key", "from kafka"), ("key", null!)]);
+        read[1].Message.Headers.Single().GetValueBytes().ShouldBe([1, 2]);
+        consumer.Close();
+    }
+
+    [Fact]
+    public async Task Consumer_ThatTakesLittleAtOnce_GetsLargeEntriesOneByOne()
+    {
+        const int Bytes = 900 * 1024;
+        const int Each = 3;
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        using IAdminClient admin = Admin(cluster);
+        await admin.CreateTopicsAsync([new TopicSpecification { Name = "large", NumPartitions = 2 }]);
+        using (IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(Settings(cluster)).Build())
+        {
+            await Task.WhenAll(Enumerable.Range(0, 2 * Each).Select(number => producer.ProduceAsync(new TopicPartition("large", number % 2), new Message<Null, byte[]> { Value = new byte[Bytes] })));
+        }
+
+        using IConsumer<string, string> consumer = new ConsumerBuilder<string, string>(
+            new ConsumerConfig(Settings(cluster)) { GroupId = "little", AutoOffsetReset = AutoOffsetReset.Earliest, FetchMaxBytes = 1_000_000, ReceiveMessageMaxBytes = 1_000_512 }).Build();
+        consumer.Subscribe("large");
+        Read(consumer, 2 * Each).ShouldAllBe(entry => entry.Message.Value.Length == Bytes);
+        consumer.Close();
+    }
+
+    [Fact]
+    public async Task Offsets_ByTime_AreThoseOfTheFirstEntryThatIsNotOlder()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        DateTime first = DateTime.UtcNow.AddMinutes(-10);
+        using (IProducer<Null, string> producer = new ProducerBuilder<Null, string>(Settings(cluster)).Build())
+        {
+            for (int minute = 0; minute < 5; minute++)
+            {
+                await producer.ProduceAsync("times", new Message<Null, string> { Value = $"{minute}", Timestamp = new Timestamp(first.AddMinutes(minute)) });
+            }
+        }
+
+        using IConsumer<string, string> consumer = Consumer(cluster, "times");
+        TopicPartition partition = new("times", 0);
+        consumer.OffsetsForTimes([new TopicPartitionTimestamp(partition, new Timestamp(first.AddMinutes(2.5)))], Patience.Step).Single().Offset.Value.ShouldBe(3);
+        consumer.QueryWatermarkOffsets(partition, Patience.Step).High.Value.ShouldBe(5);
+        consumer.Close();
+    }
+
+    [Fact]
+    public async Task Administrator_OfTopicsAndGroups_FindsWhatWasSet()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        using IAdminClient admin = Admin(cluster);
+        await admin.CreateTopicsAsync([new TopicSpecification { Name = "set", NumPartitions = 2, Configs = new Dictionary<string, string> { ["cleanup.policy"] = "compact" } }]);
+        ConfigResource topic = new() { Type = ResourceType.Topic, Name = "set" };
+        await admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, List<ConfigEntry>>
+        {
+            [topic] = [new ConfigEntry { Name = "retention.ms", Value = "60000", IncrementalOperation = AlterConfigOpType.Set }],
+        });
+        Dictionary<string, ConfigEntryResult> configs = (await admin.DescribeConfigsAsync([topic])).Single().Entries;
+        (configs["cleanup.policy"].Value, configs["retention.ms"].Value).ShouldBe(("compact", "60000"));
+        await admin.CreatePartitionsAsync([new PartitionsSpecification { Topic = "set", IncreaseTo = 3 }]);
+        admin.GetMetadata("set", Patience.Step).Topics.Single().Partitions.Count.ShouldBe(3);
+
+        using (IConsumer<string, string> consumer = Consumer(cluster, "tools"))
+        {
+            consumer.Subscribe("set");
+            _ = consumer.Consume(TimeSpan.FromSeconds(4));
+            consumer.Close();
+        }
+
+        (await admin.ListConsumerGroupsAsync()).Valid.Select(group => group.GroupId).ShouldBe(["tools"]);
+        await admin.DeleteGroupsAsync(["tools"]);
+        await admin.DeleteTopicsAsync(["set"]);
+        admin.GetMetadata(Patience.Step).Topics.Select(found => found.Topic).ShouldNotContain("set");
+    }
+
+    private static ClientConfig Settings(TestCluster cluster) => new() { BootstrapServers = string.Join(',', cluster.Running.Select(cluster.ClientAddress)) };
+
+    private static IAdminClient Admin(TestCluster cluster) => new AdminClientBuilder(Settings(cluster)).Build();
+
+    private static IConsumer<string, string> Consumer(TestCluster cluster, string group) => new ConsumerBuilder<string, string>(
+        new ConsumerConfig(Settings(cluster)) { GroupId = group, AutoOffsetReset = AutoOffsetReset.Earliest, SessionTimeoutMs = 6_000 }).Build();
+
+    private static async Task ProduceAsync(TestCluster cluster, string topic, int count, CompressionType codec, int first = 0)
+    {
+        using IProducer<string, string> producer = new ProducerBuilder<string, string>(
+            new ProducerConfig(Settings(cluster)) { EnableIdempotence = true, CompressionType = codec, LingerMs = 5 }).Build();
+        await Task.WhenAll(Enumerable.Range(first, count).Select(number =>
+            producer.ProduceAsync(topic, new Message<string, string> { Key = $"key {number}", Value = $"value {number}" })));
+    }
+
+    private static List<ConsumeResult<string, string>> Read(IConsumer<string, string> consumer, int count)
+    {
+        using CancellationTokenSource patience = new(Patience.Step);
+        return [.. Enumerable.Range(0, count).Select(_ => consumer.Consume(patience.Token))];
+    }
+
+    private static void Work(TestCluster cluster, ConcurrentDictionary<string, int> read, CancellationToken end)
+    {
+        IConsumer<string, string> consumer = Consumer(cluster, "workers");
+        consumer.Subscribe("jobs");
+        try
+        {
+            while (true)
+            {
+                read.AddOrUpdate(consumer.Consume(end).Message.Value, 1, (_, times) => times + 1);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            consumer.Unsubscribe();
+            consumer.Dispose();
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text.Json.Nodes;
+using Confluent.Kafka;
+using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.EndToEnd.Tests.Kafka.Recorded;
+
+namespace Walrus.EndToEnd.Tests.Kafka;
+
+/// <summary>A batch that fails while its leader is gone costs an idempotent producer neither its epoch nor its order. Waits for a Produce to give up, which takes seconds.</summary>
+[Trait("Run", "long")]
+public sealed class ProduceTests
+{
+    private const string Topic = "orders";
+    private const long Producer = 7;
+
+    /// <summary>With none stored before, the leader does not know the producer, and would take any number.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Produce_BehindABatchThatFailed_IsToldToTryAgain_AndBothAreStoredInOrder(int storedBefore)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        int leader = (await cluster.CreateKafkaTopicAsync(Topic, partitions: 1, replicas: 1))[0];
+        using KafkaLine line = await KafkaLine.ConnectAsync(cluster[cluster.Running.First(node => node != leader)].Client);
+        for (int sequence = 0; sequence < storedBefore; sequence++)
+        {
+            (await line.ProduceAsync(Topic, 0, Producer, sequence)).Number("error").ShouldBe(0);
+        }
+
+        await cluster.KillAsync(leader);
+        JsonNode failed = await line.ProduceAsync(Topic, 0, Producer, storedBefore);
+        await cluster.RestartAsync(leader);
+        await cluster.StrongAsync();
+        JsonNode behind = await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1);
+
+        ((ErrorCode)failed.Number("error")).ShouldBeOneOf(ErrorCode.NotEnoughReplicas, ErrorCode.RequestTimedOut);
+        behind.Number("error").ShouldBe((long)ErrorCode.NotEnoughReplicas);
+        (await line.ProduceAsync(Topic, 0, Producer, storedBefore)).Number("base").ShouldBe(storedBefore);
+        (await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1)).Number("base").ShouldBe(storedBefore + 1);
+    }
+}

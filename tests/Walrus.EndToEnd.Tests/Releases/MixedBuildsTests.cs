@@ -1,0 +1,133 @@
+using Walrus.Client;
+using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.EndToEnd.Tests.Load;
+using Walrus.Testing.Processes;
+using Walrus.Testing.Programs;
+
+namespace Walrus.EndToEnd.Tests.Releases;
+
+/// <summary>Nodes of a release and of this build in one cluster, under load: an upgrade node by node, the way back, and the level that ends it.</summary>
+public abstract class MixedBuildsTests(OlderBuild older)
+{
+    protected const string Topic = "events";
+    protected const string Group = "billing";
+
+    /// <summary>Which nodes change, one at a time: from all old to all new through every mixture.</summary>
+    private static readonly int[] Changes = [1, 2, 1, 3, 2, 1, 2];
+
+    protected string OlderProgram => older.Program;
+
+    [Fact]
+    public async Task Nodes_OfTwoBuilds_WorkTogetherInEachMixture_UntilTheLevelRises()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3, settings => settings with { Program = older.Program, SegmentEntries = 100 });
+        await using (WalrusClient client = cluster[1].Connect())
+        {
+            await cluster.RegisterAsync(client, Topic, 3);
+        }
+
+        await cluster.StrongAsync();
+        await using Writing writing = Writing.Start(cluster, Topic, [[1, 2, 3], [2, 3, 1], [3, 1, 2]], partitions: 3);
+        DeliveryLedger ledger = new();
+        using CancellationTokenSource stop = new();
+        Task working = Task.WhenAll(Enumerable.Range(0, 3).Select(first => Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, Group), first, ledger).RunAsync(stop.Token))));
+
+        await MovesOnAsync(cluster, writing, ledger, "all are old");
+        foreach (int node in Changes)
+        {
+            (await cluster.StopAsync(node)).ShouldBe(0);
+            cluster.Configure(node, settings => settings with { Program = settings.Program is null ? older.Program : null });
+            await cluster.RestartAsync(node);
+            await cluster.StrongAsync();
+            await MovesOnAsync(cluster, writing, ledger, string.Join(' ', cluster.Running.Select(each => cluster.SettingsOf(each).Program is null ? "new" : "old")));
+        }
+
+        using (StoreTalk talk = await StoreTalk.ConnectAsync(cluster))
+        {
+            await talk.DoAsync($"LEVEL {FormatLevel.Newest.Value}");
+        }
+
+        await MovesOnAsync(cluster, writing, ledger, "the level has risen");
+        await RefusesAsync(cluster, 3);
+        await NodeStarts.ComplainsAsync(cluster.StrangerOf(member: 1, node: 4) with { Program = older.Program }, $"the cluster is at level {FormatLevel.Newest.Value}", "install a newer release there");
+        await MovesOnAsync(cluster, writing, ledger, "old nodes were refused");
+        await writing.StopAsync();
+        await stop.CancelAsync();
+        await working;
+        await writing.VerifyAsync();
+    }
+
+    /// <summary>docs/upgrades.md, step by step: all nodes go to the new build, back, and to the new one for good.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Cluster_ThatGoesBackToTheBuildBefore_HasEverything_UntilTheLevelRises(int nodes)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(nodes, settings => settings with { Program = older.Program, SegmentEntries = 20 });
+        using (StoreTalk talk = await StoreTalk.ConnectAsync(cluster))
+        {
+            await talk.DoAsync($"REGISTER {Topic}");
+        }
+
+        int written = 0;
+        foreach (string? program in (string?[])[older.Program, null, older.Program, null])
+        {
+            foreach (int node in cluster.Running.Where(node => cluster.SettingsOf(node).Program != program).ToArray())
+            {
+                (await cluster.StopAsync(node)).ShouldBe(0);
+                cluster.Configure(node, settings => settings with { Program = program });
+                await cluster.RestartAsync(node);
+                await (nodes > 1 ? cluster.StrongAsync() : Task.CompletedTask); // The build before says of a lone broker that copies are lacking.
+            }
+
+            written = await GoesOnAsync(cluster, written);
+        }
+
+        using (StoreTalk talk = await StoreTalk.ConnectAsync(cluster))
+        {
+            await talk.DoAsync($"LEVEL {FormatLevel.Newest.Value}");
+        }
+
+        await GoesOnAsync(cluster, written);
+        await RefusesAsync(cluster, nodes);
+    }
+
+    /// <summary>Entries, the shared cursor and a group are where they were; some more of each. The number of entries by now.</summary>
+    private static async Task<int> GoesOnAsync(TestCluster cluster, int written)
+    {
+        const int some = 30;
+        using StoreTalk talk = await StoreTalk.ConnectAsync(cluster);
+        for (int number = written; number < written + some; number++)
+        {
+            await talk.DoAsync($"PUT {Topic} entry {number}");
+            (await talk.DoAsync($"GET {Topic}")).ShouldBe($"OK entry {number}");
+            (await talk.DoAsync($"TAKE {Topic} {Group}")).ShouldContain($"entry {number}\n");
+        }
+
+        (await talk.AskAsync($"FETCH* {Topic} 0"))!.ShouldContain("entry 0");
+        return written + some;
+    }
+
+    /// <summary>A node that comes back with the old build says why it cannot, and comes back with the new one.</summary>
+    private async Task RefusesAsync(TestCluster cluster, int node)
+    {
+        await cluster.StopAsync(node);
+        NodeSettings present = cluster.SettingsOf(node);
+        await using (ChildProcess old = NodeProcess.Launch(present with { Program = older.Program }))
+        {
+            Finished refused = await old.FinishAsync();
+            (refused.ExitCode, refused.Errors.Contains("has a format version that this program does not know", StringComparison.Ordinal)).ShouldBe((1, true), refused.Errors);
+        }
+
+        await cluster.RestartAsync(node);
+        await cluster.StrongAsync();
+    }
+
+    /// <summary>Entries are written through every node, and acknowledged by consumers.</summary>
+    private static async Task MovesOnAsync(TestCluster cluster, Writing writing, DeliveryLedger ledger, string when)
+    {
+        int before = ledger.Count;
+        await writing.MoreAsync(60);
+        await Eventually.SoAsync(() => Task.FromResult(ledger.Count >= before + 60), $"more than {before} entries are acknowledged when {when}", () => cluster.Logs);
+    }
+}

@@ -1,0 +1,64 @@
+using System.Diagnostics;
+using Walrus.Testing;
+using Walrus.Testing.Programs;
+
+namespace Walrus.EndToEnd.Tests.Releases;
+
+/// <summary>
+/// Builds a released broker from this repository's history in a temporary folder. The variable <c>WALRUS_RELEASE_commit</c> may name a
+/// <c>walrus</c> that is already built.
+/// </summary>
+public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
+{
+    private static readonly TimeSpan BuildMax = TimeSpan.FromMinutes(15);
+
+    private readonly TempDirectory _directory = new();
+
+    /// <summary>The executable.</summary>
+    public string Program { get; private set; } = "";
+
+    public async Task InitializeAsync()
+    {
+        if (Environment.GetEnvironmentVariable($"WALRUS_RELEASE_{commit}") is { Length: > 0 } built)
+        {
+            Program = built;
+            return;
+        }
+
+        string tree = _directory.File("tree");
+        string output = _directory.File("out");
+        await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, commit);
+        await RunAsync("dotnet", "publish", Path.Combine(tree, "src", "Walrus.Node"), "-c", "Release", "-o", output, "--nologo", "-v", "quiet", "-p:RunAnalyzers=false", "--disable-build-servers");
+        Program = Path.Combine(output, "walrus");
+    }
+
+    public async Task DisposeAsync()
+    {
+        if (Directory.Exists(_directory.File("tree")))
+        {
+            await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "remove", "--force", _directory.File("tree"));
+        }
+    }
+
+    public void Dispose()
+    {
+        _directory.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    private static async Task RunAsync(string program, params IReadOnlyList<string> arguments)
+    {
+        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        Task<string> output = process.StandardOutput.ReadToEndAsync();
+        Task<string> errors = process.StandardError.ReadToEndAsync();
+        await process.WaitForExitAsync().WaitAsync(BuildMax);
+        if (process.ExitCode != 0)
+        {
+            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}.\n{await output}{await errors}");
+        }
+    }
+}
+
+public sealed class LevelZeroBuild() : OlderBuild("5ac2a0a");
+
+public sealed class LevelOneBuild() : OlderBuild("20a7ae65");

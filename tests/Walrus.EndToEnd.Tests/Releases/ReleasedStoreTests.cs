@@ -1,0 +1,55 @@
+using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.Testing.Transcripts;
+
+namespace Walrus.EndToEnd.Tests.Releases;
+
+/// <summary>What a released build has stored opens with this one, and everything is there: entries, positions, groups, producers. <c>eng/release-stores</c> adds the stores of a release.</summary>
+public sealed class ReleasedStoreTests
+{
+    /// <summary>The clusters that each release leaves, and how many nodes each has.</summary>
+    public static IReadOnlyDictionary<string, int> Clusters { get; } = new Dictionary<string, int>(StringComparer.Ordinal) { ["one"] = 1, ["three"] = 3 };
+
+    public static TheoryData<string, string> Stores
+    {
+        get
+        {
+            TheoryData<string, string> stores = [];
+            foreach (string build in StoreArchive.Builds)
+            {
+                foreach (string name in Clusters.Keys)
+                {
+                    stores.Add(build, name);
+                }
+            }
+
+            return stores;
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Stores))]
+    public async Task Store_OfAReleasedBuild_OpensWithEverythingInIt_AndGoesOn(string build, string name)
+    {
+        string path = Path.Combine(StoreArchive.Folder, build, name);
+        await using TestCluster cluster = await OpenAsync($"{path}.tar.gz", Clusters[name], null);
+        using (StoreTalk talk = await StoreTalk.ConnectAsync(cluster))
+        {
+            await Transcript.CheckAsync($"{path}.txt", text => PlayAsync(talk, text));
+            await talk.DoAsync("PUT storm after");
+            await talk.DoAsync($"LEVEL {FormatLevel.Newest.Value}");
+        }
+
+        // What this build has made of it opens, too, with the formats that only newer builds read.
+        await cluster.KillAsync(cluster.Running);
+        await cluster.RestartAsync([.. Enumerable.Range(1, Clusters[name])]);
+        using StoreTalk again = await StoreTalk.ConnectAsync(cluster);
+        (await again.AskAsync("FETCH* storm 0"))!.ShouldEndWith(": after");
+        (await again.AskAsync("GET* events"))!.ShouldEndWith("OK new");
+    }
+
+    /// <summary>Opens a copy of a store with the <c>walrus</c> at a path, or with that of this build.</summary>
+    internal static Task<TestCluster> OpenAsync(string archive, int nodes, string? program) =>
+        TestCluster.OpenAsync(nodes, folder => StoreArchive.Unpack(archive, folder), settings => StoreWriter.Settings(settings) with { Program = program });
+
+    internal static Task<string> PlayAsync(StoreTalk talk, string text) => new Transcript(talk.AskAsync, isOfOlderBuild: true).PlayAsync(text);
+}
